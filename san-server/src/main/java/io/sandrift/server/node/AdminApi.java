@@ -93,7 +93,7 @@ record AdminApi(HostPort address, NodeStatus status) {
             status,
             volumes.online(),
             distribution::isDraining,
-            NodeClusterView.of(ground, cluster, volumes, balance.distribution())::absentAndOlder,
+            balance.view()::absentAndOlder,
             settings.get(ServerSettings.VOLUME_REPLICAS));
     Redundancies redundancies =
         new Redundancies(

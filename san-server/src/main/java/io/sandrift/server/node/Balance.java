@@ -23,7 +23,8 @@ record Balance(
     Repartitioner repartitioner,
     Reconciler reconciler,
     Distribution distribution,
-    IsolationWatch isolation) {
+    IsolationWatch isolation,
+    NodeClusterView view) {
 
   static Balance open(
       NodeSettings settings,
@@ -83,7 +84,7 @@ record Balance(
                 ground.zookeeper(),
                 volumes.online(),
                 cluster.portals().server()));
-    return new Balance(repartitioner, reconciler, distribution, isolation);
+    return new Balance(repartitioner, reconciler, distribution, isolation, view);
   }
 
   /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */

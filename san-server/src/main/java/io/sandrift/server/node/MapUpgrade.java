@@ -3,11 +3,11 @@ package io.sandrift.server.node;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.peer.PeerVersions;
 import io.sandrift.server.reconcile.KnownVersions;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,7 +15,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,28 +30,28 @@ final class MapUpgrade implements AutoCloseable {
   private final ServerId self;
   private final Membership membership;
   private final MapMigration migration;
-  private final OnlineVolumes online;
+  private final CatalogMirror mirror;
   private final KnownVersions versions;
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
           1, new DefaultThreadFactory("maps", true), new DiscardPolicy());
 
-  /**
-   * @param isDraining whether a server is being emptied
-   */
-  MapUpgrade(Ground ground, Cluster cluster, Volumes volumes, Predicate<ServerId> isDraining) {
+  MapUpgrade(Ground ground, Cluster cluster, Volumes volumes, KnownVersions versions) {
     this.self = ground.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(ground.zookeeper(), volumes.catalog());
-    this.online = volumes.online();
-    this.versions =
-        new KnownVersions(
-            ground.zookeeper(), isDraining.and(online::areAllAwayFrom), System::nanoTime);
+    this.mirror = volumes.mirror();
+    this.versions = versions;
   }
 
   void start() {
-    online.tellArrivals(this::askForRound);
+    mirror.watchMaps(
+        map -> {
+          if (!map.isMigrated()) {
+            askForRound();
+          }
+        });
     thread.scheduleWithFixedDelay(
         this::round, PAUSE.toMillis(), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -73,7 +72,7 @@ final class MapUpgrade implements AutoCloseable {
     isRoundAsked.set(false);
     try {
       if (membership.isFirst(self)) {
-        migration.advance(this::isReady);
+        migration.advance(mirror.unmigrated(), this::isReady);
       }
     } catch (CatalogException e) {
       log.debug("Partition maps are migrated later: {}", e.getMessage());

@@ -131,7 +131,7 @@ public final class Node implements AutoCloseable {
     load.useIntakes(distribution::announcedIntakes);
     balance.startDistribution();
     volumes.forgetDeleted(ground, cluster, distribution::isDraining, clock, parts);
-    parts.add(new MapUpgrade(ground, cluster, volumes, distribution::isDraining)).start();
+    parts.add(new MapUpgrade(ground, cluster, volumes, balance.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balance.startRepartition(settings);
     parts.add(new ScheduleRounds(ground, cluster, volumes, clock)).start();

@@ -22,7 +22,8 @@ record NodeClusterView(
   static NodeClusterView of(
       Ground ground, Cluster cluster, Volumes volumes, Distribution distribution) {
     NodeLoad load = volumes.load();
-    Predicate<ServerId> hasLeft = id -> load.isDraining(id) && volumes.online().areAllAwayFrom(id);
+    Predicate<ServerId> hasLeft =
+        id -> distribution.isDraining(id) && volumes.mirror().replicasAt(id) == 0;
     return new NodeClusterView(
         cluster.membership(),
         load,

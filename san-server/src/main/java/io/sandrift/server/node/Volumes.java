@@ -24,8 +24,11 @@ import io.sandrift.server.snapshot.Snapshots;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.mirror.MirroredCatalog;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.schedule.Schedules;
 import java.time.Clock;
@@ -42,7 +45,8 @@ import java.util.function.Predicate;
  * @param load measured from here on, as it counts what volumes do
  */
 record Volumes(
-    ZooKeeperVolumeCatalog catalog,
+    VolumeCatalog catalog,
+    CatalogMirror mirror,
     AccessLists access,
     Schedules schedules,
     NodeLoad load,
@@ -61,12 +65,12 @@ record Volumes(
       Clock clock,
       OpenParts parts)
       throws StartupException {
-    ZooKeeperVolumeCatalog catalog =
-        parts.add(
+    CatalogMirror mirror = parts.add(new CatalogMirror(ground.zookeeper()));
+    VolumeCatalog catalog =
+        new MirroredCatalog(
             new ZooKeeperVolumeCatalog(
-                ground.zookeeper(),
-                clock,
-                () -> NewVolumeIds.next(cluster.membership().members())));
+                ground.zookeeper(), clock, () -> NewVolumeIds.next(cluster.membership().members())),
+            mirror);
     TargetPortals portals = cluster.portals();
     Authentication authentication = ChapFiles.authentication(settings);
     LostLogins lost = new LostLogins(ground.self(), ground.zookeeper(), cluster.peers().calls());
@@ -119,6 +123,7 @@ record Volumes(
                 ClusterSecret.find(settings, ground.zookeeper()),
                 settings.get(ServerSettings.ACCESS_OPEN)));
     try {
+      mirror.start();
       access.start();
       portals.server().guardBy(new VolumeGuard(access, targets::idOf, authentication));
       hosting.start();
@@ -147,7 +152,17 @@ record Volumes(
     load.measurements()
         .tell(ServerMetrics.SCHEDULES_FAILING, () -> schedules.failing(clock.instant()));
     return new Volumes(
-        catalog, access, schedules, load, online, targets, hosting, replication, snapshots, mender);
+        catalog,
+        mirror,
+        access,
+        schedules,
+        load,
+        online,
+        targets,
+        hosting,
+        replication,
+        snapshots,
+        mender);
   }
 
   /**

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -88,10 +87,7 @@ public final class VolumeProperties {
 
   private static <P extends Record> P read(
       Class<P> type, List<VolumeProperty> properties, JsonNode object) {
-    Class<?>[] types =
-        Arrays.stream(type.getRecordComponents())
-            .map(RecordComponent::getType)
-            .toArray(Class<?>[]::new);
+    Class<?>[] types = properties.stream().map(VolumeProperty::type).toArray(Class<?>[]::new);
     Object[] values = properties.stream().map(property -> property.read(object)).toArray();
     try {
       return type.getDeclaredConstructor(types).newInstance(values);

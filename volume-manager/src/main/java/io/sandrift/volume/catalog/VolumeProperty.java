@@ -11,6 +11,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** One property of volumes: its field in JSON, and what is told of it. */
 public final class VolumeProperty {
@@ -19,11 +20,18 @@ public final class VolumeProperty {
 
   private final RecordComponent component;
   private final Described described;
+  private final Pattern form;
+
+  /** Missing if it has none. */
+  private final JsonNode defaultValue;
 
   VolumeProperty(RecordComponent component) {
     this.component = component;
     this.described =
         Objects.requireNonNull(component.getAnnotation(Described.class), component.getName());
+    this.form = Pattern.compile(described.form());
+    this.defaultValue =
+        byDefault().isEmpty() ? JsonNodeFactory.instance.missingNode() : parse(byDefault());
   }
 
   /** Its name in JSON, such as {@code stripeUnitBytes}. */
@@ -58,6 +66,10 @@ public final class VolumeProperty {
   /** Whether it counts bytes, which people write as {@code 1MiB}. */
   public boolean isSize() {
     return field().endsWith("Bytes");
+  }
+
+  Class<?> type() {
+    return component.getType();
   }
 
   public boolean isSwitch() {
@@ -142,14 +154,14 @@ public final class VolumeProperty {
    */
   Object read(JsonNode object) {
     JsonNode value = object.path(field());
-    if (value.isMissingNode() && !byDefault().isEmpty()) {
-      value = parse(byDefault());
+    if (value.isMissingNode()) {
+      value = defaultValue;
     }
     Class<?> type = component.getType();
     if (type == boolean.class && value.isBoolean()) {
       return value.booleanValue();
     }
-    if (type == String.class && value.isTextual() && value.textValue().matches(described.form())) {
+    if (type == String.class && value.isTextual() && form.matcher(value.textValue()).matches()) {
       return value.textValue();
     }
     if (type == long.class && value.canConvertToLong() && isAllowed(value)) {

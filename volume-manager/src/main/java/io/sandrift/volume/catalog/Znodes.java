@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.curator.RetryLoop;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
@@ -19,8 +20,8 @@ import org.apache.zookeeper.OpResult;
 /** Reads and changes many znodes with few requests. Blocks on ZooKeeper. */
 public final class Znodes {
 
-  /** As many usual partition maps make an answer of half a megabyte. */
-  private static final int PER_REQUEST = 250;
+  /** Znodes read with one request: about half a megabyte, if they are partition maps. */
+  public static final int PER_REQUEST = 250;
 
   /** ZooKeeper drops a client that sends it more than a megabyte at once (jute.maxbuffer). */
   private static final int MAX_TRANSACTION_BYTES = 1_000_000;
@@ -72,17 +73,25 @@ public final class Znodes {
    */
   public static List<ChildData> read(CuratorFramework zookeeper, List<String> paths) {
     List<ChildData> found = new ArrayList<>();
+    forEach(zookeeper, paths, found::add);
+    return found;
+  }
+
+  /** As {@link #read}, without holding all of them in memory. */
+  public static void forEach(
+      CuratorFramework zookeeper, List<String> paths, Consumer<ChildData> action) {
     for (int from = 0; from < paths.size(); from += PER_REQUEST) {
       List<String> some = paths.subList(from, Math.min(from + PER_REQUEST, paths.size()));
+      List<ChildData> found;
       try {
-        found.addAll(
+        found =
             RetryLoop.callWithRetry(
-                zookeeper.getZookeeperClient(), () -> readAtOnce(zookeeper, some)));
+                zookeeper.getZookeeperClient(), () -> readAtOnce(zookeeper, some));
       } catch (Exception e) {
         throw unavailable(some.get(0), e);
       }
+      found.forEach(action);
     }
-    return found;
   }
 
   /**
@@ -119,7 +128,8 @@ public final class Znodes {
     return found;
   }
 
-  private static CatalogException unavailable(String path, Exception cause) {
+  /** What to throw when ZooKeeper did not answer a read. */
+  public static CatalogException unavailable(String path, Exception cause) {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }

@@ -304,7 +304,12 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     return DeletionMarks.path(id);
   }
 
-  private static Volume decode(ChildData node) {
+  /**
+   * The volume in a znode.
+   *
+   * @throws UnreadableVolumeException if the record is damaged, or of a newer format
+   */
+  public static Volume decode(ChildData node) {
     return VolumeJson.decode(node.getData(), node.getStat().getVersion());
   }
 

@@ -19,6 +19,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
  * The cluster's lineages, a znode {@code /sandrift/lineages/<id>} each. Every change is one
@@ -67,6 +68,15 @@ public final class Lineages {
   /** The same without blocking; completes on ZooKeeper's event thread. */
   public CompletableFuture<Lineage> fresh(VolumeId id) {
     return znodes.fresh(id);
+  }
+
+  /**
+   * The lineage in a znode.
+   *
+   * @throws io.sandrift.volume.catalog.CatalogException if it is damaged, or of a newer format
+   */
+  public static Lineage decode(ChildData znode) {
+    return StoredLineage.decode(znode).lineage();
   }
 
   /** Those that have a znode. */

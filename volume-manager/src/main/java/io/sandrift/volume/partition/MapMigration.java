@@ -27,9 +27,6 @@ public final class MapMigration {
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
 
-  /** The version of the list of volumes at which nothing was left to do. */
-  private long doneAt;
-
   private List<ServerId> awaited = List.of();
 
   public MapMigration(CuratorFramework zookeeper, VolumeCatalog catalog) {
@@ -39,36 +36,39 @@ public final class MapMigration {
   }
 
   /**
-   * Migrates what there is to migrate; one small request if no volume has come or gone since.
+   * Migrates all maps of the catalog.
    *
    * @param isReady asked of each server that ever was in the cluster: whether it surely does
    *     without maps beneath names
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void advance(Predicate<ServerId> isReady) {
-    long listed = catalog.listVersion();
-    if (listed == doneAt || !areAll(isReady)) {
-      return;
-    }
     Set<String> migrated = Set.copyOf(Znodes.children(zookeeper, ZooKeeperVolumeCatalog.MAPS));
-    boolean isDone = true;
-    for (Volume volume : catalog.list()) {
-      if (!migrated.contains(volume.lineage().toString())) {
-        isDone &= areAll(isReady) && migrate(volume);
+    advance(
+        catalog.list().stream()
+            .filter(volume -> !migrated.contains(volume.lineage().toString()))
+            .toList(),
+        isReady);
+  }
+
+  /**
+   * The same for the maps of these volumes. One that changes meanwhile is left for the next call.
+   */
+  public void advance(List<Volume> volumes, Predicate<ServerId> isReady) {
+    for (Volume volume : volumes) {
+      if (!areAll(isReady)) {
+        return;
       }
-    }
-    if (isDone) {
-      doneAt = listed;
+      migrate(volume);
     }
   }
 
   /** A map that can't be read holds up no other. */
-  private boolean migrate(Volume volume) {
+  private void migrate(Volume volume) {
     try {
-      return maps.migrate(volume.name());
+      maps.migrate(volume.name());
     } catch (CatalogException e) {
       log.debug("The map of volume '{}' is migrated later: {}", volume.name(), e.getMessage());
-      return false;
     }
   }
 

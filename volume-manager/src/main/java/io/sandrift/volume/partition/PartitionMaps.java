@@ -7,7 +7,6 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -169,34 +168,23 @@ public final class PartitionMaps {
   }
 
   /**
-   * The maps of those of the volumes that have one, by each volume's own id, with a request for
-   * every 125 volumes.
+   * The maps of those of the volumes that have one, by each volume's own id, in few requests.
    *
    * @throws CatalogException if ZooKeeper doesn't answer, or a map can't be read
    */
   public Map<VolumeId, PartitionMap> findAll(Collection<Volume> volumes) {
-    // In this order a map that migrates meanwhile is seen twice, not missed.
-    List<String> paths = new ArrayList<>();
-    volumes.stream()
-        .filter(volume -> !volume.isClone())
-        .forEach(volume -> paths.add(path(volume.name())));
-    volumes.stream()
-        .map(Volume::lineage)
-        .distinct()
-        .forEach(lineage -> paths.add(ZooKeeperVolumeCatalog.mapPath(lineage)));
-    Map<VolumeId, PartitionMap> found = new HashMap<>();
-    for (ChildData znode : Znodes.read(zookeeper, paths)) {
-      if (znode.getPath().startsWith(ZooKeeperVolumeCatalog.MAPS)
-          || PartitionMapJson.pointsTo(znode.getData()).isEmpty()) {
-        PartitionMap map = PartitionMapJson.decode(znode).map();
-        found.put(map.volume(), map);
-      }
-    }
+    Map<VolumeId, PackedMap> found =
+        new BulkMaps(
+                zookeeper,
+                (path, failure) -> {
+                  throw failure;
+                })
+            .read(volumes);
     Map<VolumeId, PartitionMap> byVolume = new HashMap<>();
     for (Volume volume : volumes) {
-      PartitionMap map = found.get(volume.lineage());
+      PackedMap map = found.get(volume.lineage());
       if (map != null) {
-        byVolume.put(volume.id(), map);
+        byVolume.put(volume.id(), map.unpack());
       }
     }
     return byVolume;
@@ -227,15 +215,9 @@ public final class PartitionMaps {
         .flatMap(now -> write(name, now, now.next(map.entries())));
   }
 
-  /**
-   * Gives the map a znode of its own, unless it has one.
-   *
-   * @return false if there is no map, or a change came between
-   */
-  boolean migrate(VolumeName name) {
-    return read(name)
-        .map(now -> now.isById() || write(name, now, now.migrated()).isPresent())
-        .orElse(false);
+  /** Gives the map a znode of its own, unless it has one or a change comes between. */
+  void migrate(VolumeName name) {
+    read(name).filter(now -> !now.isById()).ifPresent(now -> write(name, now, now.migrated()));
   }
 
   private Optional<PartitionMap> write(VolumeName name, StoredMap from, StoredMap to) {

@@ -74,12 +74,12 @@ public abstract class WithZooKeeper {
     return new MeddledClient(server.getConnectString());
   }
 
-  PartitionMap mapOf(Volume volume) {
+  protected PartitionMap mapOf(Volume volume) {
     return maps.find(volume.name()).orElseThrow();
   }
 
   /** Another server gives a partition to B. */
-  PartitionMap moveToB(Volume volume, int partition) {
+  protected PartitionMap moveToB(Volume volume, int partition) {
     return maps.replace(volume.name(), mapOf(volume).moved(partition, List.of(B), List.of(B)))
         .orElseThrow();
   }
@@ -92,7 +92,7 @@ public abstract class WithZooKeeper {
   }
 
   /** Until this is closed, requests are carried out, but only blocking ones hear their answer. */
-  AutoCloseable answersHeld() throws Exception {
+  protected AutoCloseable answersHeld() throws Exception {
     CompletableFuture<Void> released = new CompletableFuture<>();
     zookeeper
         .getZookeeperClient()
@@ -102,7 +102,7 @@ public abstract class WithZooKeeper {
   }
 
   /** How many requests ZooKeeper has had. */
-  long requests() throws Exception {
+  protected long requests() throws Exception {
     ObjectName bean =
         new ObjectName(
             "org.apache.ZooKeeperService:name0=StandaloneServer_port" + server.getPort());

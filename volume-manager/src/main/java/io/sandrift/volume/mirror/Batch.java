@@ -1,0 +1,29 @@
+package io.sandrift.volume.mirror;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PackedMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What was read in one go, and enters the copy at once. */
+final class Batch {
+  final List<Volume> volumes = new ArrayList<>();
+
+  /** The names that have no record any more. */
+  final Set<VolumeName> gone = new HashSet<>();
+
+  final List<PackedMap> maps = new ArrayList<>();
+  final List<Lineage> lineages = new ArrayList<>();
+
+  /** Why a record can't be read. */
+  final Map<VolumeName, String> unreadableVolumes = new HashMap<>();
+
+  final Map<VolumeId, String> unreadableLineages = new HashMap<>();
+}

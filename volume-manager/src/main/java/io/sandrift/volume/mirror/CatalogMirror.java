@@ -1,0 +1,169 @@
+package io.sandrift.volume.mirror;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PackedMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * A server's copy of all volumes, partition maps and lineages. It lags a little behind ZooKeeper,
+ * unless {@link #catchUp} was just called, and goes on answering while ZooKeeper is away.
+ *
+ * <p>Safe for all threads. Only {@link #start} and {@link #catchUp} block. Listeners are called on
+ * the thread {@code catalog} once the copy has the change, and must not block.
+ */
+public final class CatalogMirror implements AutoCloseable {
+  /** A start outlasts an election in the ensemble, which drops all connections. */
+  private static final int LOAD_ATTEMPTS = 5;
+
+  private static final Duration LOAD_LIMIT = Duration.ofSeconds(20);
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
+
+  private final Contents contents = new Contents();
+  private final Listeners listeners = new Listeners();
+  private final ZnodeWatch watch;
+
+  /**
+   * @param zookeeper started by the caller, and closed by it after this
+   */
+  public CatalogMirror(CuratorFramework zookeeper) {
+    watch =
+        new ZnodeWatch(
+            zookeeper, CatalogReader.ROOTS, new CatalogReader(zookeeper, contents, listeners));
+  }
+
+  /**
+   * Loads everything, with two requests for every 250 volumes, and follows from then on.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void start() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        catchUp(LOAD_LIMIT);
+        return;
+      } catch (CatalogException e) {
+        if (attempt == LOAD_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Makes the copy no older than this call. Costs one small request if it is up to date.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void catchUp() {
+    catchUp(CATCH_UP_LIMIT);
+  }
+
+  /** The same, within a limit. */
+  public void catchUp(Duration limit) {
+    watch.catchUp(limit);
+  }
+
+  public Optional<Volume> volume(VolumeName name) {
+    return contents.volume(name);
+  }
+
+  public Optional<Volume> volume(VolumeId id) {
+    return contents.volume(id);
+  }
+
+  /** All volumes, by name. */
+  public List<Volume> volumes() {
+    return contents.volumes();
+  }
+
+  /** The volumes of a lineage, by name. */
+  public List<Volume> volumesOf(VolumeId lineage) {
+    return contents.volumesOf(lineage);
+  }
+
+  /** The volumes whose records can't be read, with the reason. */
+  public Map<VolumeName, String> unreadable() {
+    return contents.unreadable();
+  }
+
+  /** Empty until it is placed, and if it never could be read. */
+  public Optional<PackedMap> map(VolumeId lineage) {
+    return contents.map(lineage);
+  }
+
+  /** The servers that hold, or are to hold, any partition. */
+  public Set<ServerId> holders() {
+    return contents.replicaCounts().keySet();
+  }
+
+  /** How many replicas of partitions all maps have at a server. */
+  public long replicasAt(ServerId server) {
+    return contents.replicaCounts().getOrDefault(server, 0L);
+  }
+
+  /** The volumes whose maps still lie beneath their names. */
+  public List<Volume> unmigrated() {
+    return contents.unmigrated();
+  }
+
+  /**
+   * A lineage; {@linkplain Lineage#plain plain} if it has no znode.
+   *
+   * @throws CatalogException if its znode can't be read
+   */
+  public Lineage lineage(VolumeId id) {
+    return contents.lineage(id);
+  }
+
+  /** Those that aren't plain. */
+  public List<Lineage> lineages() {
+    return contents.lineages();
+  }
+
+  /**
+   * Tells of every volume, then of each change. A listener that suspects a missed change calls this
+   * again: then everything is also read again.
+   */
+  public void watch(VolumeListener listener) {
+    watch.execute(
+        () -> {
+          if (!listeners.ofVolumes.add(listener)) {
+            watch.reload();
+          }
+          Listeners.tellEach(volumes(), listener::added);
+          listener.listed(volumes().stream().map(Volume::id).collect(Collectors.toSet()));
+        });
+  }
+
+  /** Tells of each map that is placed, changed or migrated from now on. */
+  public void watchMaps(Consumer<PackedMap> listener) {
+    listeners.ofMaps.add(listener);
+  }
+
+  /** Tells of each lineage that isn't plain, then of each change; not of a lineage's end. */
+  public void watchLineages(Consumer<Lineage> listener) {
+    watch.execute(
+        () -> {
+          listeners.ofLineages.add(listener);
+          Listeners.tellEach(lineages(), listener);
+        });
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

@@ -1,0 +1,40 @@
+package io.sandrift.volume.mirror;
+
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PackedMap;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells of the copy's changes. A listener that throws harms no other. Used on {@code catalog}. */
+final class Listeners {
+  private static final Logger log = LoggerFactory.getLogger(Listeners.class);
+
+  final Set<VolumeListener> ofVolumes = new LinkedHashSet<>();
+  final List<Consumer<PackedMap>> ofMaps = new CopyOnWriteArrayList<>();
+  final List<Consumer<Lineage>> ofLineages = new ArrayList<>();
+
+  /** Lineages come first, so that a clone's branch is known before the clone. */
+  void tell(Contents.Differences differences) {
+    ofLineages.forEach(listener -> tellEach(differences.lineages(), listener));
+    ofVolumes.forEach(
+        listener -> tellEach(differences.volumes(), change -> change.accept(listener)));
+    ofMaps.forEach(listener -> tellEach(differences.maps(), listener));
+  }
+
+  static <T> void tellEach(List<T> changes, Consumer<T> listener) {
+    for (T change : changes) {
+      try {
+        listener.accept(change);
+      } catch (RuntimeException e) {
+        log.error("A change of the catalog could not be applied", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.sandrift.volume.mirror;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A catalog that lists and watches through the mirror. All else goes to ZooKeeper. */
+public final class MirroredCatalog implements VolumeCatalog {
+  private final VolumeCatalog stored;
+  private final CatalogMirror mirror;
+
+  public MirroredCatalog(VolumeCatalog stored, CatalogMirror mirror) {
+    this.stored = stored;
+    this.mirror = mirror;
+  }
+
+  @Override
+  public List<Volume> list() {
+    mirror.catchUp();
+    mirror
+        .unreadable()
+        .forEach(
+            (name, reason) -> {
+              throw new CatalogException("volume '" + name + "': " + reason);
+            });
+    return mirror.volumes();
+  }
+
+  @Override
+  public void watch(VolumeListener listener) {
+    mirror.watch(listener);
+  }
+
+  @Override
+  public Creation create(VolumeSpec spec) {
+    return stored.create(spec);
+  }
+
+  @Override
+  public Optional<Volume> find(VolumeName name) {
+    return stored.find(name);
+  }
+
+  @Override
+  public Set<VolumeName> names() {
+    return stored.names();
+  }
+
+  @Override
+  public long listVersion() {
+    return stored.listVersion();
+  }
+
+  @Override
+  public Optional<Volume> change(VolumeName name, JsonNode changes) {
+    return stored.change(name, changes);
+  }
+
+  @Override
+  public Optional<Volume> delete(VolumeName name) {
+    return stored.delete(name);
+  }
+
+  @Override
+  public boolean isDeleted(VolumeId id) {
+    return stored.isDeleted(id);
+  }
+}

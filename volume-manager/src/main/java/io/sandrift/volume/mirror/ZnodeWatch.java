@@ -1,0 +1,236 @@
+package io.sandrift.volume.mirror;
+
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Znodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.imps.CuratorFrameworkState;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches trees of znodes, and has what changes in them read in batches, on the thread {@code
+ * catalog}. Safe for all threads.
+ *
+ * <p>ZooKeeper sends a client the events of all earlier changes before the answer to its sync. So
+ * after a sync only the paths heard of need reading, however large the trees are. Events are lost
+ * while the connection is down; then everything is read again.
+ */
+final class ZnodeWatch implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ZnodeWatch.class);
+  private static final Duration RETRY_AFTER = Duration.ofMillis(250);
+  private static final Duration SYNC_LIMIT = Duration.ofSeconds(10);
+
+  /** Reads on the thread, and throws {@link CatalogException} if ZooKeeper doesn't answer. */
+  interface Reader {
+    void readAll();
+
+    /** Reads znodes that were created, changed or deleted. */
+    void read(Collection<String> paths);
+
+    /** Whether changes of this znode's data come in storms, and may wait. On any thread. */
+    boolean isPaced(String path);
+
+    /** The time between two requests for paced znodes. On any thread. */
+    Duration pause();
+  }
+
+  private final CuratorFramework zookeeper;
+  private final List<String> roots;
+  private final Reader reader;
+  private final Watcher watcher = this::hear;
+  private final ScheduledExecutorService thread =
+      new ScheduledThreadPoolExecutor(
+          1,
+          task -> {
+            Thread worker = new Thread(task, "catalog");
+            worker.setDaemon(true);
+            return worker;
+          },
+          new ThreadPoolExecutor.DiscardPolicy());
+
+  /** The paths to read. Guarded by this, like the paced ones. */
+  private final Set<String> urgent = new LinkedHashSet<>();
+
+  private final Set<String> paced = new LinkedHashSet<>();
+
+  /** Whether a change may have been missed. */
+  private final AtomicBoolean isStale = new AtomicBoolean(true);
+
+  private final AtomicBoolean isRetryDue = new AtomicBoolean();
+
+  /** The session that has the watches. */
+  private volatile @Nullable ZooKeeper watching;
+
+  ZnodeWatch(CuratorFramework zookeeper, List<String> roots, Reader reader) {
+    this.zookeeper = zookeeper;
+    this.roots = roots;
+    this.reader = reader;
+  }
+
+  /**
+   * Returns when all that changed before this call has been read. The first call begins the watch.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer within the limit
+   */
+  void catchUp(Duration limit) {
+    try {
+      sync()
+          .thenRunAsync(() -> read(take(Integer.MAX_VALUE)), thread)
+          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof CatalogException explained ? explained : unavailable(e);
+    } catch (Exception e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** Runs a task on the thread, between two reads. */
+  void execute(Runnable task) {
+    thread.execute(task);
+  }
+
+  /** Has everything read again. */
+  void reload() {
+    isStale.set(true);
+    thread.execute(() -> readInBackground(0));
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    ZooKeeper session = watching;
+    if (session != null) {
+      for (String root : roots) {
+        session.removeWatches(
+            root, watcher, Watcher.WatcherType.Any, true, (code, path, context) -> {}, null);
+      }
+    }
+  }
+
+  private synchronized void hear(WatchedEvent event) {
+    String path = event.getPath();
+    if (path == null) {
+      if (event.getState() != Watcher.Event.KeeperState.SyncConnected) {
+        reload();
+      }
+    } else if (event.getType() == Watcher.Event.EventType.NodeDataChanged && reader.isPaced(path)) {
+      if (paced.add(path) && paced.size() == 1) {
+        schedulePaced();
+      }
+    } else if (urgent.add(path) && urgent.size() == 1) {
+      thread.execute(() -> readInBackground(0));
+    }
+  }
+
+  private void schedulePaced() {
+    thread.schedule(
+        () -> readInBackground(Znodes.PER_REQUEST), reader.pause().toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** All urgent paths, and the paced ones that have waited longest. */
+  private synchronized List<String> take(int mostPaced) {
+    List<String> paths = new ArrayList<>(paced.stream().limit(mostPaced).toList());
+    paths.addAll(urgent);
+    urgent.clear();
+    paths.forEach(paced::remove);
+    if (mostPaced > 0 && !paced.isEmpty()) {
+      schedulePaced();
+    }
+    return paths;
+  }
+
+  private void readInBackground(int mostPaced) {
+    try {
+      read(take(mostPaced));
+    } catch (CatalogException e) {
+      log.debug("The catalog will be read again: {}", e.getMessage());
+    }
+  }
+
+  private void read(List<String> paths) {
+    boolean isRead = false;
+    try {
+      ZooKeeper session = zookeeper.getZookeeperClient().getZooKeeper();
+      if (isStale.getAndSet(false) || session != watching) {
+        watch(session);
+        reader.readAll();
+      } else if (!paths.isEmpty()) {
+        reader.read(paths);
+      }
+      isRead = true;
+    } catch (CatalogException e) {
+      throw e;
+    } catch (Exception e) {
+      throw unavailable(e);
+    } finally {
+      if (!isRead) {
+        retryLater();
+      }
+    }
+  }
+
+  private void watch(ZooKeeper session) throws Exception {
+    for (String root : roots) {
+      session.addWatch(root, watcher, AddWatchMode.PERSISTENT_RECURSIVE);
+    }
+    watching = session;
+    // A new session may have reached a member of the ensemble that lags behind the copy.
+    sync().get(SYNC_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void retryLater() {
+    isStale.set(true);
+    if (zookeeper.getState() == CuratorFrameworkState.STARTED && !isRetryDue.getAndSet(true)) {
+      thread.schedule(
+          () -> {
+            isRetryDue.set(false);
+            readInBackground(0);
+          },
+          RETRY_AFTER.toMillis(),
+          TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Sent once; Curator would keep it for minutes while ZooKeeper is away. */
+  private CompletableFuture<Void> sync() throws Exception {
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    zookeeper
+        .getZookeeperClient()
+        .getZooKeeper()
+        .sync(
+            roots.get(0),
+            (code, path, context) -> {
+              if (Code.get(code) == Code.OK) {
+                synced.complete(null);
+              } else {
+                synced.completeExceptionally(unavailable(KeeperException.create(Code.get(code))));
+              }
+            },
+            null);
+    return synced;
+  }
+
+  private CatalogException unavailable(Exception cause) {
+    return Znodes.unavailable(roots.get(0), cause);
+  }
+}

@@ -1,0 +1,151 @@
+package io.sandrift.volume.partition;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import java.nio.CharBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * A partition map in little memory, since every server keeps all of them: about 400 bytes for 64
+ * partitions on three servers. Equal entries are stored once. Immutable.
+ */
+public final class PackedMap {
+  private final VolumeId volume;
+  private final int version;
+  private final boolean isMigrated;
+  private final boolean isReplicated;
+  private final boolean isInSync;
+  private final List<ServerId> servers;
+
+  /** How many replicas each of the servers has. */
+  private final char[] replicaCounts;
+
+  /** For each partition, the index of its entry among the distinct ones. */
+  private final char[] entryIndexes;
+
+  /** Of the distinct entries. */
+  private final long[] epochs;
+
+  /** For each distinct entry its replicas, then its set: a length, then indexes of servers. */
+  private final char[] lists;
+
+  /**
+   * @param shared gives the instance of an id that all maps use
+   */
+  PackedMap(StoredMap stored, UnaryOperator<ServerId> shared) {
+    PartitionMap map = stored.map();
+    volume = map.volume();
+    version = map.version();
+    isMigrated = stored.isById();
+    Map<PartitionEntry, Integer> distinct = new LinkedHashMap<>();
+    entryIndexes = new char[map.size()];
+    int[] uses = new int[map.size()];
+    for (int partition = 0; partition < map.size(); partition++) {
+      entryIndexes[partition] = indexIn(distinct, map.entry(partition));
+      uses[entryIndexes[partition]]++;
+    }
+    Map<ServerId, Integer> named = new LinkedHashMap<>();
+    lists = pack(distinct.keySet(), named);
+    servers = named.keySet().stream().map(shared).toList();
+    epochs = new long[distinct.size()];
+    replicaCounts = new char[servers.size()];
+    distinct.forEach(
+        (entry, index) -> {
+          epochs[index] = entry.epoch();
+          for (ServerId server : entry.replicas()) {
+            replicaCounts[indexIn(named, server)] += (char) uses[index];
+          }
+        });
+    isReplicated = distinct.keySet().stream().anyMatch(PartitionEntry::isReplicated);
+    isInSync =
+        distinct.keySet().stream()
+            .allMatch(entry -> entry.inSync().size() == entry.replicas().size());
+  }
+
+  public static PackedMap of(PartitionMap map) {
+    return new PackedMap(StoredMap.beneathName(map), UnaryOperator.identity());
+  }
+
+  /** The id of its lineage. */
+  public VolumeId volume() {
+    return volume;
+  }
+
+  public int version() {
+    return version;
+  }
+
+  /** Whether it has a znode of its own. */
+  public boolean isMigrated() {
+    return isMigrated;
+  }
+
+  /** Whether some partition has more than one replica. */
+  public boolean isReplicated() {
+    return isReplicated;
+  }
+
+  /** Whether every replica is in its partition's set. */
+  public boolean isInSync() {
+    return isInSync;
+  }
+
+  /** The servers that hold, or are to hold, some partition; each once. */
+  public List<ServerId> servers() {
+    return servers;
+  }
+
+  public int replicasAt(ServerId server) {
+    int index = servers.indexOf(server);
+    return index < 0 ? 0 : replicaCounts[index];
+  }
+
+  public PartitionMap unpack() {
+    List<PartitionEntry> distinct = distinctEntries();
+    List<PartitionEntry> entries = new ArrayList<>(entryIndexes.length);
+    for (char index : entryIndexes) {
+      entries.add(distinct.get(index));
+    }
+    return new PartitionMap(volume, version, entries);
+  }
+
+  /** Each entry once, however many partitions have it. */
+  public List<PartitionEntry> distinctEntries() {
+    CharBuffer packed = CharBuffer.wrap(lists);
+    List<PartitionEntry> entries = new ArrayList<>(epochs.length);
+    for (long epoch : epochs) {
+      entries.add(new PartitionEntry(epoch, nextList(packed), nextList(packed)));
+    }
+    return entries;
+  }
+
+  private List<ServerId> nextList(CharBuffer packed) {
+    ServerId[] list = new ServerId[packed.get()];
+    for (int i = 0; i < list.length; i++) {
+      list[i] = servers.get(packed.get());
+    }
+    return List.of(list);
+  }
+
+  private static char[] pack(Set<PartitionEntry> entries, Map<ServerId, Integer> named) {
+    StringBuilder packed = new StringBuilder();
+    for (PartitionEntry entry : entries) {
+      for (List<ServerId> list : List.of(entry.replicas(), entry.inSync())) {
+        packed.append((char) list.size());
+        list.forEach(server -> packed.append(indexIn(named, server)));
+      }
+    }
+    return packed.toString().toCharArray();
+  }
+
+  /** Gives a new element the next index. */
+  private static <T> char indexIn(Map<T, Integer> indexes, T element) {
+    Integer known = indexes.putIfAbsent(element, indexes.size());
+    return (char) (known == null ? indexes.size() - 1 : known);
+  }
+}

@@ -1,0 +1,206 @@
+package io.sandrift.volume.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.WithZooKeeper;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S11")
+class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
+  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private CatalogMirror mirror;
+
+  @BeforeEach
+  void create() {
+    heard.clear();
+    mirror = new CatalogMirror(zookeeper);
+  }
+
+  @AfterEach
+  void close() {
+    mirror.close();
+  }
+
+  @Test
+  void volumesAndMapsInBothPlacesAreLoadedInBulk() throws Exception {
+    for (int i = 0; i < 40; i++) {
+      catalog.create(VolumeSpec.of(new VolumeName("v" + i), 1 << 20));
+    }
+    Volume old = placed("old");
+    Volume recent = migrated("recent");
+    long before = requests();
+
+    mirror.start();
+
+    assertThat(requests() - before).isLessThan(20);
+    assertThat(mirror.volumes()).isEqualTo(catalog.list());
+    assertThat(mirrored(old)).isEqualTo(mapOf(old));
+    assertThat(mirrored(recent)).isEqualTo(mapOf(recent));
+    assertThat(mirror.unmigrated()).containsExactly(old);
+  }
+
+  @Test
+  void catchingUpCostsOneRequestIfNothingChanged() throws Exception {
+    migrated("db");
+    mirror.start();
+    long before = requests();
+
+    for (int i = 0; i < 10; i++) {
+      mirror.catchUp();
+    }
+
+    // The rest is for pings.
+    assertThat(requests() - before).isBetween(10L, 13L);
+  }
+
+  @Test
+  void catchingUpShowsEveryEarlierChange() {
+    Volume volume = migrated("db");
+    mirror.start();
+
+    for (int partition = 0; partition < 10; partition++) {
+      PartitionMap changed = moveToB(volume, partition);
+      mirror.catchUp();
+      assertThat(mirrored(volume)).isEqualTo(changed);
+      assertThat(mirror.replicasAt(B)).isEqualTo(partition + 1);
+    }
+  }
+
+  @Test
+  void changedMapsAreToldWithoutAsking() throws Exception {
+    List<Volume> volumes = List.of(placed("old"), migrated("recent"));
+    mirror.start();
+    mirror.watchMaps(map -> heard.add(map.unpack().toString()));
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(moveToB(volumes.get(i % 2), i).toString()).isEqualTo(heard.take());
+    }
+  }
+
+  @Test
+  void aNamesakeIsToldAsAnotherVolume() throws Exception {
+    Volume first = migrated("db");
+    listen();
+
+    try (AutoCloseable held = answersHeld()) {
+      catalog.delete(first.name());
+      catalog.create(first.spec());
+    }
+    mirror.catchUp();
+
+    assertThat(heard).containsExactly("removed db", "added db");
+    assertThat(mirror.map(first.id())).isEmpty();
+    assertThat(mirror.holders()).isEmpty();
+  }
+
+  @Test
+  void aCloneKeepsMapAndLineageWhenItsParentIsDeleted() {
+    Volume parent = migrated("db");
+    mirror.start();
+    Lineages lineages = new Lineages(zookeeper, Clock.systemUTC());
+    SnapshotName snapshot = new SnapshotName(parent.name(), "monday");
+    lineages.finish(lineages.begin(List.of(snapshot), ""));
+    Volume clone =
+        lineages.clone(snapshot, VolumeSpec.of(new VolumeName("copy"), 1 << 20)).volume();
+
+    catalog.delete(parent.name());
+    mirror.catchUp();
+
+    assertThat(mirror.volumesOf(parent.id())).containsExactly(clone);
+    assertThat(mirror.lineage(parent.id())).isEqualTo(lineages.read(parent.id()));
+    assertThat(mirrored(clone)).isEqualTo(mapOf(clone));
+  }
+
+  @Test
+  void aDamagedRecordIsNoDeletion() throws Exception {
+    Volume volume = migrated("db");
+    listen();
+
+    zookeeper.setData().forPath(ZooKeeperVolumeCatalog.path(volume.name()), new byte[] {'?'});
+    zookeeper.setData().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id()), new byte[] {'?'});
+    zookeeper.create().forPath(ZooKeeperVolumeCatalog.VOLUMES + "/No Name");
+    placed("other");
+    mirror.catchUp();
+
+    assertThat(heard).containsExactly("added other");
+    assertThat(mirror.unreadable()).containsOnlyKeys(volume.name());
+    assertThat(mirror.map(volume.id())).isPresent();
+  }
+
+  @Test
+  void aDamagedLineageIsNotTakenForAPlainOne() throws Exception {
+    Volume volume = migrated("db");
+    zookeeper
+        .create()
+        .creatingParentsIfNeeded()
+        .forPath(LineageMembers.path(volume.id()), new byte[] {'?'});
+
+    mirror.start();
+
+    assertThatThrownBy(() -> mirror.lineage(volume.id())).hasMessageContaining("can't be read");
+  }
+
+  @Test
+  void changesAreToldAcrossTheEndOfASession() throws Exception {
+    Volume volume = migrated("db");
+    try (CuratorFramework own =
+        CuratorFrameworkFactory.newClient(
+            zookeeper.getZookeeperClient().getCurrentConnectionString(), new RetryOneTime(50))) {
+      own.start();
+      mirror = new CatalogMirror(own);
+      listen();
+
+      own.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
+      catalog.grow(volume.name(), 2 << 20);
+      assertThat(heard.take()).isEqualTo("changed db");
+      catalog.delete(volume.name());
+      assertThat(heard.take()).isEqualTo("removed db");
+    }
+  }
+
+  private void listen() {
+    mirror.start();
+    mirror.watch(this);
+    mirror.catchUp();
+    heard.clear();
+  }
+
+  private PartitionMap mirrored(Volume volume) {
+    return mirror.map(volume.lineage()).orElseThrow().unpack();
+  }
+
+  @Override
+  public void added(Volume volume) {
+    heard.add("added " + volume.name());
+  }
+
+  @Override
+  public void changed(Volume before, Volume now) {
+    heard.add("changed " + now.name());
+  }
+
+  @Override
+  public void removed(Volume volume) {
+    heard.add("removed " + volume.name());
+  }
+}
