@@ -1,6 +1,8 @@
 # Sourced by the benchmarks that start servers of their own, each a process, on loopback, and need jq. Defines
 #   start ID MORE...        starts a server and waits until it serves, with its portal at any port unless MORE has --portals;
 #                           the first one, which must be "one", has ZooKeeper inside
+#   stop                    stops all servers, the last one first
+#   seed COUNT REPLICAS one ID...        stops them, and adds empty volumes vol-00001... until there are COUNT
 #   await SECONDS COMMAND   waits until the command succeeds
 #   admin, api, url SERVER VOLUME        where the first server's admin API is, and a volume through a server's portal
 #   median, column FILE N   of the numbers on standard input; of a file's column
@@ -51,6 +53,20 @@ start() {
     --access-open true "${ensemble[@]}" "${@:2}" >"$work/$1.log" 2>&1 &
   pids+=($!)
   await 90 grep -q '^  data ' "$work/$1.log"
+}
+stop() {
+  while ((${#pids[@]})); do
+    kill "${pids[-1]}" && wait "${pids[-1]}" || true
+    unset 'pids[-1]'
+  done
+}
+seed() {
+  local bench=${BASH_SOURCE[0]%/*} servers=("${@:3}") server
+  stop
+  java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m -cp "$bench/../target/sandrift/lib/*" \
+    -Dlogback.configurationFile=sandrift-logging.xml -Dsandrift.log=ERROR \
+    "$bench/SeedVolumes.java" "$1" "$2" "${servers[@]/#/$work/}"
+  for server in "${servers[@]}"; do rm "$work/$server.log"; done
 }
 told() { sed -n "s#^  $2 *\(http://\)\{0,1\}\([0-9.:]*\).*#\2#p" "$work/$1.log" | head -1; }
 admin() { told one 'admin API'; }
