@@ -169,12 +169,29 @@ public final class AccessResource implements AdminResource, VolumeAccess {
     answer(exchange, volume, () -> lists.chap(volume.id(), user, null, isTarget));
   }
 
-  private static void answer(Exchange exchange, Volume volume, Supplier<AccessList> change) {
+  private void answer(Exchange exchange, Volume volume, Supplier<AccessList> change) {
+    exchange.answer(view(volume, apply(exchange, volume, change)));
+  }
+
+  private AccessList apply(Exchange exchange, Volume volume, Supplier<AccessList> change) {
+    AccessList before = lists.of(volume.id());
     try {
-      exchange.answer(view(volume, change.get()));
+      AccessList after = change.get();
+      exchange.changed(audited(volume, before), audited(volume, after));
+      return after;
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
+  }
+
+  /**
+   * With the sealed secrets, so that a new one shows as a change. The audit log hides their values.
+   */
+  private static ObjectNode audited(Volume volume, AccessList list) {
+    ObjectNode view = view(volume, list);
+    list.chapUsers().forEach(view.putObject("secret")::put);
+    AccessList.Mutual mutual = list.mutual();
+    return mutual == null ? view : view.put("mutualSecret", mutual.sealed());
   }
 
   /**
@@ -183,12 +200,7 @@ public final class AccessResource implements AdminResource, VolumeAccess {
    */
   private void answer(
       Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {
-    AccessList list;
-    try {
-      list = change.get();
-    } catch (IllegalArgumentException e) {
-      throw new Problem(422, String.valueOf(e.getMessage()));
-    }
+    AccessList list = apply(exchange, volume, change);
     SessionSurvey survey = Settled.within(distribution.survey(), QUESTION_LIMIT);
     List<SessionInfo> remaining =
         new ArrayList<>(

@@ -191,9 +191,11 @@ public final class AdminServer implements AutoCloseable {
     try {
       exchange = new Exchange(context, entry.caller(context, route.role()), entry, route);
     } catch (Problem problem) {
+      Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
       if (route.changes()) {
-        Caller stranger = new Caller("", Role.ANYONE, context.req().getRemoteAddr());
         changes.refused(new Exchange(context, stranger, entry, route), problem);
+      } else if (problem.status() == 401 && context.header("Authorization") != null) {
+        changes.refusedToken(new Exchange(context, stranger, entry, route), problem);
       }
       throw problem;
     }

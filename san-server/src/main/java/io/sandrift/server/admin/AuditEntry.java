@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.trace.Trace;
 import io.sandrift.volume.text.Visible;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change that somebody asked for, and what came of it.
@@ -19,6 +20,7 @@ import java.time.Instant;
  * @param body the body's JSON, without secrets; empty if there was none
  * @param status the answer's HTTP status
  * @param detail why it was refused; empty if it wasn't
+ * @param changes see {@link Differences}; null if the route doesn't tell them
  */
 record AuditEntry(
     Instant at,
@@ -30,7 +32,8 @@ record AuditEntry(
     String request,
     String body,
     int status,
-    String detail) {
+    String detail,
+    @Nullable JsonNode changes) {
 
   static AuditEntry of(Instant at, String server, Exchange exchange, int status, String detail) {
     return new AuditEntry(
@@ -43,10 +46,11 @@ record AuditEntry(
         exchange.shownLine(),
         exchange.shownBody(),
         status,
-        detail);
+        detail,
+        exchange.changes());
   }
 
-  /** The same in short: without what a stranger may have made as long as a request can be. */
+  /** The same with the parts cut short whose length a stranger can choose. */
   AuditEntry shortened(String detail) {
     return new AuditEntry(
         at,
@@ -58,29 +62,27 @@ record AuditEntry(
         Exchange.shortened(request),
         body,
         status,
-        detail);
-  }
-
-  /** Whether an entry is of somebody who isn't known. A user whose role is too low is. */
-  static boolean isStrangers(JsonNode view) {
-    return view.path("user").asText().isEmpty() && view.path("status").asInt() != 403;
+        detail,
+        changes);
   }
 
   ObjectNode view() {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("at", at.toString())
-        .put("server", server)
-        .put("user", Visible.line(caller.name()))
-        .put("role", caller.role().toString())
-        .put("from", caller.address())
-        .put("trace", trace.toString())
-        .put("action", action)
-        .put("target", Visible.line(target))
-        .put("outcome", status < 400 ? "done" : status < 500 ? "refused" : "failed")
-        .put("status", status)
-        .put("request", Visible.line(request))
-        .put("body", Visible.line(body))
-        .put("detail", Visible.line(detail));
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("at", at.toString())
+            .put("server", server)
+            .put("user", Visible.line(caller.name()))
+            .put("role", caller.role().toString())
+            .put("from", caller.address())
+            .put("trace", trace.toString())
+            .put("action", action)
+            .put("target", Visible.line(target))
+            .put("outcome", status < 400 ? "done" : status < 500 ? "refused" : "failed")
+            .put("status", status)
+            .put("request", Visible.line(request))
+            .put("body", Visible.line(body))
+            .put("detail", Visible.line(detail));
+    return changes == null ? view : view.set("changes", changes);
   }
 }

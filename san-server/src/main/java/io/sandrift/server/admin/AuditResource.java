@@ -3,18 +3,22 @@ package io.sandrift.server.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.DateTimeException;
+import io.sandrift.server.audit.AuditQuery;
+import io.sandrift.server.audit.Kind;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 
 /**
- * {@code /v1/audit}: what was changed through the admin API of any server, and by whom. Each server
- * keeps its own log; whichever is asked gathers them, and says whose it doesn't have.
+ * {@code /v1/audit}: what happened in the cluster. Each server keeps its own log; whichever is
+ * asked gathers them, and says whose it doesn't have.
  */
 public final class AuditResource implements AdminResource {
 
   private static final String TOPIC = "admin.audit";
   private static final int USUAL = 100;
+  private static final int MOST = 1000;
 
   private final AuditLog log;
   private final ServerStatus status;
@@ -36,10 +40,13 @@ public final class AuditResource implements AdminResource {
   private void show(Exchange exchange) {
     AuditQuery query =
         new AuditQuery(
+            kinds(exchange),
             exchange.parameter("user").orElse(""),
             exchange.parameter("action").orElse(""),
-            since(exchange),
-            exchange.number("limit", 1, AuditLog.SHOWN, USUAL));
+            exchange.parameter("volume").orElse("").toLowerCase(Locale.ROOT),
+            exchange.time("since").orElse(Instant.EPOCH),
+            exchange.time("until").orElse(Instant.MAX),
+            exchange.number("limit", 1, MOST, USUAL));
     Gathered gathered = Gathered.ask(status, peers, TOPIC, query.encode());
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode shown = answer.putArray("entries");
@@ -52,16 +59,11 @@ public final class AuditResource implements AdminResource {
     return JsonNodeFactory.instance.arrayNode().addAll(log.newest(query));
   }
 
-  private static Instant since(Exchange exchange) {
-    String text = exchange.parameter("since").orElse("");
+  private static Set<Kind> kinds(Exchange exchange) {
     try {
-      return text.isEmpty() ? Instant.EPOCH : Instant.parse(text);
-    } catch (DateTimeException e) {
-      throw new Problem(
-          400,
-          "parameter since is '"
-              + Exchange.shortened(text)
-              + "'; expected a time such as 2026-11-27T04:00:00Z");
+      return Kind.parse(exchange.parameter("kind").orElse("change"));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(400, String.valueOf(e.getMessage()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin;
 
+import io.sandrift.server.audit.Entries;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -98,7 +99,7 @@ final class Changes {
   void refused(Exchange exchange, Problem problem) {
     String detail = String.valueOf(problem.getMessage());
     AuditEntry entry = AuditEntry.of(clock.instant(), server, exchange, problem.status(), detail);
-    if (!AuditEntry.isStrangers(entry.view())) {
+    if (!Entries.isStrangers(entry.view())) {
       audit.accept(entry);
       return;
     }
@@ -107,6 +108,17 @@ final class Changes {
       String last = "; more like it aren't written down within this minute";
       audit.accept(entry.shortened(many == MOST_STRANGERS ? detail + last : detail));
     }
+  }
+
+  /** Writes down a request to read that came with a wrong token. The audit log limits how many. */
+  void refusedToken(Exchange exchange, Problem problem) {
+    audit.accept(
+        AuditEntry.of(
+            clock.instant(),
+            server,
+            exchange,
+            problem.status(),
+            String.valueOf(problem.getMessage())));
   }
 
   private synchronized int countStranger() {

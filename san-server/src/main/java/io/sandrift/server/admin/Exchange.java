@@ -5,12 +5,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.javalin.http.Context;
+import io.sandrift.server.audit.Differences;
 import io.sandrift.server.trace.Trace;
+import io.sandrift.volume.text.Times;
+import io.sandrift.volume.text.Words;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,6 +56,7 @@ public final class Exchange {
   private @Nullable RequestBody body;
   private @Nullable Answer answered;
   private boolean isSecret;
+  private @Nullable JsonNode changes;
 
   Exchange(Context context, Caller caller, Entry entry, AdminRoutes.Route route) {
     this.context = context;
@@ -124,6 +130,17 @@ public final class Exchange {
       case "false" -> false;
       default -> throw new Problem(400, "parameter " + name + " is neither true nor false");
     };
+  }
+
+  /** A parameter that is a time, in any form of {@link Times}; in UTC unless it names a zone. */
+  public Optional<Instant> time(String name) {
+    try {
+      return parameter(name)
+          .filter(text -> !text.isEmpty())
+          .map(text -> Times.parse(text, Instant.now().atZone(ZoneOffset.UTC)));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(400, "parameter " + name + ": " + e.getMessage());
+    }
   }
 
   /** A parameter that is a whole number within limits. */
@@ -235,6 +252,15 @@ public final class Exchange {
     if (!type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {
       throw new Problem(415, "send the body as Content-Type: application/json");
     }
+  }
+
+  /** Tells the audit log what the request has changed: the fields in which two objects differ. */
+  public void changed(JsonNode before, JsonNode after) {
+    changes = Differences.between(before, after);
+  }
+
+  @Nullable JsonNode changes() {
+    return changes;
   }
 
   /** Answers 200. */
@@ -364,7 +390,7 @@ public final class Exchange {
   }
 
   static String shortened(String text) {
-    return text.length() > 60 ? text.substring(0, 60) + "..." : text;
+    return Words.shortened(text, 60);
   }
 
   private static byte[] yaml(JsonNode view) {

@@ -100,12 +100,23 @@ public final class PoliciesResource implements AdminResource {
               new PolicySpec(body.text("policy"), values),
               Link.of(body.text("link", before.link().word())));
       distribution.setPolicy(service, policy);
+      exchange.changed(audited(before), audited(policy));
       exchange.answer(view(service, policy, List.of(), List.of()));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     } catch (DistributionException e) {
       throw new Problem(503, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static ObjectNode audited(ServicePolicy policy) {
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("policy", policy.spec().policy())
+            .put("link", policy.link().word());
+    policy.spec().values().forEach(view::put);
+    return view;
   }
 
   private static String service(Exchange exchange) {

@@ -150,7 +150,13 @@ public final class RepartitionResource implements AdminResource {
 
   private void rate(Exchange exchange) {
     long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond");
+    long plan = id(exchange);
+    ObjectNode before = JsonNodeFactory.instance.objectNode();
+    repartitioner.history().stream()
+        .filter(record -> record.id() == plan)
+        .forEach(record -> before.put("bytesPerSecond", record.bytesPerSecond()));
     act(exchange, id -> repartitioner.rate(id, rate));
+    exchange.changed(before, before.objectNode().put("bytesPerSecond", rate));
   }
 
   private static void act(Exchange exchange, Function<Long, Answer> action) {

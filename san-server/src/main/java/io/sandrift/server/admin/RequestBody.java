@@ -10,12 +10,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.sandrift.server.audit.Differences;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * The fields of a request's JSON object. What is missing or of another type is a {@link Problem}
@@ -25,8 +25,6 @@ public final class RequestBody {
 
   private static final ObjectMapper JSON = strictMapper();
   private static final int SHOWN = 1000;
-  private static final Pattern SECRET =
-      Pattern.compile("secret|token|password", Pattern.CASE_INSENSITIVE);
 
   private final JsonNode node;
 
@@ -79,7 +77,8 @@ public final class RequestBody {
   /** Names the unknown field, unless a secret belongs beside it, which may stand in its place. */
   static void requireKnown(String name, Set<String> fields) {
     if (!fields.contains(name)) {
-      boolean takesSecret = fields.stream().anyMatch(field -> SECRET.matcher(field).find());
+      boolean takesSecret =
+          fields.stream().anyMatch(field -> Differences.SECRET.matcher(field).find());
       throw new Problem(
           400,
           "unknown field"
@@ -184,7 +183,7 @@ public final class RequestBody {
     copy.properties()
         .forEach(
             entry -> {
-              if (SECRET.matcher(entry.getKey()).find()) {
+              if (Differences.SECRET.matcher(entry.getKey()).find()) {
                 entry.setValue(TextNode.valueOf("(hidden)"));
               }
             });

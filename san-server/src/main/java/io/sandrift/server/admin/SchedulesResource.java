@@ -95,7 +95,16 @@ public final class SchedulesResource implements AdminResource {
   }
 
   private void change(Exchange exchange, Volume volume, UnaryOperator<Timetable> change) {
-    exchange.answer(view(List.of(schedules.change(volume, change))));
+    Timetable before = schedules.of(volume);
+    Timetable after = schedules.change(volume, change);
+    exchange.changed(audited(before), audited(after));
+    exchange.answer(view(List.of(after)));
+  }
+
+  private static ObjectNode audited(Timetable timetable) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    timetable.schedules().forEach(each -> view.put(each.every() + ".keep", each.keep()));
+    return view;
   }
 
   private Volume volume(Exchange exchange) {

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.volume.catalog.LiveProperties;
@@ -155,6 +156,8 @@ public final class VolumesResource implements AdminResource {
       admission.admitChange(before, after);
       requireOldestToLower(before, after.live());
       volume = catalog.change(name, body.object()).orElseThrow(() -> missing(name));
+      exchange.changed(
+          VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
@@ -220,6 +223,9 @@ public final class VolumesResource implements AdminResource {
       requireNoSnapshots(volume);
     }
     catalog.delete(name);
+    exchange.changed(
+        VolumeProperties.write(volume.spec()).retain("sizeBytes"),
+        JsonNodeFactory.instance.objectNode());
     access.forget(volume.id());
     served.awaitGone(volume.id(), SETTLE_LIMIT);
     exchange.done();

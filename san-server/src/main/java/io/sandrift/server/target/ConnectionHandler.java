@@ -167,6 +167,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
               environment.who(),
               ctx.channel().remoteAddress(),
               failed.reason());
+      environment.tellRefusal(server.refusals(), failed.reason());
       writeAndClose(ctx, failed.response());
     } else if (step instanceof LoginStep.Redirected redirected) {
       line()
@@ -488,6 +489,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             environment.who(),
             ctx.channel().remoteAddress(),
             reason);
+    environment.tellRefusal(server.refusals(), reason);
     writeAndClose(ctx, completed.refused(status, reason).response());
   }
 

@@ -9,6 +9,7 @@ import io.sandrift.server.portal.PortalGroup;
 import io.sandrift.server.trace.Trace;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,15 @@ final class PortalEnvironment implements LoginEnvironment {
       client = distribution.client(from);
     }
     return client;
+  }
+
+  /** Tells who was refused, as far as the connection has said so. */
+  void tellRefusal(RefusalListener listener, String reason) {
+    listener.refused(
+        client(),
+        asked == null ? "" : asked.initiatorName().value(),
+        asked == null ? "" : Objects.toString(asked.targetName(), ""),
+        reason);
   }
 
   /** Who wants to log in to what, for the log; empty until the connection has said so. */

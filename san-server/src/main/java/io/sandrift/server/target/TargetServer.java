@@ -93,6 +93,7 @@ public final class TargetServer implements AutoCloseable {
   private volatile TargetGuard guard = TargetGuard.NONE;
   private volatile Predicate<InetAddress> proxies = address -> false;
   private volatile Consumer<String> onColdReset = target -> {};
+  private volatile RefusalListener refusals = (client, initiator, target, reason) -> {};
 
   private final SessionOwner owner =
       new SessionOwner() {
@@ -213,6 +214,15 @@ public final class TargetServer implements AutoCloseable {
    */
   public void tellOfColdResets(Consumer<String> listener) {
     onColdReset = listener;
+  }
+
+  /** Tells of each login that is refused from now on. */
+  public void tellOfRefusals(RefusalListener listener) {
+    refusals = listener;
+  }
+
+  RefusalListener refusals() {
+    return refusals;
   }
 
   /** From now on these targets, and no others, tell initiators to log in again later. */

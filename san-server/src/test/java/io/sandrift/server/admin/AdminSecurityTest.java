@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.arrival.ArrivalLimits;
+import io.sandrift.server.audit.AuditQuery;
+import io.sandrift.server.audit.AuditTrail;
+import io.sandrift.server.audit.Kind;
 import io.sandrift.server.trace.Trace;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -45,7 +48,7 @@ class AdminSecurityTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String FIRST = "a-token-that-the-settings-give";
-  private static final AuditQuery LAST = new AuditQuery("", "", Instant.EPOCH, 1);
+  private static final AuditQuery LAST = AuditQuery.newest(1, Kind.CHANGE);
   private static final Instant NOW = Instant.parse("2026-11-21T00:00:00Z");
 
   @TempDir private Path directory;
@@ -300,7 +303,7 @@ class AdminSecurityTest {
       assertThat(answer).startsWith("HTTP/1.1 421");
     }
     assertThat(pokes).hasValue(0);
-    assertThat(audit.newest(new AuditQuery("", "", Instant.EPOCH, 10)))
+    assertThat(audit.newest(AuditQuery.newest(10, Kind.CHANGE)))
         .extracting(entry -> entry.path("status").asInt())
         .containsExactly(421);
   }
@@ -386,7 +389,7 @@ class AdminSecurityTest {
     }
     try (var files = Files.list(directory.resolve("small"))) {
       assertThat(files.toList())
-          .hasSize(AuditLog.FILES)
+          .hasSize(AuditTrail.FILES)
           .allSatisfy(
               file ->
                   assertThat(Files.getPosixFilePermissions(file))
@@ -406,7 +409,7 @@ class AdminSecurityTest {
     for (int i = 0; i < 3 * Changes.MOST_STRANGERS; i++) {
       send("POST", "/poke?" + "x".repeat(4000), null, "{}");
     }
-    List<JsonNode> entries = audit.newest(new AuditQuery("", "", Instant.EPOCH, 1000));
+    List<JsonNode> entries = audit.newest(AuditQuery.newest(1000, Kind.CHANGE));
     assertThat(entries)
         .hasSize(Changes.MOST_STRANGERS)
         .allSatisfy(entry -> assertThat(entry.toString()).hasSizeLessThan(1000));
@@ -418,12 +421,12 @@ class AdminSecurityTest {
     Path place = directory.resolve("strangers");
     AuditLog small = new AuditLog(place, 200);
     small.record(entry("ann", "POST /ann", 200));
-    for (int i = 0; i <= AuditLog.SHOWN; i++) {
+    for (int i = 0; i <= 1000; i++) {
       small.record(entry("", "POST /" + i, 401));
     }
     for (AuditLog log : List.of(small, new AuditLog(place, 200))) {
       for (int limit : new int[] {1, 10, 1000}) {
-        assertThat(log.newest(new AuditQuery("", "", Instant.EPOCH, limit)))
+        assertThat(log.newest(AuditQuery.newest(limit, Kind.CHANGE)))
             .extracting(each -> each.path("request").asText())
             .contains("POST /ann")
             .hasSizeLessThanOrEqualTo(1 + limit / AuditQuery.ONE_STRANGER_OF);
@@ -473,7 +476,8 @@ class AdminSecurityTest {
         request,
         "",
         status,
-        "");
+        "",
+        null);
   }
 
   private HttpResponse<String> poke(String token, String key, String body) throws Exception {

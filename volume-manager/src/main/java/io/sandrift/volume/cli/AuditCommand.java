@@ -3,33 +3,39 @@ package io.sandrift.volume.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
-/** {@code sandrift audit}: who changed what. */
+/** {@code sandrift audit}: what happened. */
 @Command(
     name = "audit",
     description = {
-      "Show what was changed through any server's admin API, and by whom; the newest first.",
+      "Show what happened, the newest first: changes and who made them, refused logins, lost servers, alerts.",
       "",
-      "Refused changes are shown too. Each server keeps its last 1000 changes for this, and more in"
-          + " audit/audit.jsonl in its data directory."
+      "Changes and logins are kept by the server that was asked, in audit/ in its data directory. Every server keeps the servers' and alerts' history."
     },
     footer = {
       "  sandrift audit",
       "  sandrift audit --user ann --since 2h",
+      "  sandrift audit --since yesterday --until today --volume db",
+      "  sandrift audit --kind server,alert --since 'last week'",
       "  sandrift audit --action DELETE --limit 20 -o json"
     })
 public final class AuditCommand implements Runnable {
 
-  private static final Pattern AGO = Pattern.compile("([0-9]{1,6})([smhd])");
+  @Option(
+      names = "--kind",
+      paramLabel = "KIND",
+      split = ",",
+      description = "Only these: change, login, server, alert.")
+  private List<String> kinds = new ArrayList<>();
+
+  @Option(names = "--volume", paramLabel = "NAME", description = "Only what concerns this volume.")
+  private String volume = "";
 
   @Option(
       names = "--user",
@@ -45,12 +51,7 @@ public final class AuditCommand implements Runnable {
       description = "Only what has this in its action, such as drain, or DELETE.")
   private String action = "";
 
-  @Option(
-      names = "--since",
-      paramLabel = "TIME",
-      defaultValue = "",
-      description = "Nothing older: 30m, 2h, 7d, or a time such as 2026-11-27T04:00:00Z.")
-  private String since = "";
+  @Mixin private PeriodOptions period = new PeriodOptions();
 
   @Option(
       names = "--limit",
@@ -64,61 +65,59 @@ public final class AuditCommand implements Runnable {
   @Override
   public void run() {
     JsonNode audit =
-        shared
-            .connect()
-            .get(
-                "/v1/audit?limit="
-                    + limit
-                    + parameter("user", user)
-                    + parameter("action", action)
-                    + parameter("since", since()));
+        ask(
+            "/v1/audit?limit="
+                + limit
+                + parameter("user", user)
+                + parameter("action", action)
+                + parameter("volume", volume)
+                + period.parameters());
     shared.print(audit, () -> table(audit));
+    if (shared.format() == OutputFormat.table && audit.path("entries").size() == limit) {
+      shared.err().println("There may be more; raise --limit, or go back with --until.");
+    }
     Silent.tell(audit, shared.err());
   }
 
-  private String since() {
-    Matcher ago = AGO.matcher(since);
-    if (ago.matches()) {
-      long count = Long.parseLong(ago.group(1));
-      Duration before =
-          switch (ago.group(2)) {
-            case "s" -> Duration.ofSeconds(count);
-            case "m" -> Duration.ofMinutes(count);
-            case "h" -> Duration.ofHours(count);
-            default -> Duration.ofDays(count);
-          };
-      return Instant.now().minus(before).toString();
-    }
+  private JsonNode ask(String path) {
+    AdminClient server = shared.connect();
     try {
-      return since.isEmpty() ? "" : Instant.parse(since).toString();
-    } catch (DateTimeException e) {
-      throw new ParameterException(
-          shared.command().commandLine(),
-          "--since '" + since + "' is neither like 30m, 2h or 7d nor like 2026-11-27T04:00:00Z",
-          e);
+      return server.get(
+          path + parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)));
+    } catch (CommandFailure e) {
+      if (kinds.isEmpty() && String.valueOf(e.getMessage()).contains("unknown parameter 'kind'")) {
+        // An older server, which knows changes only.
+        return server.get(path);
+      }
+      throw e;
     }
   }
 
-  private static String parameter(String name, String value) {
+  static String parameter(String name, String value) {
     return value.isEmpty()
         ? ""
         : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
   private static TextTable table(JsonNode audit) {
-    TextTable table =
-        TextTable.headed("AT", "USER", "FROM", "SERVER", "OUTCOME", "REQUEST", "TRACE", "WHY");
+    TextTable table = TextTable.headed("AT", "USER", "FROM", "SERVER", "OUTCOME", "TRACE", "WHAT");
     for (JsonNode entry : audit.path("entries")) {
       table.row(
-          entry.path("at").asText(),
-          entry.path("user").asText().isEmpty() ? "-" : entry.path("user").asText(),
-          entry.path("from").asText(),
-          entry.path("server").asText(),
-          entry.path("outcome").asText(),
-          entry.path("request").asText(),
-          entry.path("trace").asText(),
-          entry.path("detail").asText());
+          PeriodOptions.shown(Instant.parse(entry.path("at").asText())),
+          cell(entry, "user"),
+          cell(entry, "from"),
+          cell(entry, "server"),
+          entry.has("id") ? "-" : cell(entry, "outcome"),
+          cell(entry, "trace"),
+          entry
+              .path("summary")
+              .asText(entry.path("request").asText() + " " + entry.path("detail").asText()));
     }
     return table;
+  }
+
+  private static String cell(JsonNode entry, String field) {
+    String text = entry.path(field).asText();
+    return text.isEmpty() ? "-" : text;
   }
 }

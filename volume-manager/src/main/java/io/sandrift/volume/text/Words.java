@@ -62,4 +62,9 @@ public final class Words {
     }
     return joined.toString();
   }
+
+  /** The text, cut to that many characters and three dots if it is longer. */
+  public static String shortened(String text, int most) {
+    return text.length() > most ? text.substring(0, most) + "..." : text;
+  }
 }
