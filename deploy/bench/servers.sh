@@ -5,6 +5,7 @@
 #   seed COUNT REPLICAS one ID...        stops them, and adds empty volumes vol-00001... until there are COUNT
 #   await SECONDS COMMAND   waits until the command succeeds
 #   admin, api, url SERVER VOLUME        where the first server's admin API is, and a volume through a server's portal
+#   create_volumes COUNT    creates the volumes v1, v2, ... of 1 GiB each; needs curl
 #   median, column FILE N   of the numbers on standard input; of a file's column
 # and ends all servers, and leaves nothing behind, when the script ends. Wants $sandrift and $directory.
 
@@ -72,6 +73,13 @@ told() { sed -n "s#^  $2 *\(http://\)\{0,1\}\([0-9.:]*\).*#\2#p" "$work/$1.log" 
 admin() { told one 'admin API'; }
 api() { echo "http://$(admin)"; }
 url() { echo "iscsi://$(told "$1" portals)/iqn.2026-11.io.sandrift:$2/0"; }
+
+create_volumes() {
+  local number
+  for number in $(seq "$1"); do
+    curl -fsS -o /dev/null -H 'Content-Type: application/json' -d "{\"name\":\"v$number\",\"sizeBytes\":1073741824}" "$(api)/v1/volumes"
+  done
+}
 
 median() { sort -n | awk '{v[NR]=$1} END {print NR % 2 ? v[(NR+1)/2] : (v[NR/2]+v[NR/2+1])/2}'; }
 column() { cut -d' ' -f"$2" "$1" | median; }
