@@ -157,7 +157,9 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** A session was sent to a server; replaces what was expected of it before. */
   public synchronized void expect(Expected session) {
     expected.remove(session.session());
-    if (expected.size() >= MAX_EXPECTED) {
+    if (session.pressure() == 0) {
+// Only sessions that a sample has listed add any. So a storm of logins isn't summed in each view.
+return; } if (expected.size() >= MAX_EXPECTED) {
       Iterator<String> oldest = expected.keySet().iterator();
       oldest.next();
       oldest.remove();
@@ -170,7 +172,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     expected.remove(session);
   }
 
-  /** The sessions that are under way now, those that were sent first before others. */
+  /** The sessions that are under way now and add pressure, oldest first. */
   public synchronized List<Expected> expected() {
     Instant now = clock.instant();
     expected.values().removeIf(session -> !session.expires().isAfter(now));

@@ -6,7 +6,7 @@ import java.util.Map;
 /** Bounds what others can make this server remember. */
 final class Bounded {
 
-  private static final int MOST = 20_000;
+  static final int MOST = 20_000;
 
   private Bounded() {}
 

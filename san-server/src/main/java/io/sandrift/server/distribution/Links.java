@@ -28,16 +28,16 @@ final class Links {
   private final DistributionLimits limits;
   private final Clock clock;
 
-  /** Who was redirected, and hasn't been heard of since, by session. */
-  private final Map<String, Redirected> redirected = Bounded.map();
+  /** Where sessions were redirected to that haven't arrived yet. */
+  private final Expiring<ServerId> redirected;
 
-  /** Initiators that were redirected and came back, and until when that is remembered. */
-  private final Map<String, Instant> unwilling = Bounded.map();
+  /** Initiators that were redirected and came back, with the server that they were sent to. */
+  private final Expiring<ServerId> unwilling;
 
   /** Whose connections are carried, by session. */
   private final Map<String, Relayed> relayed = Bounded.map();
 
-  private record Redirected(ServerId to, Instant at) {}
+  
 
   private static final class Relayed {
     private final String initiator;
@@ -56,7 +56,7 @@ final class Links {
     this.surroundings = surroundings;
     this.tasks = tasks;
     this.limits = limits;
-    this.clock = clock;
+    this.clock = clock; this.redirected = new Expiring<>(clock); this.unwilling = new Expiring<>(clock);
   }
 
   /**
@@ -67,23 +67,21 @@ final class Links {
    */
   LoginRoute link(Wire.Who who, Link kind, ServerId to, TargetAddress address, boolean isDrained) {
     Instant now = clock.instant();
-    redirected.values().removeIf(each -> each.at().plus(limits.arrival()).isBefore(now));
-    unwilling.values().removeIf(until -> until.isBefore(now));
     Link link = kind == Link.RELAY && isDrained ? Link.AUTO : kind;
-    Redirected before = redirected.get(who.session());
-    if (before != null && surroundings.isAlive(before.to())) {
+    ServerId before = redirected.get(who.session());
+    if (before != null && surroundings.isAlive(before)) {
       // It was told, and is here again: it doesn't follow, or can't.
       who.tracing()
           .on(LOG.atInfo())
-          .log("{} did not follow to {}; it is relayed from now on", who.initiator(), before.to());
-      unwilling.put(who.initiator(), now.plus(DISTRUST));
+          .log("{} did not follow to {}; it is relayed from now on", who.initiator(), before);
+      unwilling.put(who.initiator(), before, now.plus(DISTRUST));
     }
-    if (link == Link.RELAY || (link == Link.AUTO && unwilling.containsKey(who.initiator()))) {
+    if (link == Link.RELAY || (link == Link.AUTO && unwilling.contains(who.initiator()))) {
       redirected.remove(who.session());
       return relay(who, to, address);
     }
     if (link == Link.AUTO) {
-      redirected.put(who.session(), new Redirected(to, now));
+      redirected.put(who.session(), to, now.plus(limits.arrival()));
     }
     return new LoginRoute.Redirect(address, who.tracing());
   }
@@ -110,7 +108,7 @@ final class Links {
     Instant now = clock.instant();
     relayed.forEach(
         (session, relay) -> {
-          if (!unwilling.containsKey(relay.initiator) && !now.isBefore(relay.endsBy)) {
+          if (!unwilling.contains(relay.initiator) && !now.isBefore(relay.endsBy)) {
             relay.endsBy = now.plus(limits.logout()).plus(limits.arrival());
             ask.accept(relay.to, session);
           }

@@ -1,5 +1,7 @@
 package io.sandrift.server.distribution;
 
+import java.util.stream.Stream;
+import java.util.LinkedHashMap;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.session.Session;
 import io.sandrift.server.session.SessionIdentity;
@@ -27,14 +29,14 @@ final class ServedSessions {
   }
 
   private final ServerId self;
-  private final Map<String, Served> sessions = new HashMap<>();
+  private final Map<String, Served> sessions = new LinkedHashMap<>();
 
   ServedSessions(ServerId self) {
     this.self = self;
   }
 
   void add(Served served) {
-    sessions.put(served.id(), served);
+    sessions.remove(served.id()); sessions.put(served.id(), served);
   }
 
   /** Whether it was here; one that another of the same nexus has taken the place of wasn't. */
@@ -62,14 +64,7 @@ final class ServedSessions {
    * @param movingTo where a session is being moved to, or null
    */
   List<SessionInfo> list(String id, Function<String, @Nullable ServerId> movingTo) {
-    List<SessionInfo> list = new ArrayList<>();
-    for (Served each : sessions.values()) {
-      if (id.isEmpty() || each.id().equals(id)) {
-        list.add(info(each, movingTo.apply(each.id())));
-      }
-    }
-    list.sort(Comparator.comparingLong(SessionInfo::sinceMillis));
-    return list;
+    Stream<Served> wanted = id.isEmpty() ? sessions.values().stream() : Stream.ofNullable(sessions.get(id)); return wanted.map(each -> info(each, movingTo.apply(each.id()))).toList();
   }
 
   private SessionInfo info(Served each, @Nullable ServerId movingTo) {

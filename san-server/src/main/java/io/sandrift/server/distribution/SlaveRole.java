@@ -128,7 +128,7 @@ final class SlaveRole {
     String sample =
         surroundings
             .ownSample()
-            .map(own -> SampleJson.encode(own, Surroundings.MAX_SAMPLE_BYTES))
+            .map(own -> SampleJson.encode(own.totals(), Surroundings.MAX_SAMPLE_BYTES))
             .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
             .orElse("");
     Wire.Select question =

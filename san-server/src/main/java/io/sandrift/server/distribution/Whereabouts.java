@@ -22,13 +22,10 @@ final class Whereabouts {
   private final Predicate<String> isServedHere;
   private final Clock clock;
 
-  private final Map<String, Held> reservations = Bounded.map();
-  private final Map<String, OnTheWay> onTheWay = Bounded.map();
+  private final Expiring<Wire.Reservation> reservations; private final Expiring<Wire.Moving> onTheWay;
   private final Map<String, ServerId> servers = Bounded.map();
 
-  private record Held(Wire.Reservation reservation, Instant expires) {}
-
-  private record OnTheWay(Wire.Moving moving, Instant expires) {}
+  
 
   /**
    * @param isServedHere of a session's id
@@ -36,47 +33,40 @@ final class Whereabouts {
   Whereabouts(Mesh mesh, Predicate<String> isServedHere, Clock clock) {
     this.mesh = mesh;
     this.isServedHere = isServedHere;
-    this.clock = clock;
+    this.clock = clock; this.reservations = new Expiring<>(clock); this.onTheWay = new Expiring<>(clock);
   }
 
   /** Keeps a place here. */
   void expect(Wire.Reservation reservation, Instant expires) {
-    reservations.put(reservation.who().session(), new Held(reservation, expires));
+    reservations.put(reservation.who().session(), client(reservation.who()), reservation, expires);
   }
 
   boolean isExpected(String session) {
-    return reservations.containsKey(session);
+    return reservations.contains(session);
   }
 
   /** Takes the place that was kept, and says by which decision; null when there was none. */
   @Nullable Assignment take(String session) {
-    Held held = reservations.remove(session);
-    return held == null ? null : held.reservation().decision();
+    Wire.Reservation held = reservations.remove(session); return held == null ? null : held.decision();
   }
 
   /** A session is about to move. */
   void moving(Wire.Moving news) {
     onTheWay.put(
-        news.who().session(), new OnTheWay(news, clock.instant().plusMillis(news.validMillis())));
+        news.who().session(), client(news.who()), news, clock.instant().plusMillis(news.validMillis()));
   }
 
   /** The same client, with the trace of the decision or the move that leads it here. */
   Wire.Who traced(Wire.Who who) {
-    Held held = reservations.get(who.session());
-    OnTheWay move = onTheWay.get(who.session());
-    Wire.Who led = who;
-    if (held != null) {
-      led = held.reservation().who();
-    } else if (move != null) {
-      led = move.moving().who();
+    Wire.Reservation held = reservations.get(who.session()); Wire.Moving move = onTheWay.get(who.session()); Wire.Who led = who; if (held != null) { led = held.who(); } else if (move != null) { led = move.who();
     }
     return new Wire.Who(who.session(), who.initiator(), who.isid(), who.target(), led.trace());
   }
 
   /** Where a session is on its way to, or null. */
   @Nullable ServerId destination(String session) {
-    OnTheWay move = onTheWay.get(session);
-    return move == null ? null : new ServerId(move.moving().to());
+    Wire.Moving move = onTheWay.get(session);
+    return move == null ? null : new ServerId(move.to());
   }
 
   /** A session doesn't go where it was to. */
@@ -87,8 +77,7 @@ final class Whereabouts {
   /** A session is at a server; gives the move that has ended by it, or null. */
   Wire.@Nullable Moving arrived(String session, ServerId at) {
     servers.put(session, at);
-    OnTheWay move = onTheWay.remove(session);
-    return move == null ? null : move.moving();
+    return onTheWay.remove(session);
   }
 
   /** A session isn't there any more. */
@@ -101,50 +90,25 @@ final class Whereabouts {
    * and comes with an ISID that nobody knows, goes on with the session that left.
    */
   CompletableFuture<Wire.Who> recognise(Wire.Who who) {
-    expire();
     String id = who.session();
-    if (reservations.containsKey(id) || onTheWay.containsKey(id) || servers.containsKey(id)) {
-      return CompletableFuture.completedFuture(who);
-    }
-    for (Held held : reservations.values()) {
-      Wire.Who other = held.reservation().who();
-      if (isSameClient(other, who) && isNewName(other, id)) {
-        return CompletableFuture.completedFuture(renamed(who, other));
-      }
-    }
-    for (OnTheWay move : onTheWay.values()) {
-      Wire.Who other = move.moving().who();
-      if (isSameClient(other, who)) {
-        return mesh.ask(
-                new ServerId(move.moving().from()),
-                Wire.LEFT,
-                new Wire.Which(other.session(), 1),
-                Wire.Done.class,
-                LEFT_LIMIT)
-            .thenApply(left -> left.ok() ? renamed(who, other) : who)
-            // A source that doesn't answer serves nobody.
-            .exceptionally(failure -> renamed(who, other));
-      }
-    }
-    return CompletableFuture.completedFuture(who);
-  }
+if (reservations.contains(id) || onTheWay.contains(id) || servers.containsKey(id)) { return CompletableFuture.completedFuture(who); }
+return reservations.inGroup(client(who)).map(Wire.Reservation::who).filter(reserved -> !isServedHere.test(reserved.session())).findFirst()
+ .map(reserved -> CompletableFuture.completedFuture(renamed(who, reserved)))
+ .or(() -> onTheWay.inGroup(client(who)).findFirst().map(move -> renamedIfLeft(who, move)))
+ .orElseGet(() -> CompletableFuture.completedFuture(who)); }
 
-  /** Whether a reservation is waiting for a session that left, and not for one that is new. */
-  private boolean isNewName(Wire.Who reserved, String id) {
-    return !reserved.session().equals(id) && !isServedHere.test(reserved.session());
-  }
+private CompletableFuture<Wire.Who> renamedIfLeft(Wire.Who who, Wire.Moving move) {
+ return mesh.ask(new ServerId(move.from()), Wire.LEFT, new Wire.Which(move.who().session(), 1), Wire.Done.class, LEFT_LIMIT)
+ .thenApply(left -> left.ok() ? renamed(who, move.who()) : who)
+ // A source that doesn't answer serves nobody.
+ .exceptionally(failure -> renamed(who, move.who())); }
 
-  private static boolean isSameClient(Wire.Who one, Wire.Who other) {
-    return one.initiator().equals(other.initiator()) && one.target().equals(other.target());
-  }
+/** What stays the same when an initiator draws a new ISID. */
+private static String client(Wire.Who who) { return who.initiator() + " " + who.target(); }
 
   private static Wire.Who renamed(Wire.Who who, Wire.Who earlier) {
     return new Wire.Who(earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
   }
 
-  private void expire() {
-    Instant now = clock.instant();
-    reservations.values().removeIf(held -> held.expires().isBefore(now));
-    onTheWay.values().removeIf(move -> move.expires().isBefore(now));
-  }
+  
 }

@@ -1,5 +1,9 @@
 package io.sandrift.server.hosting;
 
+import java.util.Set;
+import java.util.HashSet;
+import org.jspecify.annotations.Nullable;
+import org.apache.curator.framework.recipes.cache.ChildData;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.ServerId;
@@ -9,6 +13,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import io.sandrift.load.membership.Membership;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +33,9 @@ import org.apache.curator.framework.api.CuratorEvent;
  * newer ones. So before a new nexus begins, the volume's logins at silent servers are revoked and
  * shut out. Whoever still used one logs in again.
  *
+ * <p>That reads every login of the volume. Where there are many, they are read only if the cluster's members have changed, a
+ * server is silent, or the last reading is a minute old; otherwise it is enough that all servers answer.
+ *
  * <p>Safe for all threads; nothing here blocks.
  */
 public final class AbandonedLogins {
@@ -36,7 +44,29 @@ public final class AbandonedLogins {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(7);
 
-  private final CuratorFramework zookeeper;
+  /** Up to so many logins are read for each new one. */
+static final int FEW = 16;
+
+private static final Duration READING_VALID = Duration.ofMinutes(1);
+
+private record TargetId(VolumeId lineage, NexusScope scope) {}
+
+/**
+ * What is kept of a reading of all logins.
+ *
+ * @param membersChange ZooKeeper's number of the last change of members before it
+ * @param places where the target can have logins as long as the members stay the same
+ */
+private record Reading(long membersChange, Set<LoginPlace> places) {}
+
+/** A target with many logins. */
+private static final class Crowd {
+ private final SharedLoginCheck check = new SharedLoginCheck();
+ private volatile @Nullable Reading reading;
+}
+
+private final Map<TargetId, Crowd> crowds = new ConcurrentHashMap<>();
+private final CuratorFramework zookeeper;
   private final PeerCalls peers;
   private final LostLogins lost;
 
@@ -63,37 +93,57 @@ public final class AbandonedLogins {
     if (volume.map().entries().stream().noneMatch(PartitionEntry::isReplicated)) {
       return completedFuture(null);
     }
-    return LoginZnodes.ask(zookeeper.getChildren(), NexusEpochZnodes.path(volume.volume().id()))
-        .thenCompose(
-            list ->
-                list.getStat() == null || list.getChildren().contains(NexusEpochZnodes.name(nexus))
-                    ? completedFuture(null)
-                    : end(volume, NexusScope.ofName(nexus), list))
-        .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-  }
+    VolumeId lineage = volume.volume().id();
+CompletableFuture<CuratorEvent> own = LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage, nexus));
+return LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage))
+ .thenCompose(parent -> own.thenCompose(known -> parent.getStat() == null || known.getStat() != null ? completedFuture(null) : end(volume, NexusScope.ofName(nexus), parent.getStat().getNumChildren())))
+ .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS); }
 
-  private CompletableFuture<Void> end(HostedVolume volume, NexusScope scope, CuratorEvent list) {
-    Map<LoginPlace, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
-    return CompletableFuture.allOf(
-            list.getChildren().stream()
-                .filter(scope::contains)
-                .map(name -> LoginZnodes.ask(zookeeper.getData(), list.getPath() + "/" + name))
-                .map(read -> read.thenCompose(login -> revokeIfSilent(login, areLost)))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            revoked ->
-                shutOut(
-                    volume,
-                    areLost.keySet().stream()
-                        .filter(place -> Objects.requireNonNull(areLost.get(place)).join())
-                        .toList()));
-  }
+private CompletableFuture<Void> end(HostedVolume volume, NexusScope scope, int logins) {
+ if (logins <= FEW) { return readAndEnd(volume, scope, new ConcurrentHashMap<>()); }
+ Crowd crowd = crowds.computeIfAbsent(new TargetId(volume.volume().id(), scope), this::newCrowd);
+ return crowd.check.join(() -> LoginZnodes.ask(zookeeper.getChildren(), Membership.SERVERS)
+   .thenCompose(members -> endInCrowd(volume, scope, crowd, members)).orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)); }
 
-  private CompletableFuture<Void> revokeIfSilent(
-      CuratorEvent login, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
-    if (login.getStat() == null) {
-      return completedFuture(null);
-    }
+private Crowd newCrowd(TargetId target) {
+ CompletableFuture.delayedExecutor(READING_VALID.toMillis(), TimeUnit.MILLISECONDS, Runnable::run).execute(() -> crowds.remove(target));
+ return new Crowd(); }
+
+private CompletableFuture<Void> endInCrowd(HostedVolume volume, NexusScope scope, Crowd crowd, CuratorEvent members) {
+ Map<LoginPlace, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
+ if (members.getStat() == null) { return readAndEnd(volume, scope, areLost); }
+ long membersChange = members.getStat().getPzxid();
+ return holds(crowd.reading, membersChange, areLost).thenCompose(holds -> {
+   if (holds) { return completedFuture(null); }
+   crowd.reading = null;
+   return readAndEnd(volume, scope, areLost).thenRun(() -> {
+     Set<LoginPlace> places = new HashSet<>(places(areLost, false));
+     members.getChildren().forEach(id -> places.add(new LoginPlace(new ServerId(id), false)));
+     crowd.reading = new Reading(membersChange, places);
+   }); }); }
+
+/** Whether no login can be at a silent server. */
+private CompletableFuture<Boolean> holds(@Nullable Reading reading, long membersChange, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+ if (reading == null || reading.membersChange() != membersChange) { return completedFuture(false); }
+ return CompletableFuture.allOf(reading.places().stream().map(place -> isLost(place, areLost)).toArray(CompletableFuture<?>[]::new))
+  .thenApply(answered -> places(areLost, true).isEmpty()); }
+
+/** @param areLost the answers so far, so that each server is asked once */
+private CompletableFuture<Void> readAndEnd(HostedVolume volume, NexusScope scope, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+ return LoginZnodes.ofTarget(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope)
+  .thenCompose(logins -> CompletableFuture.allOf(logins.stream().map(login -> revokeIfSilent(login, areLost)).toArray(CompletableFuture<?>[]::new)))
+  .thenCompose(revoked -> shutOut(volume, places(areLost, true))); }
+
+private CompletableFuture<Boolean> isLost(LoginPlace place, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+ return areLost.computeIfAbsent(place, asked -> lost.isLost(asked).exceptionally(silent -> true)); }
+
+/** Those that are lost, or those that aren't; all answers are in. */
+private static List<LoginPlace> places(Map<LoginPlace, CompletableFuture<Boolean>> areLost, boolean isLost) {
+ return areLost.entrySet().stream().filter(answer -> answer.getValue().join() == isLost).map(Map.Entry::getKey).toList(); }
+
+private CompletableFuture<Void> revokeIfSilent(
+      ChildData login, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+    
     LoginPlace place = LoginPlace.decode(login.getData());
     if (NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
       return completedFuture(null);
@@ -105,9 +155,7 @@ public final class AbandonedLogins {
               zookeeper.delete().withVersion(login.getStat().getVersion()), login.getPath())
           .handle((deleted, failure) -> null);
     }
-    return areLost
-        .computeIfAbsent(place, asked -> lost.isLost(asked).exceptionally(silent -> true))
-        .thenCompose(
+    return isLost(place, areLost).thenCompose(
             isLost -> isLost && !place.isLost() ? lost.revoke(login) : completedFuture(null));
   }
 

@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting;
 
+import java.util.List;
+import org.apache.curator.framework.recipes.cache.ChildData;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.ServerId;
@@ -91,8 +93,7 @@ public final class LostLogins {
       @Override
       public CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers) {
         return LoginZnodes.ask(zookeeper.sync(), parent)
-            .thenCompose(synced -> LoginZnodes.ask(zookeeper.getChildren(), parent))
-            .thenCompose(list -> revokeAll(list, scope, servers));
+            .thenCompose(synced -> LoginZnodes.ofTarget(zookeeper, parent, scope)).thenCompose(logins -> revokeAll(logins, servers));
       }
 
       @Override
@@ -108,34 +109,19 @@ public final class LostLogins {
         .thenCompose(volume.owned()::admitOnly);
   }
 
-  private CompletableFuture<Void> revokeAll(
-      CuratorEvent list, NexusScope scope, Set<ServerId> spared) {
-    if (list.getStat() == null) {
-      return completedFuture(null);
-    }
-    return CompletableFuture.allOf(
-        list.getChildren().stream()
-            .filter(scope::contains)
-            .map(name -> LoginZnodes.ask(zookeeper.getData(), list.getPath() + "/" + name))
-            .map(
-                read ->
-                    read.thenCompose(
-                        found -> stays(found, spared) ? completedFuture(null) : revoke(found)))
+  private CompletableFuture<Void> revokeAll(List<ChildData> logins, Set<ServerId> spared) { return CompletableFuture.allOf(logins.stream().filter(login -> !stays(login, spared)).map(this::revoke)
             .toArray(CompletableFuture<?>[]::new));
   }
 
   /** A server's own way to the volume stays, too: nobody would log it in again. */
-  private static boolean stays(CuratorEvent login, Set<ServerId> spared) {
-    if (login.getStat() == null) {
-      return true;
-    }
+  private static boolean stays(ChildData login, Set<ServerId> spared) {
     LoginPlace place = LoginPlace.decode(login.getData());
     return place.isLost()
         || spared.contains(place.server())
         || NexusEpochZnodes.isOwnWay(login.getPath(), place.server());
   }
 
-  CompletableFuture<Void> revoke(CuratorEvent login) {
+  CompletableFuture<Void> revoke(ChildData login) {
     CompletableFuture<Void> revoked = new CompletableFuture<>();
     try {
       zookeeper

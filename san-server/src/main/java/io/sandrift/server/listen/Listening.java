@@ -27,7 +27,8 @@ public record Listening(
     WriteBufferWaterMark sendMarks,
     Consumer<SocketChannel> accept) {
 
-  private static final int BACKLOG = 1024;
+  /** Room for a storm of hosts. Linux lowers it to {@code net.core.somaxconn}. */
+private static final int BACKLOG = 16_384;
 
   /**
    * Begins to listen. Blocks until it does.

@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import java.lang.management.ManagementFactory;
 import io.netty.util.NetUtil;
 import io.sandrift.iscsi.text.ParameterProposal;
 import io.sandrift.iscsi.text.TargetAddress;
@@ -16,6 +17,7 @@ import io.sandrift.server.target.PresentedTargets;
 import io.sandrift.server.target.TargetLimits;
 import io.sandrift.server.target.TargetServer;
 import java.io.IOException;
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -75,8 +77,7 @@ final class TargetPortals implements AutoCloseable {
 
   /** How many sessions there are, discovery aside. */
   int sessions() {
-    return (int)
-        server.listSessions().stream().filter(session -> !session.identity().isDiscovery()).count();
+    return server.sessionCount();
   }
 
   /**
@@ -150,14 +151,8 @@ final class TargetPortals implements AutoCloseable {
   }
 
   private static TargetLimits targetLimits(NodeSettings settings) {
-    return new TargetLimits(
-        settings.get(ServerSettings.LIMIT_CONNECTIONS),
-        settings.get(ServerSettings.LIMIT_SESSIONS),
-        settings.get(ServerSettings.LIMIT_DISCOVERIES),
-        settings.get(ServerSettings.LIMIT_DISCOVERY_TIME),
-        settings.get(ServerSettings.LIMIT_LOGINS),
-        settings.get(ServerSettings.LIMIT_LOGIN_TIMEOUT),
-        DataInFlight.limit(settings.get(ServerSettings.LIMIT_BYTES_IN_FLIGHT)));
+    TargetLimits wanted = new TargetLimits(settings.get(ServerSettings.LIMIT_CONNECTIONS), settings.get(ServerSettings.LIMIT_SESSIONS), settings.get(ServerSettings.LIMIT_DISCOVERIES), settings.get(ServerSettings.LIMIT_DISCOVERY_TIME), settings.get(ServerSettings.LIMIT_LOGINS), settings.get(ServerSettings.LIMIT_LOGIN_TIMEOUT), DataInFlight.limit(settings.get(ServerSettings.LIMIT_BYTES_IN_FLIGHT)));
+return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system && system.getMaxFileDescriptorCount() > 0 ? wanted.withinOpenFiles(system.getMaxFileDescriptorCount()) : wanted;
   }
 
   private static SessionLimits sessionLimits(NodeSettings settings) {

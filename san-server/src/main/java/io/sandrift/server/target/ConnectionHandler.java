@@ -47,7 +47,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
-  private enum Phase {
+  /** Initiators send less text than this in a whole login. */
+private static final int USUAL_TEXT_BYTES = 2048;
+
+private enum Phase {
     LOGIN,
     DECISION,
     ADMISSION,
@@ -66,6 +69,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   /** Among the unfinished logins. */
   private final Lobby.Guest place;
+
+/** Among those with long texts, once it has sent that much. */
+private Lobby.@Nullable Guest longPlace;
+
+private int textBytes;
 
   private @Nullable ScheduledFuture<?> loginTimer;
   private @Nullable ScheduledFuture<?> aliveTimer;
@@ -148,7 +156,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void login(ChannelHandlerContext ctx, LoginRequest request) {
-    place.attend();
+    place.attend(); textBytes += request.data().readableBytes();
+if (textBytes > USUAL_TEXT_BYTES && longPlace == null && ctx.channel().isOpen()) { longPlace = server.longLogins().enter(environment.client(), () -> evictAsLong(ctx)); }
     InetAddress from = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
     if (!environment.client().equals(from)) {
       server.carriedBy(from);
@@ -156,7 +165,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     take(ctx, login.receive(request));
   }
 
-  private void take(ChannelHandlerContext ctx, LoginStep step) {
+  /** From any thread. */
+private static void evictAsLong(ChannelHandlerContext ctx) {
+ LOG.info("connection from {} is closed: too many unfinished logins have long texts", ctx.channel().remoteAddress());
+ ctx.close(); }
+
+private void take(ChannelHandlerContext ctx, LoginStep step) {
     if (step instanceof LoginStep.Continue more) {
       place.answered();
       write(ctx, more.response());
@@ -198,8 +212,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     if (lookup instanceof TargetLookup.Relayed relayed) {
       ctx.channel().closeFuture().addListener(closed -> relayed.ended().run());
     }
-    if (phase != Phase.DECISION) {
-      request.release();
+    if (phase != Phase.DECISION || !ctx.channel().isOpen()) { request.release();
       return;
     }
     if (lookup instanceof TargetLookup.Relayed relayed && waiting.isWhole()) {
@@ -303,7 +316,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       begin(ctx, completed, identity, null, null);
       return;
     }
-    // After the look for an earlier session, as who takes its place needs no other.
+    // Only now: a login that reinstates a session needs no further place.
     if (!server.sessions().hasPlace(environment.client())) {
       refuseAsTooMany(ctx, completed);
       return;
@@ -352,9 +365,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       LoginStep.Completed completed,
       SessionIdentity identity,
       Target target) {
-    target
+    server.opening().submit(ctx.channel(), () -> target
         .opening()
-        .open(identity.nexusId(), environment.trace(), ctx.channel().eventLoop(), () -> fenced(ctx))
+        .open(identity.nexusId(), environment.trace(), ctx.channel().eventLoop(), () -> fenced(ctx)))
         .whenCompleteAsync(
             (opened, failure) -> opened(ctx, completed, identity, target, opened, failure),
             ctx.executor());
@@ -367,9 +380,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       Target target,
       @Nullable OpenedNexus opened,
       @Nullable Throwable failure) {
-    if (phase != Phase.ADMISSION) {
-      completed.response().release();
-      if (opened != null) {
+    if (phase != Phase.ADMISSION || !ctx.channel().isOpen()) { completed.response().release(); if (opened != null) {
         opened.release().run();
       }
     } else if (opened == null) {
@@ -446,7 +457,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Who wants to know the targets needs little time, and none of the places of who uses them. */
+  /** Discovery sessions are short, and have places of their own. */
   private void limitDiscovery(ChannelHandlerContext ctx, Session discovery) {
     Lobby.Guest among =
         server
@@ -526,7 +537,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       loginTimer.cancel(false);
       loginTimer = null;
     }
-    place.leave();
+    place.leave(); if (longPlace != null) { longPlace.leave(); }
   }
 
   private void write(ChannelHandlerContext ctx, TargetPdu pdu) {

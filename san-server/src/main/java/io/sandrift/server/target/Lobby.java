@@ -1,70 +1,81 @@
 package io.sandrift.server.target;
 
-import java.net.InetAddress;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.TreeSet;
+import java.net.InetAddress;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-
+import java.util.function.Predicate;
+import java.util.NavigableSet;
+import java.util.function.IntSupplier;
 /**
- * A limited number of places for connections that are to stay a moment only: until they have logged
- * in, or found the targets. Safe for all threads.
+ * A limited number of places for short-lived connections: unfinished logins, or discovery sessions. Safe for all threads.
  *
- * <p>When all places are taken, somebody makes way for who comes: of the address that has the most
- * places, the one that has been silent longest. So whoever holds places without using them loses
- * them to those who want in, and an address that takes many loses its own.
+ * <p>When all places are taken, a new connection evicts an old one: of the address with the most places, the one that
+ * has been silent longest. A connection that waits for this server is never evicted.
  */
 final class Lobby {
 
-  private final int limit;
+  private final IntSupplier limit;
   private final Predicate<InetAddress> isShared;
+  private final Map<InetAddress, Party> parties = new HashMap<>();
 
-  /** Those who were silent longest come first. */
-  private final Set<Guest> guests = new LinkedHashSet<>();
+  /** The parties that have silent guests; the first loses one next. */
+  private final NavigableSet<Party> evictable = new TreeSet<>(
+      Comparator.comparingInt(Party::weight).reversed().thenComparingLong(party -> party.silentLongest().silentSince));
 
-  /**
-   * @param isShared whether many clients have that address, so that each counts by himself
-   */
-  Lobby(int limit, Predicate<InetAddress> isShared) {
+  private int size;
+  private long sequence;
+
+  /** @param isShared whether many clients have that address, so that their number doesn't count */
+  Lobby(int limit, Predicate<InetAddress> isShared) { this(() -> limit, isShared); }
+
+  /** @param limit asked at each arrival */
+  Lobby(IntSupplier limit, Predicate<InetAddress> isShared) {
     this.limit = limit;
     this.isShared = isShared;
   }
 
-  /** Somebody who has a place. */
+  private enum State { OUTSIDE, SILENT, WAITING }
+
+  /** The guests of one address. */
+  private static final class Party {
+    private final Set<Guest> silent = new LinkedHashSet<>();
+    private int size;
+    private boolean isShared;
+
+    int weight() { return isShared ? 0 : size; }
+
+    Guest silentLongest() { return silent.iterator().next(); }
+  }
+
+  /** A connection that has a place. */
   final class Guest {
-
     private final InetAddress address;
-    private final Runnable dismissal;
-    private boolean isAttendedTo;
+    private final Runnable eviction;
+    private State state = State.OUTSIDE;
+    private long silentSince;
 
-    private Guest(InetAddress address, Runnable dismissal) {
+    private Guest(InetAddress address, Runnable eviction) {
       this.address = address;
-      this.dismissal = dismissal;
+      this.eviction = eviction;
     }
 
-    /** He has said something, and waits for us. */
-    void attend() {
-      synchronized (Lobby.this) {
-        isAttendedTo = true;
-      }
-    }
+    /** It has sent a request, and waits for the answer. */
+    void attend() { become(State.WAITING); }
 
-    /** He has his answer, and may go on. */
-    void answered() {
-      synchronized (Lobby.this) {
-        isAttendedTo = false;
-        if (guests.remove(this)) {
-          guests.add(this);
-        }
-      }
-    }
+    /** It has its answer, and is silent from now on. */
+    void answered() { become(State.SILENT); }
 
     /** Gives the place back. May be called twice. */
-    void leave() {
+    void leave() { become(State.OUTSIDE); }
+
+    private void become(State next) {
       synchronized (Lobby.this) {
-        guests.remove(this);
+        if (state != State.OUTSIDE) { transition(this, next); }
       }
     }
   }
@@ -72,42 +83,40 @@ final class Lobby {
   /**
    * Takes a place.
    *
-   * @param dismissal called on the thread of who comes instead
-   * @return null if all places are taken by those who wait for us
+   * @param eviction called on the thread of the connection that takes the place over
+   * @return null if all places are taken by connections that wait for this server
    */
-  @Nullable Guest enter(InetAddress address, Runnable dismissal) {
-    Guest dismissed = null;
-    Guest guest = new Guest(address, dismissal);
+  @Nullable Guest enter(InetAddress address, Runnable eviction) {
+    Guest evicted = null;
+    Guest guest = new Guest(address, eviction);
+    int places = limit.getAsInt();
     synchronized (this) {
-      if (guests.size() >= limit) {
-        dismissed = mostDispensable();
-        if (dismissed == null) {
-          return null;
-        }
-        guests.remove(dismissed);
+      if (size >= places) {
+        if (evictable.isEmpty()) { return null; }
+        evicted = evictable.first().silentLongest();
+        evicted.leave();
       }
-      guests.add(guest);
+      transition(guest, State.SILENT);
     }
-    if (dismissed != null) {
-      dismissed.dismissal.run();
-    }
+    if (evicted != null) { evicted.eviction.run(); }
     return guest;
   }
 
-  private @Nullable Guest mostDispensable() {
-    Map<InetAddress, Integer> counts = new HashMap<>();
-    for (Guest guest : guests) {
-      counts.merge(guest.address, isShared.test(guest.address) ? 0 : 1, Integer::sum);
+  private void transition(Guest guest, State next) {
+    Party party = parties.computeIfAbsent(guest.address, address -> new Party());
+    // Taken out while its sort key changes.
+    if (!party.silent.isEmpty()) { evictable.remove(party); }
+    int growth = (guest.state == State.OUTSIDE ? 1 : 0) - (next == State.OUTSIDE ? 1 : 0);
+    size += growth;
+    party.size += growth;
+    party.isShared = isShared.test(guest.address);
+    party.silent.remove(guest);
+    guest.state = next;
+    if (next == State.SILENT) {
+      guest.silentSince = ++sequence;
+      party.silent.add(guest);
     }
-    Guest found = null;
-    int most = -1;
-    for (Guest guest : guests) {
-      int count = counts.getOrDefault(guest.address, 0);
-      if (!guest.isAttendedTo && count > most) {
-        found = guest;
-        most = count;
-      }
-    }
-    return found;
+    if (party.size == 0) { parties.remove(guest.address); }
+    else if (!party.silent.isEmpty()) { evictable.add(party); }
   }
 }

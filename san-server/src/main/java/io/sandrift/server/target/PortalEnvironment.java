@@ -1,5 +1,6 @@
 package io.sandrift.server.target;
 
+import io.netty.channel.Channel;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.server.login.Authentication;
 import io.sandrift.server.login.LoginEnvironment;
@@ -28,7 +29,7 @@ final class PortalEnvironment implements LoginEnvironment {
   private final TargetAddress reached;
   private final boolean isGroupPortal;
   private final int portalGroup;
-  private final Executor loop;
+  private final Channel channel; private final LoginQueue routing;
   private volatile @Nullable String sessionId;
   private @Nullable InetAddress client;
   private @Nullable LoginQuery asked;
@@ -48,8 +49,7 @@ final class PortalEnvironment implements LoginEnvironment {
       TargetAddress reached,
       boolean isGroupPortal,
       int portalGroup,
-      Executor loop) {
-    this.loop = loop;
+      Channel channel, LoginQueue routing) { this.channel = channel; this.routing = routing;
     this.isGroupPortal = isGroupPortal;
     this.portalGroup = portalGroup;
     this.reached = reached;
@@ -70,7 +70,7 @@ final class PortalEnvironment implements LoginEnvironment {
       return lookup(query, name);
     }
     return new TargetLookup.Undecided(
-        directory.search(name).thenComposeAsync(searched -> decision(lookup(query, name)), loop));
+        directory.search(name).thenComposeAsync(searched -> decision(lookup(query, name)), channel.eventLoop()));
   }
 
   private static CompletableFuture<TargetLookup> decision(TargetLookup lookup) {
@@ -96,9 +96,9 @@ final class PortalEnvironment implements LoginEnvironment {
       return found(query, target);
     }
     CompletableFuture<LoginRoute> decision =
-        isGroupPortal
+        routing.submit(channel, () -> isGroupPortal
             ? distribution.redirect(query, target, reached)
-            : distribution.route(query, target, reached);
+            : distribution.route(query, target, reached));
     // Also when the decision is there at once: a connection can be carried on from one point only.
     return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
   }

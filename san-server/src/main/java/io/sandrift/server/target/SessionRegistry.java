@@ -1,5 +1,7 @@
 package io.sandrift.server.target;
 
+import io.sandrift.server.scsi.task.NexusId;
+import java.util.LinkedHashMap;
 import io.sandrift.server.session.Session;
 import io.sandrift.server.session.SessionIdentity;
 import java.net.InetAddress;
@@ -15,7 +17,10 @@ final class SessionRegistry {
 
   private static final int LAST_TSIH = 0xffff;
 
-  private final Map<Integer, Session> sessions = new HashMap<>();
+  private final Map<Integer, Session> sessions = new LinkedHashMap<>();
+
+  /** All but discovery sessions, by the target's name. */
+  private final Map<String, Map<NexusId, Session>> byTarget = new HashMap<>();
 
   /** Where the initiators are that have places. */
   private final Map<Integer, InetAddress> clients = new HashMap<>();
@@ -61,7 +66,7 @@ final class SessionRegistry {
       if (!places.take(client)) {
         return false;
       }
-      clients.put(tsih, client);
+      clients.put(tsih, client); byTarget.computeIfAbsent(session.identity().targetName(), name -> new HashMap<>()).put(session.identity().nexusId(), session);
     }
     sessions.put(tsih, session);
     return true;
@@ -72,20 +77,16 @@ final class SessionRegistry {
     if (sessions.remove(tsih, session)) {
       InetAddress client = clients.remove(tsih);
       if (client != null) {
-        places.leave(client);
+        places.leave(client); byTarget.computeIfPresent(session.identity().targetName(), (name, ofTarget) -> { ofTarget.remove(session.identity().nexusId()); return ofTarget.isEmpty() ? null : ofTarget; });
       }
     }
   }
 
   /** The session that a login with this identity takes the place of (clause 6.3.5). */
   synchronized @Nullable Session reinstatedBy(SessionIdentity identity) {
-    for (Session session : sessions.values()) {
-      if (session.identity().isReinstatedBy(identity)) {
-        return session;
-      }
-    }
-    return null;
-  }
+    return byTarget.getOrDefault(identity.targetName(), Map.of()).get(identity.nexusId()); }
+
+  synchronized List<Session> ofTarget(String name) { return List.copyOf(byTarget.getOrDefault(name, Map.of()).values()); }
 
   synchronized @Nullable Session find(int tsih) {
     return sessions.get(tsih);
@@ -93,12 +94,12 @@ final class SessionRegistry {
 
   /** All sessions, oldest first. */
   synchronized List<Session> list() {
-    List<Session> all = new ArrayList<>(sessions.values());
-    all.sort(Comparator.comparingLong(Session::sinceMillis));
-    return all;
+    return List.copyOf(sessions.values());
   }
 
   synchronized int size() {
     return sessions.size();
   }
+
+synchronized int sizeWithoutDiscovery() { return clients.size(); }
 }

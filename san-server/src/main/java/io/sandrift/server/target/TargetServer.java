@@ -68,7 +68,13 @@ public final class TargetServer implements AutoCloseable {
   private static final WriteBufferWaterMark SEND_MARKS =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
-  private final PresentedTargets directory;
+  /** How many logins are routed at a time, and how many open their nexus. */
+private static final int LOGINS_IN_A_STEP = 128;
+
+/** How many unfinished logins may hold unusually long texts; bounds their memory. */
+private static final int LONG_LOGINS = 512;
+
+private final PresentedTargets directory;
   private final TargetLimits limits;
   private final SessionLimits sessionLimits;
   private final LoginSettings loginSettings;
@@ -82,7 +88,10 @@ public final class TargetServer implements AutoCloseable {
   private volatile CommandMeter meter = CommandMeter.NONE;
   private final AddressPlaces connections;
   private final Lobby logins;
-  private final Lobby discoveries;
+  private final Lobby longLogins = new Lobby(LONG_LOGINS, this::isShared);
+private final Lobby discoveries;
+private final LoginQueue routing = new LoginQueue(LOGINS_IN_A_STEP);
+private final LoginQueue opening = new LoginQueue(LOGINS_IN_A_STEP);
 
   /** Addresses of servers that have carried clients here. */
   private final Set<InetAddress> relays = ConcurrentHashMap.newKeySet();
@@ -130,7 +139,7 @@ public final class TargetServer implements AutoCloseable {
     this.sessionLimits = sessionLimits;
     this.loginSettings = loginSettings;
     this.connections = new AddressPlaces(limits.connections(), this::isShared);
-    this.logins = new Lobby(limits.unfinishedLogins(), this::isShared);
+    this.logins = new Lobby(this::placesForLogins, this::isShared);
     this.discoveries = new Lobby(limits.discoveries(), this::isShared);
     this.sessions = new SessionRegistry(new AddressPlaces(limits.sessions(), this::isShared));
     this.dataInFlight = new DataInFlight(limits.bytesInFlight());
@@ -235,14 +244,16 @@ public final class TargetServer implements AutoCloseable {
     return sessions.list();
   }
 
+/** How many sessions there are, discovery aside. */
+public int sessionCount() { return sessions.sizeWithoutDiscovery(); }
+
   /**
    * Ends all sessions of a target, such as one that is being deleted; completes when none of their
    * I/O is under way.
    */
   public CompletableFuture<Void> dropSessions(String targetName, String reason) {
     return CompletableFuture.allOf(
-        sessions.list().stream()
-            .filter(session -> targetName.equals(session.identity().targetName()))
+        sessions.ofTarget(targetName).stream()
             .map(session -> session.dropWithNotice(reason))
             .toArray(CompletableFuture[]::new));
   }
@@ -314,7 +325,15 @@ public final class TargetServer implements AutoCloseable {
     relays.add(relay);
   }
 
-  /** Places for discovery sessions. */
+  private int placesForLogins() { return limits.unfinishedLoginsBeside(sessions.size()); }
+
+/** Places for unfinished logins with long texts. */
+Lobby longLogins() { return longLogins; }
+
+/** Where logins wait to open their nexus. */
+LoginQueue opening() { return opening; }
+
+/** Places for discovery sessions. */
   Lobby discoveries() {
     return discoveries;
   }
@@ -394,7 +413,8 @@ public final class TargetServer implements AutoCloseable {
     InetAddress from = channel.remoteAddress().getAddress();
     if (isClosing || !connections.take(from)) {
       LOG.warn(
-          "connection from {} is closed: {} connections are the limit, and no address may have all",
+          "connection from {} is closed: {} connections are the limit, and no address may have all;"
+ + " raise limits.connections and the limit of open files",
           channel.remoteAddress(),
           limits.connections());
       channel.close();
@@ -406,9 +426,7 @@ public final class TargetServer implements AutoCloseable {
       LOG.warn(
           "connection from {} is closed: {} unfinished logins are the limit",
           channel.remoteAddress(),
-          limits.unfinishedLogins());
-      channel.close();
-      return;
+          placesForLogins()); channel.close(); return;
     }
     PduDecoder decoder = new PduDecoder(PduDecoder.Sender.INITIATOR, LOGIN_SEGMENT_BYTES);
     channel.config().setRecvByteBufAllocator(new PduReceiveAllocator(decoder, RECEIVE_BYTES));
@@ -420,8 +438,7 @@ public final class TargetServer implements AutoCloseable {
             channel.remoteAddress(),
             openPortals.reached(channel.parent().localAddress(), channel.localAddress()),
             openPortals.isGroup(channel.localAddress()),
-            portalGroup,
-            channel.eventLoop());
+            portalGroup, channel, routing);
     LoginPhase login = new LoginPhase(environment, loginSettings);
     ConnectionHandler handler = new ConnectionHandler(this, decoder, login, environment, place);
     channel.closeFuture().addListener(closed -> handler.leaveLogin());
@@ -434,7 +451,7 @@ public final class TargetServer implements AutoCloseable {
         "connection from {} is closed: it was silent, and others want to log in; {} unfinished"
             + " logins are the limit",
         channel.remoteAddress(),
-        limits.unfinishedLogins());
+        placesForLogins());
     channel.close();
   }
 }
