@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Thousands of hosts on one thread; run by {@code logins}. Each has its own name and loopback address. It logs in in two
- * stages, follows redirections, and counts as served once it has read a block. After a failure it tries again in a second.
+ * Thousands of hosts on one thread; run by {@code logins}. Each has its own name and loopback
+ * address. It logs in in two stages, follows redirections, and counts as served once it has read a
+ * block. After a failure it tries again in a second.
  */
 public final class LoginBench {
 
@@ -42,7 +43,17 @@ public final class LoginBench {
   private static final int TO_OPERATIONAL = 0x81;
   private static final int TO_FULL_FEATURE = 0x87;
   private static final byte READ_10 = 0x28;
-  private static final String PARAMETERS = String.join("\0", "HeaderDigest=None", "DataDigest=None", "InitialR2T=No", "ImmediateData=Yes", "MaxBurstLength=262144", "FirstBurstLength=65536", "MaxRecvDataSegmentLength=262144", "");
+  private static final String PARAMETERS =
+      String.join(
+          "\0",
+          "HeaderDigest=None",
+          "DataDigest=None",
+          "InitialR2T=No",
+          "ImmediateData=Yes",
+          "MaxBurstLength=262144",
+          "FirstBurstLength=65536",
+          "MaxRecvDataSegmentLength=262144",
+          "");
 
   private final Selector selector = Selector.open();
   private final Queue<Host> retries = new ArrayDeque<>();
@@ -57,7 +68,11 @@ public final class LoginBench {
   private LoginBench(String[] arguments) throws IOException {
     portal = address(arguments[0]);
     volumes = Integer.parseInt(arguments[2]);
-    servers = Arrays.stream(arguments).skip(3).map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow()).toList();
+    servers =
+        Arrays.stream(arguments)
+            .skip(3)
+            .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+            .toList();
   }
 
   /** PORTAL HOSTS VOLUMES SERVERS_PID... */
@@ -66,18 +81,26 @@ public final class LoginBench {
   }
 
   private boolean run(int count) throws IOException {
-    System.out.println("\n| What | Hosts | Time | A second | Servers' processor time each | Failed tries |");
+    System.out.println(
+        "\n| What | Hosts | Time | A second | Servers' processor time each | Failed tries |");
     System.out.println("|---|---|---|---|---|---|");
     List<Host> staying = hosts(count, true);
     double first = row("storm at new servers", staying, count);
-    for (Host host : staying) { host.socket.close(); }
+    for (Host host : staying) {
+      host.socket.close();
+    }
     double second = row("all lose their connections and return", staying, count);
     // Lets the compiler finish, which would count against the first row.
     serve(hosts(count, false), VISITORS_AT_ONCE);
     for (int sessions : new int[] {count, count / 10, Math.min(10, count / 10)}) {
-      for (Host host : staying.subList(sessions, count)) { host.socket.close(); }
+      for (Host host : staying.subList(sessions, count)) {
+        host.socket.close();
+      }
       serve(hosts(count / 10, false), VISITORS_AT_ONCE);
-      row("login, read and logout beside " + sessions + " sessions", hosts(count / 2, false), VISITORS_AT_ONCE);
+      row(
+          "login, read and logout beside " + sessions + " sessions",
+          hosts(count / 2, false),
+          VISITORS_AT_ONCE);
     }
     System.out.println("\nLast failure: " + lastFailure);
     return Math.max(first, second) <= GOAL_SECONDS;
@@ -93,7 +116,14 @@ public final class LoginBench {
     long began = System.nanoTime();
     serve(hosts, atOnce);
     double seconds = (System.nanoTime() - began) / 1e9;
-    System.out.printf("| %s | %d | %.1f s | %.0f | %d us | %d |%n", what, hosts.size(), seconds, hosts.size() / seconds, (processorMicros() - usedBefore) / hosts.size(), failures);
+    System.out.printf(
+        "| %s | %d | %.1f s | %.0f | %d us | %d |%n",
+        what,
+        hosts.size(),
+        seconds,
+        hosts.size() / seconds,
+        (processorMicros() - usedBefore) / hosts.size(),
+        failures);
     return seconds;
   }
 
@@ -102,17 +132,27 @@ public final class LoginBench {
     selector.selectNow(key -> {}); // Completes the closing of sockets.
     Iterator<Host> next = hosts.iterator();
     while (next.hasNext() || underWay > 0) {
-      for (; underWay < atOnce && next.hasNext(); underWay++) { next.next().connect(portal); }
-      while (!retries.isEmpty() && System.nanoTime() - retries.peek().failedNanos > RETRY_NANOS) { retries.remove().connect(portal); }
+      for (; underWay < atOnce && next.hasNext(); underWay++) {
+        next.next().connect(portal);
+      }
+      while (!retries.isEmpty() && System.nanoTime() - retries.peek().failedNanos > RETRY_NANOS) {
+        retries.remove().connect(portal);
+      }
       selector.select(100);
-      for (SelectionKey key : selector.selectedKeys()) { ((Host) key.attachment()).ready(key); }
+      for (SelectionKey key : selector.selectedKeys()) {
+        ((Host) key.attachment()).ready(key);
+      }
       selector.selectedKeys().clear();
-      if (System.nanoTime() - deadline > 0) { throw new IOException(underWay + " hosts aren't served; last failure: " + lastFailure); }
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException(underWay + " hosts aren't served; last failure: " + lastFailure);
+      }
     }
   }
 
   private long processorMicros() {
-    return servers.stream().mapToLong(server -> server.info().totalCpuDuration().orElseThrow().toNanos() / 1000).sum();
+    return servers.stream()
+        .mapToLong(server -> server.info().totalCpuDuration().orElseThrow().toNanos() / 1000)
+        .sum();
   }
 
   private static InetSocketAddress address(String text) {
@@ -130,14 +170,18 @@ public final class LoginBench {
     private boolean isServed;
     private long failedNanos;
 
-    Host(int number, boolean stays) { this.number = number; this.stays = stays; }
+    Host(int number, boolean stays) {
+      this.number = number;
+      this.stays = stays;
+    }
 
     void connect(InetSocketAddress to) throws IOException {
       isServed = false;
       expStatSn = 0;
       received.clear();
       socket = SocketChannel.open().setOption(StandardSocketOptions.TCP_NODELAY, true);
-      socket.bind(new InetSocketAddress("127.1." + number / 250 % 250 + "." + (1 + number % 250), 0));
+      socket.bind(
+          new InetSocketAddress("127.1." + number / 250 % 250 + "." + (1 + number % 250), 0));
       socket.configureBlocking(false);
       socket.connect(to);
       socket.register(selector, SelectionKey.OP_CONNECT | SelectionKey.OP_WRITE, this);
@@ -145,10 +189,19 @@ public final class LoginBench {
 
     void ready(SelectionKey key) throws IOException {
       try {
-        if (key.isReadable()) { receive(); }
-        else if (socket.finishConnect()) {
+        if (key.isReadable()) {
+          receive();
+        } else if (socket.finishConnect()) {
           key.interestOps(SelectionKey.OP_READ);
-          login(TO_OPERATIONAL, String.join("\0", "InitiatorName=iqn.2026-11.io.sandrift.bench:host-" + number, "TargetName=iqn.2026-11.io.sandrift:v" + (1 + number % volumes), "SessionType=Normal", "AuthMethod=None", ""));
+          login(
+              TO_OPERATIONAL,
+              String.join(
+                  "\0",
+                  "InitiatorName=iqn.2026-11.io.sandrift.bench:host-" + number,
+                  "TargetName=iqn.2026-11.io.sandrift:v" + (1 + number % volumes),
+                  "SessionType=Normal",
+                  "AuthMethod=None",
+                  ""));
         }
       } catch (IOException e) {
         socket.close();
@@ -161,7 +214,9 @@ public final class LoginBench {
     }
 
     private void receive() throws IOException {
-      if (socket.read(received) < 0) { throw new IOException("the server closed the connection"); }
+      if (socket.read(received) < 0) {
+        throw new IOException("the server closed the connection");
+      }
       while (received.position() >= pduBytes(received.getInt(4))) {
         byte[] pdu = new byte[pduBytes(received.getInt(4))];
         received.flip().get(pdu).compact();
@@ -179,9 +234,17 @@ public final class LoginBench {
         case LOGIN_RESPONSE -> continueLogin(pdu);
         case RESPONSE -> read(); // A unit attention, or BUSY.
         case DATA_IN -> {
-          if (stays) { isServed = true; underWay--; } else { socket.write(request(LOGOUT, FINAL, "")); }
+          if (stays) {
+            isServed = true;
+            underWay--;
+          } else {
+            socket.write(request(LOGOUT, FINAL, ""));
+          }
         }
-        case LOGOUT_RESPONSE -> { socket.close(); underWay--; }
+        case LOGOUT_RESPONSE -> {
+          socket.close();
+          underWay--;
+        }
         default -> throw new IOException("opcode 0x%02x".formatted(pdu.get(0)));
       }
     }
@@ -191,9 +254,13 @@ public final class LoginBench {
       if (status >> 8 == 1) {
         socket.close();
         connect(address(new String(response.array(), US_ASCII).split("TargetAddress=")[1]));
-      } else if (status != 0) { throw new IOException("login status 0x%04x".formatted(status)); }
-      else if (response.get(1) == (byte) TO_OPERATIONAL) { login(TO_FULL_FEATURE, PARAMETERS); }
-      else { read(); }
+      } else if (status != 0) {
+        throw new IOException("login status 0x%04x".formatted(status));
+      } else if (response.get(1) == (byte) TO_OPERATIONAL) {
+        login(TO_FULL_FEATURE, PARAMETERS);
+      } else {
+        read();
+      }
     }
 
     private void login(int stages, String text) throws IOException {
@@ -201,15 +268,23 @@ public final class LoginBench {
     }
 
     private void read() throws IOException {
-      socket.write(request(COMMAND, SIMPLE_READ, "").putInt(20, 4096).put(32, READ_10).put(40, (byte) 1));
+      socket.write(
+          request(COMMAND, SIMPLE_READ, "").putInt(20, 4096).put(32, READ_10).put(40, (byte) 1));
       cmdSn++;
     }
 
     private ByteBuffer request(int opcode, int flags, String text) {
-      return ByteBuffer.allocate(pduBytes(text.length())).put(0, (byte) opcode).put(1, (byte) flags).putInt(4, text.length())
-          .putInt(24, cmdSn).putInt(28, expStatSn).put(HEADER_BYTES, text.getBytes(US_ASCII));
+      return ByteBuffer.allocate(pduBytes(text.length()))
+          .put(0, (byte) opcode)
+          .put(1, (byte) flags)
+          .putInt(4, text.length())
+          .putInt(24, cmdSn)
+          .putInt(28, expStatSn)
+          .put(HEADER_BYTES, text.getBytes(US_ASCII));
     }
 
-    private static int pduBytes(int dataBytes) { return HEADER_BYTES + (dataBytes + 3) / 4 * 4; }
+    private static int pduBytes(int dataBytes) {
+      return HEADER_BYTES + (dataBytes + 3) / 4 * 4;
+    }
   }
 }

@@ -75,6 +75,32 @@ public record Sample(
     return readBytesPerSecond + writtenBytesPerSecond;
   }
 
-/** The server's own figures, without resources and clients. */
-public Sample totals() { return new Sample(server, sequence, takenAt, window, sessions, inFlight, knee, readsPerSecond, writesPerSecond, readBytesPerSecond, writtenBytesPerSecond, latencyP50Micros, latencyP99Micros, unloadedP99Micros, cpu, network, dirtyBytes, flushMillis, storeStalled, gcPause, usedBytes, capacityBytes, List.of(), List.of()); }
+  /** The server's own figures, without resources and clients. */
+  public Sample totals() {
+    return new Sample(
+        server,
+        sequence,
+        takenAt,
+        window,
+        sessions,
+        inFlight,
+        knee,
+        readsPerSecond,
+        writesPerSecond,
+        readBytesPerSecond,
+        writtenBytesPerSecond,
+        latencyP50Micros,
+        latencyP99Micros,
+        unloadedP99Micros,
+        cpu,
+        network,
+        dirtyBytes,
+        flushMillis,
+        storeStalled,
+        gcPause,
+        usedBytes,
+        capacityBytes,
+        List.of(),
+        List.of());
+  }
 }

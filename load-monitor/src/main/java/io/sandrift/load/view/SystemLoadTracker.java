@@ -158,8 +158,11 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   public synchronized void expect(Expected session) {
     expected.remove(session.session());
     if (session.pressure() == 0) {
-// Only sessions that a sample has listed add any. So a storm of logins isn't summed in each view.
-return; } if (expected.size() >= MAX_EXPECTED) {
+      // Only sessions that a sample has listed add any. So a storm of logins isn't summed in each
+      // view.
+      return;
+    }
+    if (expected.size() >= MAX_EXPECTED) {
       Iterator<String> oldest = expected.keySet().iterator();
       oldest.next();
       oldest.remove();

@@ -1,5 +1,7 @@
 package io.sandrift.iscsi.pdu;
 
+import java.util.HexFormat;
+
 /**
  * The initiator's part of a session identifier (RFC 7143 clause 11.12.5): six bytes, the same for a
  * session that reinstates an earlier one.
@@ -17,6 +19,6 @@ public record Isid(long value) {
   /** Twelve lower-case hexadecimal digits. */
   @Override
   public String toString() {
-    return "%012x".formatted(value);
+    return HexFormat.of().toHexDigits(value, 12);
   }
 }

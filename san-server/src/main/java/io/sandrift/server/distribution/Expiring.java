@@ -1,15 +1,16 @@
 package io.sandrift.server.distribution;
 
-import java.util.Map;
 import java.time.Instant;
-import java.util.stream.Stream;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import java.time.InstantSource;
+
 /**
- * Values that expire, by key and by group. The cost of a call doesn't grow with their number. When it is full, the
- * oldest entry makes room. For one thread.
+ * Values that expire, by key and by group. The cost of a call doesn't grow with their number. When
+ * it is full, the oldest entry makes room. For one thread.
  */
 final class Expiring<V> {
 
@@ -19,10 +20,14 @@ final class Expiring<V> {
   private final Map<String, Entry<V>> entries = new LinkedHashMap<>();
   private final Map<String, Map<String, Entry<V>>> groups = new HashMap<>();
 
-  Expiring(InstantSource clock) { this.clock = clock; }
+  Expiring(InstantSource clock) {
+    this.clock = clock;
+  }
 
   /** For values that are only looked up by key. */
-  void put(String key, V value, Instant expires) { put(key, "", value, expires); }
+  void put(String key, V value, Instant expires) {
+    put(key, "", value, expires);
+  }
 
   void put(String key, String group, V value, Instant expires) {
     remove(key);
@@ -37,28 +42,43 @@ final class Expiring<V> {
     return entry != null && isValid(entry) ? entry.value() : null;
   }
 
-  boolean contains(String key) { return get(key) != null; }
+  boolean contains(String key) {
+    return get(key) != null;
+  }
 
   /** Oldest first. */
   Stream<V> inGroup(String group) {
-    return groups.getOrDefault(group, Map.of()).values().stream().filter(this::isValid).map(Entry::value);
+    return groups.getOrDefault(group, Map.of()).values().stream()
+        .filter(this::isValid)
+        .map(Entry::value);
   }
 
   /** Returns the value unless it had expired. */
   @Nullable V remove(String key) {
     Entry<V> entry = entries.remove(key);
-    if (entry == null) { return null; }
-    groups.computeIfPresent(entry.group(), (group, members) -> { members.remove(key); return members.isEmpty() ? null : members; });
+    if (entry == null) {
+      return null;
+    }
+    groups.computeIfPresent(
+        entry.group(),
+        (group, members) -> {
+          members.remove(key);
+          return members.isEmpty() ? null : members;
+        });
     return isValid(entry) ? entry.value() : null;
   }
 
   private void dropOldest() {
     while (!entries.isEmpty()) {
       Entry<V> oldest = entries.values().iterator().next();
-      if (entries.size() < Bounded.MOST && isValid(oldest)) { return; }
+      if (entries.size() < Bounded.MOST && isValid(oldest)) {
+        return;
+      }
       remove(oldest.key());
     }
   }
 
-  private boolean isValid(Entry<V> entry) { return !entry.expires().isBefore(clock.instant()); }
+  private boolean isValid(Entry<V> entry) {
+    return !entry.expires().isBefore(clock.instant());
+  }
 }

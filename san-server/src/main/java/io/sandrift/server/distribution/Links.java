@@ -37,8 +37,6 @@ final class Links {
   /** Whose connections are carried, by session. */
   private final Map<String, Relayed> relayed = Bounded.map();
 
-  
-
   private static final class Relayed {
     private final String initiator;
     private final ServerId to;
@@ -56,7 +54,9 @@ final class Links {
     this.surroundings = surroundings;
     this.tasks = tasks;
     this.limits = limits;
-    this.clock = clock; this.redirected = new Expiring<>(clock); this.unwilling = new Expiring<>(clock);
+    this.clock = clock;
+    this.redirected = new Expiring<>(clock);
+    this.unwilling = new Expiring<>(clock);
   }
 
   /**

@@ -1,17 +1,14 @@
 package io.sandrift.server.distribution;
 
-import java.util.stream.Stream;
-import java.util.LinkedHashMap;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.session.Session;
 import io.sandrift.server.session.SessionIdentity;
 import io.sandrift.server.target.Target;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions that this server serves. Confined to distribution's thread. */
@@ -36,7 +33,8 @@ final class ServedSessions {
   }
 
   void add(Served served) {
-    sessions.remove(served.id()); sessions.put(served.id(), served);
+    sessions.remove(served.id());
+    sessions.put(served.id(), served);
   }
 
   /** Whether it was here; one that another of the same nexus has taken the place of wasn't. */
@@ -64,7 +62,9 @@ final class ServedSessions {
    * @param movingTo where a session is being moved to, or null
    */
   List<SessionInfo> list(String id, Function<String, @Nullable ServerId> movingTo) {
-    Stream<Served> wanted = id.isEmpty() ? sessions.values().stream() : Stream.ofNullable(sessions.get(id)); return wanted.map(each -> info(each, movingTo.apply(each.id()))).toList();
+    Stream<Served> wanted =
+        id.isEmpty() ? sessions.values().stream() : Stream.ofNullable(sessions.get(id));
+    return wanted.map(each -> info(each, movingTo.apply(each.id()))).toList();
   }
 
   private SessionInfo info(Served each, @Nullable ServerId movingTo) {

@@ -22,10 +22,9 @@ final class Whereabouts {
   private final Predicate<String> isServedHere;
   private final Clock clock;
 
-  private final Expiring<Wire.Reservation> reservations; private final Expiring<Wire.Moving> onTheWay;
+  private final Expiring<Wire.Reservation> reservations;
+  private final Expiring<Wire.Moving> onTheWay;
   private final Map<String, ServerId> servers = Bounded.map();
-
-  
 
   /**
    * @param isServedHere of a session's id
@@ -33,7 +32,9 @@ final class Whereabouts {
   Whereabouts(Mesh mesh, Predicate<String> isServedHere, Clock clock) {
     this.mesh = mesh;
     this.isServedHere = isServedHere;
-    this.clock = clock; this.reservations = new Expiring<>(clock); this.onTheWay = new Expiring<>(clock);
+    this.clock = clock;
+    this.reservations = new Expiring<>(clock);
+    this.onTheWay = new Expiring<>(clock);
   }
 
   /** Keeps a place here. */
@@ -47,18 +48,28 @@ final class Whereabouts {
 
   /** Takes the place that was kept, and says by which decision; null when there was none. */
   @Nullable Assignment take(String session) {
-    Wire.Reservation held = reservations.remove(session); return held == null ? null : held.decision();
+    Wire.Reservation held = reservations.remove(session);
+    return held == null ? null : held.decision();
   }
 
   /** A session is about to move. */
   void moving(Wire.Moving news) {
     onTheWay.put(
-        news.who().session(), client(news.who()), news, clock.instant().plusMillis(news.validMillis()));
+        news.who().session(),
+        client(news.who()),
+        news,
+        clock.instant().plusMillis(news.validMillis()));
   }
 
   /** The same client, with the trace of the decision or the move that leads it here. */
   Wire.Who traced(Wire.Who who) {
-    Wire.Reservation held = reservations.get(who.session()); Wire.Moving move = onTheWay.get(who.session()); Wire.Who led = who; if (held != null) { led = held.who(); } else if (move != null) { led = move.who();
+    Wire.Reservation held = reservations.get(who.session());
+    Wire.Moving move = onTheWay.get(who.session());
+    Wire.Who led = who;
+    if (held != null) {
+      led = held.who();
+    } else if (move != null) {
+      led = move.who();
     }
     return new Wire.Who(who.session(), who.initiator(), who.isid(), who.target(), led.trace());
   }
@@ -91,24 +102,37 @@ final class Whereabouts {
    */
   CompletableFuture<Wire.Who> recognise(Wire.Who who) {
     String id = who.session();
-if (reservations.contains(id) || onTheWay.contains(id) || servers.containsKey(id)) { return CompletableFuture.completedFuture(who); }
-return reservations.inGroup(client(who)).map(Wire.Reservation::who).filter(reserved -> !isServedHere.test(reserved.session())).findFirst()
- .map(reserved -> CompletableFuture.completedFuture(renamed(who, reserved)))
- .or(() -> onTheWay.inGroup(client(who)).findFirst().map(move -> renamedIfLeft(who, move)))
- .orElseGet(() -> CompletableFuture.completedFuture(who)); }
+    if (reservations.contains(id) || onTheWay.contains(id) || servers.containsKey(id)) {
+      return CompletableFuture.completedFuture(who);
+    }
+    return reservations
+        .inGroup(client(who))
+        .map(Wire.Reservation::who)
+        .filter(reserved -> !isServedHere.test(reserved.session()))
+        .findFirst()
+        .map(reserved -> CompletableFuture.completedFuture(renamed(who, reserved)))
+        .or(() -> onTheWay.inGroup(client(who)).findFirst().map(move -> renamedIfLeft(who, move)))
+        .orElseGet(() -> CompletableFuture.completedFuture(who));
+  }
 
-private CompletableFuture<Wire.Who> renamedIfLeft(Wire.Who who, Wire.Moving move) {
- return mesh.ask(new ServerId(move.from()), Wire.LEFT, new Wire.Which(move.who().session(), 1), Wire.Done.class, LEFT_LIMIT)
- .thenApply(left -> left.ok() ? renamed(who, move.who()) : who)
- // A source that doesn't answer serves nobody.
- .exceptionally(failure -> renamed(who, move.who())); }
+  private CompletableFuture<Wire.Who> renamedIfLeft(Wire.Who who, Wire.Moving move) {
+    return mesh.ask(
+            new ServerId(move.from()),
+            Wire.LEFT,
+            new Wire.Which(move.who().session(), 1),
+            Wire.Done.class,
+            LEFT_LIMIT)
+        .thenApply(left -> left.ok() ? renamed(who, move.who()) : who)
+        // A source that doesn't answer serves nobody.
+        .exceptionally(failure -> renamed(who, move.who()));
+  }
 
-/** What stays the same when an initiator draws a new ISID. */
-private static String client(Wire.Who who) { return who.initiator() + " " + who.target(); }
+  /** What stays the same when an initiator draws a new ISID. */
+  private static String client(Wire.Who who) {
+    return who.initiator() + " " + who.target();
+  }
 
   private static Wire.Who renamed(Wire.Who who, Wire.Who earlier) {
     return new Wire.Who(earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
   }
-
-  
 }

@@ -1,22 +1,21 @@
 package io.sandrift.server.hosting;
 
-import org.apache.zookeeper.Op;
-import org.apache.zookeeper.OpResult;
+import io.sandrift.server.block.Logins;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import org.apache.curator.framework.recipes.cache.ChildData;
-import java.util.ArrayList;
-import io.sandrift.server.block.Logins;
 import java.util.Map;
-import org.apache.curator.utils.ZKPaths;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.Backgroundable;
 import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.curator.framework.api.Pathable;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 
 /**
  * The znodes of a volume's nexuses, as they were read.
@@ -27,7 +26,7 @@ import org.apache.zookeeper.KeeperException;
  */
 record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Logins {
 
-private static final int READS_IN_ONE = 1000;
+  private static final int READS_IN_ONE = 1000;
 
   /**
    * Reads them, past what a member of the ensemble that is behind would say.
@@ -45,41 +44,88 @@ private static final int READS_IN_ONE = 1000;
     if (list.getStat() == null) {
       return CompletableFuture.completedFuture(new LoginZnodes(Map.of(), 0));
     }
-    return readAll(zookeeper, path, list.getChildren()).thenCompose(found -> {
- if (found.size() < list.getChildren().size()) {
- // A logout in between leaves no trace of its epoch: read again.
- return read(zookeeper, path); }
- Map<String, Long> epochs = new HashMap<>();
- found.forEach(login -> epochs.put(ZKPaths.getNodeFromPath(login.getPath()), login.getStat().getMzxid()));
- return CompletableFuture.completedFuture(new LoginZnodes(epochs, list.getStat().getPzxid())); }); }
+    return readAll(zookeeper, path, list.getChildren())
+        .thenCompose(
+            found -> {
+              if (found.size() < list.getChildren().size()) {
+                // A logout in between leaves no trace of its epoch: read again.
+                return read(zookeeper, path);
+              }
+              Map<String, Long> epochs = new HashMap<>();
+              found.forEach(
+                  login ->
+                      epochs.put(
+                          ZKPaths.getNodeFromPath(login.getPath()), login.getStat().getMzxid()));
+              return CompletableFuture.completedFuture(
+                  new LoginZnodes(epochs, list.getStat().getPzxid()));
+            });
+  }
 
-/** Reads the znodes of one target's nexuses. */
-static CompletableFuture<List<ChildData>> ofTarget(CuratorFramework zookeeper, String parent, NexusScope scope) {
- return ask(zookeeper.getChildren(), parent).thenCompose(list -> readAll(zookeeper, parent, list.getStat() == null ? List.of() : list.getChildren().stream().filter(scope::contains).toList())); }
+  /** Reads the znodes of one target's nexuses. */
+  static CompletableFuture<List<ChildData>> ofTarget(
+      CuratorFramework zookeeper, String parent, NexusScope scope) {
+    return ask(zookeeper.getChildren(), parent)
+        .thenCompose(
+            list ->
+                readAll(
+                    zookeeper,
+                    parent,
+                    list.getStat() == null
+                        ? List.of()
+                        : list.getChildren().stream().filter(scope::contains).toList()));
+  }
 
-/** Leaves out those that are gone. */
-private static CompletableFuture<List<ChildData>> readAll(CuratorFramework zookeeper, String parent, List<String> names) {
- List<String> paths = names.stream().map(name -> parent + "/" + name).toList();
- List<CompletableFuture<List<ChildData>>> batches = new ArrayList<>();
- for (int from = 0; from < paths.size(); from += READS_IN_ONE) { batches.add(readBatch(zookeeper, paths.subList(from, Math.min(paths.size(), from + READS_IN_ONE)))); }
- return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new)).thenApply(done -> batches.stream().flatMap(batch -> batch.join().stream()).toList()); }
+  /** Leaves out those that are gone. */
+  private static CompletableFuture<List<ChildData>> readAll(
+      CuratorFramework zookeeper, String parent, List<String> names) {
+    List<String> paths = names.stream().map(name -> parent + "/" + name).toList();
+    List<CompletableFuture<List<ChildData>>> batches = new ArrayList<>();
+    for (int from = 0; from < paths.size(); from += READS_IN_ONE) {
+      batches.add(
+          readBatch(zookeeper, paths.subList(from, Math.min(paths.size(), from + READS_IN_ONE))));
+    }
+    return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> batches.stream().flatMap(batch -> batch.join().stream()).toList());
+  }
 
-/** One request; not repeated if the connection is lost. */
-private static CompletableFuture<List<ChildData>> readBatch(CuratorFramework zookeeper, List<String> paths) {
- CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
- try {
-  zookeeper.getZookeeperClient().getZooKeeper().multi(paths.stream().map(Op::getData).toList(), (code, path, context, results) -> {
-   if (results == null) { answer.completeExceptionally(KeeperException.create(KeeperException.Code.get(code), paths.get(0))); } else { answer.complete(results); } }, null);
- } catch (Exception e) { answer.completeExceptionally(e); }
- return answer.thenApply(results -> found(paths, results)); }
+  /** One request; not repeated if the connection is lost. */
+  private static CompletableFuture<List<ChildData>> readBatch(
+      CuratorFramework zookeeper, List<String> paths) {
+    CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
+    try {
+      zookeeper
+          .getZookeeperClient()
+          .getZooKeeper()
+          .multi(
+              paths.stream().map(Op::getData).toList(),
+              (code, path, context, results) -> {
+                if (results == null) {
+                  answer.completeExceptionally(
+                      KeeperException.create(KeeperException.Code.get(code), paths.get(0)));
+                } else {
+                  answer.complete(results);
+                }
+              },
+              null);
+    } catch (Exception e) {
+      answer.completeExceptionally(e);
+    }
+    return answer.thenApply(results -> found(paths, results));
+  }
 
-private static List<ChildData> found(List<String> paths, List<OpResult> results) {
- List<ChildData> found = new ArrayList<>();
- for (int i = 0; i < paths.size(); i++) {
-  if (results.get(i) instanceof OpResult.GetDataResult read) { found.add(new ChildData(paths.get(i), read.getStat(), read.getData())); }
-  else if (results.get(i) instanceof OpResult.ErrorResult error && error.getErr() != KeeperException.Code.NONODE.intValue()) {
-   throw new CompletionException(KeeperException.create(KeeperException.Code.get(error.getErr()), paths.get(i))); } }
- return found; }
+  private static List<ChildData> found(List<String> paths, List<OpResult> results) {
+    List<ChildData> found = new ArrayList<>();
+    for (int i = 0; i < paths.size(); i++) {
+      if (results.get(i) instanceof OpResult.GetDataResult read) {
+        found.add(new ChildData(paths.get(i), read.getStat(), read.getData()));
+      } else if (results.get(i) instanceof OpResult.ErrorResult error
+          && error.getErr() != KeeperException.Code.NONODE.intValue()) {
+        throw new CompletionException(
+            KeeperException.create(KeeperException.Code.get(error.getErr()), paths.get(i)));
+      }
+    }
+    return found;
+  }
 
   /** Sends a request; the answer has no stat if there is no such znode. */
   static CompletableFuture<CuratorEvent> ask(

@@ -1,7 +1,5 @@
 package io.sandrift.server.hosting;
 
-import java.util.List;
-import org.apache.curator.framework.recipes.cache.ChildData;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.ServerId;
@@ -11,12 +9,13 @@ import io.sandrift.server.unit.LoginFence;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
@@ -93,7 +92,8 @@ public final class LostLogins {
       @Override
       public CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers) {
         return LoginZnodes.ask(zookeeper.sync(), parent)
-            .thenCompose(synced -> LoginZnodes.ofTarget(zookeeper, parent, scope)).thenCompose(logins -> revokeAll(logins, servers));
+            .thenCompose(synced -> LoginZnodes.ofTarget(zookeeper, parent, scope))
+            .thenCompose(logins -> revokeAll(logins, servers));
       }
 
       @Override
@@ -109,7 +109,11 @@ public final class LostLogins {
         .thenCompose(volume.owned()::admitOnly);
   }
 
-  private CompletableFuture<Void> revokeAll(List<ChildData> logins, Set<ServerId> spared) { return CompletableFuture.allOf(logins.stream().filter(login -> !stays(login, spared)).map(this::revoke)
+  private CompletableFuture<Void> revokeAll(List<ChildData> logins, Set<ServerId> spared) {
+    return CompletableFuture.allOf(
+        logins.stream()
+            .filter(login -> !stays(login, spared))
+            .map(this::revoke)
             .toArray(CompletableFuture<?>[]::new));
   }
 

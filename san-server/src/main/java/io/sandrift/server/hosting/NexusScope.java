@@ -28,6 +28,9 @@ record NexusScope(String suffix) {
 
   /** The scope of a nexus, or of its znode. */
   static NexusScope ofName(String name) {
+    if (name.indexOf('@') < 0) {
+      return FIRST;
+    }
     Matcher found = SUFFIX.matcher(name);
     return found.find() ? new NexusScope(found.group()) : FIRST;
   }

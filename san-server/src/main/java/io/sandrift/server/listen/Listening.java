@@ -28,7 +28,7 @@ public record Listening(
     Consumer<SocketChannel> accept) {
 
   /** Room for a storm of hosts. Linux lowers it to {@code net.core.somaxconn}. */
-private static final int BACKLOG = 16_384;
+  private static final int BACKLOG = 16_384;
 
   /**
    * Begins to listen. Blocks until it does.

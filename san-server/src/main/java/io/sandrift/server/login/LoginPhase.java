@@ -45,6 +45,8 @@ public final class LoginPhase {
 
   private static final Logger log = LoggerFactory.getLogger(LoginPhase.class);
 
+  private static final SecureRandom CHALLENGES = new SecureRandom();
+
   private enum State {
     FIRST,
     SECURITY,
@@ -91,7 +93,7 @@ public final class LoginPhase {
       LoginQuery query, Authenticator authenticator, ParameterNegotiation negotiation) {}
 
   public LoginPhase(LoginEnvironment environment, LoginSettings settings) {
-    this(environment, settings, new SecureRandom());
+    this(environment, settings, CHALLENGES);
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.sandrift.server.node;
 
-import java.lang.management.ManagementFactory;
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.util.NetUtil;
 import io.sandrift.iscsi.text.ParameterProposal;
 import io.sandrift.iscsi.text.TargetAddress;
@@ -17,7 +17,7 @@ import io.sandrift.server.target.PresentedTargets;
 import io.sandrift.server.target.TargetLimits;
 import io.sandrift.server.target.TargetServer;
 import java.io.IOException;
-import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -147,12 +147,24 @@ final class TargetPortals implements AutoCloseable {
         throw new StartupException("limits.proxies: " + e.getMessage(), e);
       }
     }
-    return address -> networks.stream().anyMatch(network -> network.contains(address));
+    return address ->
+        !networks.isEmpty() && networks.stream().anyMatch(network -> network.contains(address));
   }
 
   private static TargetLimits targetLimits(NodeSettings settings) {
-    TargetLimits wanted = new TargetLimits(settings.get(ServerSettings.LIMIT_CONNECTIONS), settings.get(ServerSettings.LIMIT_SESSIONS), settings.get(ServerSettings.LIMIT_DISCOVERIES), settings.get(ServerSettings.LIMIT_DISCOVERY_TIME), settings.get(ServerSettings.LIMIT_LOGINS), settings.get(ServerSettings.LIMIT_LOGIN_TIMEOUT), DataInFlight.limit(settings.get(ServerSettings.LIMIT_BYTES_IN_FLIGHT)));
-return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system && system.getMaxFileDescriptorCount() > 0 ? wanted.withinOpenFiles(system.getMaxFileDescriptorCount()) : wanted;
+    TargetLimits wanted =
+        new TargetLimits(
+            settings.get(ServerSettings.LIMIT_CONNECTIONS),
+            settings.get(ServerSettings.LIMIT_SESSIONS),
+            settings.get(ServerSettings.LIMIT_DISCOVERIES),
+            settings.get(ServerSettings.LIMIT_DISCOVERY_TIME),
+            settings.get(ServerSettings.LIMIT_LOGINS),
+            settings.get(ServerSettings.LIMIT_LOGIN_TIMEOUT),
+            DataInFlight.limit(settings.get(ServerSettings.LIMIT_BYTES_IN_FLIGHT)));
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+            && system.getMaxFileDescriptorCount() > 0
+        ? wanted.withinOpenFiles(system.getMaxFileDescriptorCount())
+        : wanted;
   }
 
   private static SessionLimits sessionLimits(NodeSettings settings) {

@@ -377,13 +377,16 @@ public final class ServerSettings {
       declare(
           "limits.connections",
           SettingType.count("connections", 1, 100_000),
-          32_768, "Most connections at a time, logged in or not; never more than three quarters of the" + " files that the process may open.");
+          32_768,
+          "Most connections at a time, logged in or not; never more than three quarters of the"
+              + " files that the process may open.");
 
   public static final Setting<Integer> LIMIT_SESSIONS =
       declare(
           "limits.sessions",
           SettingType.count("sessions", 1, 65_535),
-          16_384, "Most sessions at a time; one address can have seven eighths of them at the most.");
+          16_384,
+          "Most sessions at a time; one address can have seven eighths of them at the most.");
 
   public static final Setting<Integer> LIMIT_DISCOVERIES =
       declare(
@@ -415,7 +418,8 @@ public final class ServerSettings {
       declare(
           "limits.logins",
           SettingType.count("connections", 1, 100_000),
-          12_288, "Most connections at a time that haven't finished their login; for a new one, one that"
+          12_288,
+          "Most connections at a time that haven't finished their login; for a new one, one that"
               + " was silent long is closed.");
 
   public static final Setting<Duration> LIMIT_LOGIN_TIMEOUT =

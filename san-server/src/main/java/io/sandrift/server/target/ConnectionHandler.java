@@ -48,9 +48,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
   /** Initiators send less text than this in a whole login. */
-private static final int USUAL_TEXT_BYTES = 2048;
+  private static final int USUAL_TEXT_BYTES = 2048;
 
-private enum Phase {
+  private enum Phase {
     LOGIN,
     DECISION,
     ADMISSION,
@@ -70,10 +70,10 @@ private enum Phase {
   /** Among the unfinished logins. */
   private final Lobby.Guest place;
 
-/** Among those with long texts, once it has sent that much. */
-private Lobby.@Nullable Guest longPlace;
+  /** Among those with long texts, once it has sent that much. */
+  private Lobby.@Nullable Guest longPlace;
 
-private int textBytes;
+  private int textBytes;
 
   private @Nullable ScheduledFuture<?> loginTimer;
   private @Nullable ScheduledFuture<?> aliveTimer;
@@ -156,8 +156,11 @@ private int textBytes;
   }
 
   private void login(ChannelHandlerContext ctx, LoginRequest request) {
-    place.attend(); textBytes += request.data().readableBytes();
-if (textBytes > USUAL_TEXT_BYTES && longPlace == null && ctx.channel().isOpen()) { longPlace = server.longLogins().enter(environment.client(), () -> evictAsLong(ctx)); }
+    place.attend();
+    textBytes += request.data().readableBytes();
+    if (textBytes > USUAL_TEXT_BYTES && longPlace == null && ctx.channel().isOpen()) {
+      longPlace = server.longLogins().enter(environment.client(), () -> evictAsLong(ctx));
+    }
     InetAddress from = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
     if (!environment.client().equals(from)) {
       server.carriedBy(from);
@@ -166,11 +169,14 @@ if (textBytes > USUAL_TEXT_BYTES && longPlace == null && ctx.channel().isOpen())
   }
 
   /** From any thread. */
-private static void evictAsLong(ChannelHandlerContext ctx) {
- LOG.info("connection from {} is closed: too many unfinished logins have long texts", ctx.channel().remoteAddress());
- ctx.close(); }
+  private static void evictAsLong(ChannelHandlerContext ctx) {
+    LOG.info(
+        "connection from {} is closed: too many unfinished logins have long texts",
+        ctx.channel().remoteAddress());
+    ctx.close();
+  }
 
-private void take(ChannelHandlerContext ctx, LoginStep step) {
+  private void take(ChannelHandlerContext ctx, LoginStep step) {
     if (step instanceof LoginStep.Continue more) {
       place.answered();
       write(ctx, more.response());
@@ -212,7 +218,8 @@ private void take(ChannelHandlerContext ctx, LoginStep step) {
     if (lookup instanceof TargetLookup.Relayed relayed) {
       ctx.channel().closeFuture().addListener(closed -> relayed.ended().run());
     }
-    if (phase != Phase.DECISION || !ctx.channel().isOpen()) { request.release();
+    if (phase != Phase.DECISION || !ctx.channel().isOpen()) {
+      request.release();
       return;
     }
     if (lookup instanceof TargetLookup.Relayed relayed && waiting.isWhole()) {
@@ -365,9 +372,19 @@ private void take(ChannelHandlerContext ctx, LoginStep step) {
       LoginStep.Completed completed,
       SessionIdentity identity,
       Target target) {
-    server.opening().submit(ctx.channel(), () -> target
-        .opening()
-        .open(identity.nexusId(), environment.trace(), ctx.channel().eventLoop(), () -> fenced(ctx)))
+    server
+        .loginQueue()
+        .submit(
+            ctx.channel(),
+            LoginQueue.Step.OPEN,
+            () ->
+                target
+                    .opening()
+                    .open(
+                        identity.nexusId(),
+                        environment.trace(),
+                        ctx.channel().eventLoop(),
+                        () -> fenced(ctx)))
         .whenCompleteAsync(
             (opened, failure) -> opened(ctx, completed, identity, target, opened, failure),
             ctx.executor());
@@ -380,7 +397,9 @@ private void take(ChannelHandlerContext ctx, LoginStep step) {
       Target target,
       @Nullable OpenedNexus opened,
       @Nullable Throwable failure) {
-    if (phase != Phase.ADMISSION || !ctx.channel().isOpen()) { completed.response().release(); if (opened != null) {
+    if (phase != Phase.ADMISSION || !ctx.channel().isOpen()) {
+      completed.response().release();
+      if (opened != null) {
         opened.release().run();
       }
     } else if (opened == null) {
@@ -537,7 +556,10 @@ private void take(ChannelHandlerContext ctx, LoginStep step) {
       loginTimer.cancel(false);
       loginTimer = null;
     }
-    place.leave(); if (longPlace != null) { longPlace.leave(); }
+    place.leave();
+    if (longPlace != null) {
+      longPlace.leave();
+    }
   }
 
   private void write(ChannelHandlerContext ctx, TargetPdu pdu) {

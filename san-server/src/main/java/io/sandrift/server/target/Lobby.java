@@ -1,21 +1,24 @@
 package io.sandrift.server.target;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.TreeSet;
-import java.net.InetAddress;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
- * A limited number of places for short-lived connections: unfinished logins, or discovery sessions. Safe for all threads.
+ * A limited number of places for short-lived connections: unfinished logins, or discovery sessions.
+ * Safe for all threads.
  *
- * <p>When all places are taken, a new connection evicts an old one: of the address with the most places, the one that
- * has been silent longest. A connection that waits for this server is never evicted.
+ * <p>When all places are taken, a new connection evicts an old one: of the address with the most
+ * places, the one that has been silent longest. A connection that waits for this server is never
+ * evicted.
  */
 final class Lobby {
 
@@ -24,22 +27,35 @@ final class Lobby {
   private final Map<InetAddress, Party> parties = new HashMap<>();
 
   /** The parties that have silent guests; the first loses one next. */
-  private final NavigableSet<Party> evictable = new TreeSet<>(
-      Comparator.comparingInt(Party::weight).reversed().thenComparingLong(party -> party.silentLongest().silentSince));
+  private final NavigableSet<Party> evictable =
+      new TreeSet<>(
+          Comparator.comparingInt(Party::weight)
+              .reversed()
+              .thenComparingLong(party -> party.silentLongest().silentSince));
 
   private int size;
   private long sequence;
 
-  /** @param isShared whether many clients have that address, so that their number doesn't count */
-  Lobby(int limit, Predicate<InetAddress> isShared) { this(() -> limit, isShared); }
+  /**
+   * @param isShared whether many clients have that address, so that their number doesn't count
+   */
+  Lobby(int limit, Predicate<InetAddress> isShared) {
+    this(() -> limit, isShared);
+  }
 
-  /** @param limit asked at each arrival */
+  /**
+   * @param limit asked at each arrival
+   */
   Lobby(IntSupplier limit, Predicate<InetAddress> isShared) {
     this.limit = limit;
     this.isShared = isShared;
   }
 
-  private enum State { OUTSIDE, SILENT, WAITING }
+  private enum State {
+    OUTSIDE,
+    SILENT,
+    WAITING
+  }
 
   /** The guests of one address. */
   private static final class Party {
@@ -47,9 +63,13 @@ final class Lobby {
     private int size;
     private boolean isShared;
 
-    int weight() { return isShared ? 0 : size; }
+    int weight() {
+      return isShared ? 0 : size;
+    }
 
-    Guest silentLongest() { return silent.iterator().next(); }
+    Guest silentLongest() {
+      return silent.iterator().next();
+    }
   }
 
   /** A connection that has a place. */
@@ -65,17 +85,25 @@ final class Lobby {
     }
 
     /** It has sent a request, and waits for the answer. */
-    void attend() { become(State.WAITING); }
+    void attend() {
+      become(State.WAITING);
+    }
 
     /** It has its answer, and is silent from now on. */
-    void answered() { become(State.SILENT); }
+    void answered() {
+      become(State.SILENT);
+    }
 
     /** Gives the place back. May be called twice. */
-    void leave() { become(State.OUTSIDE); }
+    void leave() {
+      become(State.OUTSIDE);
+    }
 
     private void become(State next) {
       synchronized (Lobby.this) {
-        if (state != State.OUTSIDE) { transition(this, next); }
+        if (state != State.OUTSIDE) {
+          transition(this, next);
+        }
       }
     }
   }
@@ -92,20 +120,26 @@ final class Lobby {
     int places = limit.getAsInt();
     synchronized (this) {
       if (size >= places) {
-        if (evictable.isEmpty()) { return null; }
+        if (evictable.isEmpty()) {
+          return null;
+        }
         evicted = evictable.first().silentLongest();
         evicted.leave();
       }
       transition(guest, State.SILENT);
     }
-    if (evicted != null) { evicted.eviction.run(); }
+    if (evicted != null) {
+      evicted.eviction.run();
+    }
     return guest;
   }
 
   private void transition(Guest guest, State next) {
     Party party = parties.computeIfAbsent(guest.address, address -> new Party());
     // Taken out while its sort key changes.
-    if (!party.silent.isEmpty()) { evictable.remove(party); }
+    if (!party.silent.isEmpty()) {
+      evictable.remove(party);
+    }
     int growth = (guest.state == State.OUTSIDE ? 1 : 0) - (next == State.OUTSIDE ? 1 : 0);
     size += growth;
     party.size += growth;
@@ -116,7 +150,10 @@ final class Lobby {
       guest.silentSince = ++sequence;
       party.silent.add(guest);
     }
-    if (party.size == 0) { parties.remove(guest.address); }
-    else if (!party.silent.isEmpty()) { evictable.add(party); }
+    if (party.size == 0) {
+      parties.remove(guest.address);
+    } else if (!party.silent.isEmpty()) {
+      evictable.add(party);
+    }
   }
 }

@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,8 @@ final class PortalEnvironment implements LoginEnvironment {
   private final TargetAddress reached;
   private final boolean isGroupPortal;
   private final int portalGroup;
-  private final Channel channel; private final LoginQueue routing;
+  private final Channel channel;
+  private final LoginQueue queue;
   private volatile @Nullable String sessionId;
   private @Nullable InetAddress client;
   private @Nullable LoginQuery asked;
@@ -49,7 +49,10 @@ final class PortalEnvironment implements LoginEnvironment {
       TargetAddress reached,
       boolean isGroupPortal,
       int portalGroup,
-      Channel channel, LoginQueue routing) { this.channel = channel; this.routing = routing;
+      Channel channel,
+      LoginQueue queue) {
+    this.channel = channel;
+    this.queue = queue;
     this.isGroupPortal = isGroupPortal;
     this.portalGroup = portalGroup;
     this.reached = reached;
@@ -70,7 +73,9 @@ final class PortalEnvironment implements LoginEnvironment {
       return lookup(query, name);
     }
     return new TargetLookup.Undecided(
-        directory.search(name).thenComposeAsync(searched -> decision(lookup(query, name)), channel.eventLoop()));
+        directory
+            .search(name)
+            .thenComposeAsync(searched -> decision(lookup(query, name)), channel.eventLoop()));
   }
 
   private static CompletableFuture<TargetLookup> decision(TargetLookup lookup) {
@@ -96,9 +101,13 @@ final class PortalEnvironment implements LoginEnvironment {
       return found(query, target);
     }
     CompletableFuture<LoginRoute> decision =
-        routing.submit(channel, () -> isGroupPortal
-            ? distribution.redirect(query, target, reached)
-            : distribution.route(query, target, reached));
+        queue.submit(
+            channel,
+            LoginQueue.Step.ROUTE,
+            () ->
+                isGroupPortal
+                    ? distribution.redirect(query, target, reached)
+                    : distribution.route(query, target, reached));
     // Also when the decision is there at once: a connection can be carried on from one point only.
     return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
   }

@@ -1,13 +1,11 @@
 package io.sandrift.server.target;
 
 import io.sandrift.server.scsi.task.NexusId;
-import java.util.LinkedHashMap;
 import io.sandrift.server.session.Session;
 import io.sandrift.server.session.SessionIdentity;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +64,10 @@ final class SessionRegistry {
       if (!places.take(client)) {
         return false;
       }
-      clients.put(tsih, client); byTarget.computeIfAbsent(session.identity().targetName(), name -> new HashMap<>()).put(session.identity().nexusId(), session);
+      clients.put(tsih, client);
+      byTarget
+          .computeIfAbsent(session.identity().targetName(), name -> new HashMap<>())
+          .put(session.identity().nexusId(), session);
     }
     sessions.put(tsih, session);
     return true;
@@ -77,16 +78,26 @@ final class SessionRegistry {
     if (sessions.remove(tsih, session)) {
       InetAddress client = clients.remove(tsih);
       if (client != null) {
-        places.leave(client); byTarget.computeIfPresent(session.identity().targetName(), (name, ofTarget) -> { ofTarget.remove(session.identity().nexusId()); return ofTarget.isEmpty() ? null : ofTarget; });
+        places.leave(client);
+        byTarget.computeIfPresent(
+            session.identity().targetName(),
+            (name, ofTarget) -> {
+              ofTarget.remove(session.identity().nexusId());
+              return ofTarget.isEmpty() ? null : ofTarget;
+            });
       }
     }
   }
 
   /** The session that a login with this identity takes the place of (clause 6.3.5). */
   synchronized @Nullable Session reinstatedBy(SessionIdentity identity) {
-    return byTarget.getOrDefault(identity.targetName(), Map.of()).get(identity.nexusId()); }
+    Session found = byTarget.getOrDefault(identity.targetName(), Map.of()).get(identity.nexusId());
+    return found != null && found.identity().isReinstatedBy(identity) ? found : null;
+  }
 
-  synchronized List<Session> ofTarget(String name) { return List.copyOf(byTarget.getOrDefault(name, Map.of()).values()); }
+  synchronized List<Session> ofTarget(String name) {
+    return List.copyOf(byTarget.getOrDefault(name, Map.of()).values());
+  }
 
   synchronized @Nullable Session find(int tsih) {
     return sessions.get(tsih);
@@ -101,5 +112,7 @@ final class SessionRegistry {
     return sessions.size();
   }
 
-synchronized int sizeWithoutDiscovery() { return clients.size(); }
+  synchronized int sizeWithoutDiscovery() {
+    return clients.size();
+  }
 }

@@ -43,17 +43,21 @@ public record TargetLimits(
   }
 
   /** These limits for a process that may open so many files: a quarter stays for all other uses. */
-public TargetLimits withinOpenFiles(long files) {
-  int most = (int) Math.min(connections, Math.max(1, files / 4 * 3));
-  return new TargetLimits(most, sessions, discoveries, discoveryTime, unfinishedLogins, loginTimeout, bytesInFlight);
-}
+  public TargetLimits withinOpenFiles(long files) {
+    int most = (int) Math.min(connections, Math.max(1, files / 4 * 3));
+    return new TargetLimits(
+        most, sessions, discoveries, discoveryTime, unfinishedLogins, loginTimeout, bytesInFlight);
+  }
 
-/** How many logins may be unfinished. They never take the last connections, or a new one could evict no silent one. */
-int unfinishedLoginsBeside(int presentSessions) {
-  return Math.max(1, Math.min(unfinishedLogins, (connections - presentSessions) / 4 * 3));
-}
+  /**
+   * How many logins may be unfinished. They never take the last connections, or a new one could
+   * evict no silent one.
+   */
+  int unfinishedLoginsBeside(int presentSessions) {
+    return Math.max(1, Math.min(unfinishedLogins, (connections - presentSessions) / 4 * 3));
+  }
 
-private static void requirePositive(String what, Duration time) {
+  private static void requirePositive(String what, Duration time) {
     if (time.isNegative() || time.isZero()) {
       throw new IllegalArgumentException("the " + what + " is positive, not " + time);
     }

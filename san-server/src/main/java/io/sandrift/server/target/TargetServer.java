@@ -68,13 +68,13 @@ public final class TargetServer implements AutoCloseable {
   private static final WriteBufferWaterMark SEND_MARKS =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
-  /** How many logins are routed at a time, and how many open their nexus. */
-private static final int LOGINS_IN_A_STEP = 128;
+  /** Enough to share ZooKeeper's syncs, and few enough for its answers to come in time. */
+  private static final int LOGINS_AT_ONCE = 256;
 
-/** How many unfinished logins may hold unusually long texts; bounds their memory. */
-private static final int LONG_LOGINS = 512;
+  /** How many unfinished logins may hold unusually long texts; bounds their memory. */
+  static final int LONG_LOGINS = 512;
 
-private final PresentedTargets directory;
+  private final PresentedTargets directory;
   private final TargetLimits limits;
   private final SessionLimits sessionLimits;
   private final LoginSettings loginSettings;
@@ -89,9 +89,8 @@ private final PresentedTargets directory;
   private final AddressPlaces connections;
   private final Lobby logins;
   private final Lobby longLogins = new Lobby(LONG_LOGINS, this::isShared);
-private final Lobby discoveries;
-private final LoginQueue routing = new LoginQueue(LOGINS_IN_A_STEP);
-private final LoginQueue opening = new LoginQueue(LOGINS_IN_A_STEP);
+  private final Lobby discoveries;
+  private final LoginQueue loginQueue = new LoginQueue(LOGINS_AT_ONCE);
 
   /** Addresses of servers that have carried clients here. */
   private final Set<InetAddress> relays = ConcurrentHashMap.newKeySet();
@@ -244,8 +243,10 @@ private final LoginQueue opening = new LoginQueue(LOGINS_IN_A_STEP);
     return sessions.list();
   }
 
-/** How many sessions there are, discovery aside. */
-public int sessionCount() { return sessions.sizeWithoutDiscovery(); }
+  /** How many sessions there are, discovery aside. */
+  public int sessionCount() {
+    return sessions.sizeWithoutDiscovery();
+  }
 
   /**
    * Ends all sessions of a target, such as one that is being deleted; completes when none of their
@@ -325,15 +326,20 @@ public int sessionCount() { return sessions.sizeWithoutDiscovery(); }
     relays.add(relay);
   }
 
-  private int placesForLogins() { return limits.unfinishedLoginsBeside(sessions.size()); }
+  private int placesForLogins() {
+    return limits.unfinishedLoginsBeside(sessions.size());
+  }
 
-/** Places for unfinished logins with long texts. */
-Lobby longLogins() { return longLogins; }
+  /** Places for unfinished logins with long texts. */
+  Lobby longLogins() {
+    return longLogins;
+  }
 
-/** Where logins wait to open their nexus. */
-LoginQueue opening() { return opening; }
+  LoginQueue loginQueue() {
+    return loginQueue;
+  }
 
-/** Places for discovery sessions. */
+  /** Places for discovery sessions. */
   Lobby discoveries() {
     return discoveries;
   }
@@ -414,7 +420,7 @@ LoginQueue opening() { return opening; }
     if (isClosing || !connections.take(from)) {
       LOG.warn(
           "connection from {} is closed: {} connections are the limit, and no address may have all;"
- + " raise limits.connections and the limit of open files",
+              + " raise limits.connections and the limit of open files",
           channel.remoteAddress(),
           limits.connections());
       channel.close();
@@ -426,7 +432,9 @@ LoginQueue opening() { return opening; }
       LOG.warn(
           "connection from {} is closed: {} unfinished logins are the limit",
           channel.remoteAddress(),
-          placesForLogins()); channel.close(); return;
+          placesForLogins());
+      channel.close();
+      return;
     }
     PduDecoder decoder = new PduDecoder(PduDecoder.Sender.INITIATOR, LOGIN_SEGMENT_BYTES);
     channel.config().setRecvByteBufAllocator(new PduReceiveAllocator(decoder, RECEIVE_BYTES));
@@ -438,7 +446,9 @@ LoginQueue opening() { return opening; }
             channel.remoteAddress(),
             openPortals.reached(channel.parent().localAddress(), channel.localAddress()),
             openPortals.isGroup(channel.localAddress()),
-            portalGroup, channel, routing);
+            portalGroup,
+            channel,
+            loginQueue);
     LoginPhase login = new LoginPhase(environment, loginSettings);
     ConnectionHandler handler = new ConnectionHandler(this, decoder, login, environment, place);
     channel.closeFuture().addListener(closed -> handler.leaveLogin());

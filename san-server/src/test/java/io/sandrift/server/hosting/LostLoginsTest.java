@@ -1,7 +1,9 @@
 package io.sandrift.server.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosted.MemoryPeers;
@@ -56,6 +58,8 @@ class LostLoginsTest {
   private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
   private final LostLogins lost = new LostLogins(HERE, zookeeper, peers.at(HERE));
 
+  private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, peers.at(HERE), lost);
+
   @BeforeAll
   static void start() throws Exception {
     server = new TestingServer();
@@ -72,6 +76,7 @@ class LostLoginsTest {
   @BeforeEach
   void logIn() throws Exception {
     new LostLogins(OTHER, zookeeper, peers.at(OTHER)).start();
+    abandoned.start(target -> Optional.of(primary));
     primary.login(atOther.take(volume, NEXUS).get());
   }
 
@@ -163,14 +168,56 @@ class LostLoginsTest {
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.OK);
   }
 
+  @Test
+  void manyLoginsAreNotReadAgainWhileAllServersAnswer() throws Exception {
+    readManyLogins();
+    zookeeper.setData().forPath(NexusEpochZnodes.path(volume.id(), NEXUS), new byte[] {'?'});
+
+    assertThatCode(this::beginNewNexus).as("a reading would fail").doesNotThrowAnyException();
+  }
+
+  @Test
+  void manyLoginsAreShutOutWhenTheirServerFallsSilent() throws Exception {
+    readManyLogins();
+    isOtherAlive = false;
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void manyLoginsAreShutOutWhenTheirServerHasRestarted() throws Exception {
+    readManyLogins();
+    atOther.forgetEarlier(volume.id(), Instant.now());
+    registerOther();
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  private void readManyLogins() throws Exception {
+    registerOther();
+    for (int i = 0; i < AbandonedLogins.FEW; i++) {
+      atOther.take(volume, "host " + i).get();
+    }
+    beginNewNexus();
+  }
+
+  private static void registerOther() throws Exception {
+    String path = Membership.SERVERS + "/" + OTHER;
+    zookeeper.delete().quietly().forPath(path);
+    zookeeper.create().creatingParentsIfNeeded().forPath(path);
+  }
+
   private void beginNewNexus() throws Exception {
     PartitionMap replicated =
         new PartitionMap(
             volume.id(),
             0,
             Collections.nCopies(map.size(), PartitionEntry.first(List.of(HERE, OTHER))));
-    AbandonedLogins abandoned = new AbandonedLogins(zookeeper, peers.at(HERE), lost);
-    abandoned.start(target -> Optional.of(primary));
+
     abandoned.endBefore(new MemoryVolume(HERE, volume, replicated, Optional::empty), "new").get();
   }
 

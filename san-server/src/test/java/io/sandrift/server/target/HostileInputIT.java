@@ -203,6 +203,35 @@ class HostileInputIT {
   }
 
   @Test
+  void onlySoManyUnfinishedLoginsMayHoldLongTexts() throws Exception {
+    server.close();
+    Duration time = Duration.ofMinutes(5);
+    server =
+        TestTarget.start(
+            directory,
+            new TargetLimits(2000, SESSIONS, DISCOVERIES, time, 1000, time, 16L << 20),
+            time);
+    portal = server.portal();
+    List<Socket> sockets = new ArrayList<>();
+    try {
+      for (int i = 0; i <= TargetServer.LONG_LOGINS; i++) {
+        sockets.add(connect());
+        byte[] unfinished = bytes(login(i, "X-long=" + "x".repeat(4000)));
+        unfinished[1] = 0x44; // The text continues, in the operational stage.
+        sockets.get(i).getOutputStream().write(unfinished);
+        assertThat(sockets.get(i).getInputStream().readNBytes(48))
+            .hasSize(48)
+            .endsWith(new byte[12]);
+      }
+      assertThatItIsClosed(sockets.get(0));
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
   void discoverySessionsTakeNobodysPlaceAndEndByThemselves() throws Exception {
     List<Socket> strangers = new ArrayList<>();
     try {

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -90,12 +89,14 @@ final class AdaptivePolicy implements BalancingPolicy {
     if (all.isEmpty()) {
       return Optional.empty();
     }
-    Set<ServerLoad> looked = new LinkedHashSet<>(Census.some(all, rules.choices(), random));
+    // Not a set: the hash of a load covers all its clients.
+    List<ServerLoad> looked = new ArrayList<>(Census.some(all, rules.choices(), random));
     for (ServerId local : mostLocal(request.locality(), null)) {
       ServerLoad server = load.find(local);
       if (server != null
           && server.admits(request.service())
-          && !request.refused().contains(local)) {
+          && !request.refused().contains(local)
+          && !looked.contains(server)) {
         looked.add(server);
       }
     }
