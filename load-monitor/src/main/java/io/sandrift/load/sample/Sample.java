@@ -33,6 +33,7 @@ import java.util.List;
  * @param capacityBytes that the store may use in all
  * @param resources the heaviest resources on this server, heaviest first; bounded
  * @param clients the heaviest sessions on this server, heaviest first; bounded
+ * @param guaranteedIops the sum of the minimums of the volumes that have sessions here
  */
 public record Sample(
     ServerId server,
@@ -58,11 +59,66 @@ public record Sample(
     long usedBytes,
     long capacityBytes,
     List<ResourceLoad> resources,
-    List<SessionLoad> clients) {
+    List<SessionLoad> clients,
+    long guaranteedIops) {
 
   public Sample {
     resources = List.copyOf(resources);
     clients = List.copyOf(clients);
+  }
+
+  /** Of a server that guarantees nothing. */
+  public Sample(
+      ServerId server,
+      long sequence,
+      Instant takenAt,
+      Duration window,
+      int sessions,
+      double inFlight,
+      double knee,
+      double readsPerSecond,
+      double writesPerSecond,
+      double readBytesPerSecond,
+      double writtenBytesPerSecond,
+      double latencyP50Micros,
+      double latencyP99Micros,
+      double unloadedP99Micros,
+      double cpu,
+      double network,
+      long dirtyBytes,
+      double flushMillis,
+      double storeStalled,
+      double gcPause,
+      long usedBytes,
+      long capacityBytes,
+      List<ResourceLoad> resources,
+      List<SessionLoad> clients) {
+    this(
+        server,
+        sequence,
+        takenAt,
+        window,
+        sessions,
+        inFlight,
+        knee,
+        readsPerSecond,
+        writesPerSecond,
+        readBytesPerSecond,
+        writtenBytesPerSecond,
+        latencyP50Micros,
+        latencyP99Micros,
+        unloadedP99Micros,
+        cpu,
+        network,
+        dirtyBytes,
+        flushMillis,
+        storeStalled,
+        gcPause,
+        usedBytes,
+        capacityBytes,
+        resources,
+        clients,
+        0);
   }
 
   /** Reads and writes that ended, each second. */

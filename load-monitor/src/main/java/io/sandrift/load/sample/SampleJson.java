@@ -106,7 +106,8 @@ public final class SampleJson {
           node.path("usedBytes").asLong(),
           node.path("capacityBytes").asLong(),
           resources,
-          clients);
+          clients,
+          (long) number(node, "guaranteedIops"));
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw new SampleFormatException("a sample that can't be: " + e.getMessage(), e);
     }
@@ -143,6 +144,9 @@ public final class SampleJson {
     put(node, "flushMillis", sample.flushMillis());
     put(node, "storeStalled", sample.storeStalled());
     put(node, "gcPause", sample.gcPause());
+    if (sample.guaranteedIops() > 0) {
+      node.put("guaranteedIops", sample.guaranteedIops());
+    }
     return node.put("usedBytes", sample.usedBytes()).put("capacityBytes", sample.capacityBytes());
   }
 

@@ -9,6 +9,7 @@ import io.sandrift.server.distribution.policy.Allocation;
 import io.sandrift.server.distribution.policy.AllocationPolicy;
 import io.sandrift.server.distribution.policy.AllocationRequest;
 import io.sandrift.server.distribution.policy.BalancingPolicy;
+import io.sandrift.server.distribution.policy.Guarantees;
 import io.sandrift.server.distribution.policy.IntakePolicy;
 import io.sandrift.server.distribution.policy.RoundRobinPolicy;
 import io.sandrift.server.distribution.policy.SessionMove;
@@ -32,6 +33,7 @@ final class Allocator {
   private final Surroundings surroundings;
   private final Function<String, ServicePolicy> policies;
   private final Clock clock;
+  private final Guarantees guarantees = new Guarantees();
   private final SplittableRandom random = new SplittableRandom();
   private final Map<String, Held> held = new HashMap<>();
 
@@ -66,7 +68,12 @@ final class Allocator {
   }
 
   Optional<Allocation> allocate(AllocationRequest request) {
-    return policy(request.service()).allocate(request, surroundings.load(), clock.instant());
+    return guarantees.allocate(
+        policy(request.service()),
+        request,
+        surroundings.minIops(request.volume()),
+        surroundings.load(),
+        clock.instant());
   }
 
   List<SessionMove> balance(String service) {

@@ -16,4 +16,9 @@ public interface MeasuredServer {
   StoreActivity storeActivity();
 
   StoreUsage storeUsage();
+
+  /** The sum of the minimums of the volumes that have sessions here. */
+  default long guaranteedIops() {
+    return 0;
+  }
 }

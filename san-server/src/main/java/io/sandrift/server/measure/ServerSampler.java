@@ -151,7 +151,8 @@ public final class ServerSampler implements Sampler {
             usage.allocated(),
             usage.capacity(),
             resourceLoads(seconds),
-            sessionLoads(present, seconds));
+            sessionLoads(present, seconds),
+            server.guaranteedIops());
     last = sample;
     return sample;
   }

@@ -89,6 +89,11 @@ final class CommandWindow {
     }
   }
 
+  /** Leaves room for at most so many commands. Only before the initiator is told of the window. */
+  void narrow(int commands) {
+    maxCmdSn = expCmdSn + Math.min(commands - 1, maxCmdSn - expCmdSn);
+  }
+
   /** Lets go of everything held back. */
   void clear() {
     held.values().forEach(InitiatorPdu::release);

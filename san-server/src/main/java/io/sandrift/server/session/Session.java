@@ -100,6 +100,10 @@ public final class Session {
 
   private @Nullable DeviceServer device;
   private @Nullable Nexus nexus;
+
+  /** Null unless the volume has a limit. */
+  private @Nullable HeldTasks held;
+
   private State state = State.OPEN;
   private int statSn;
   private int lastTargetTransferTag;
@@ -141,6 +145,25 @@ public final class Session {
   public void attach(DeviceServer deviceServer) {
     device = deviceServer;
     nexus = deviceServer.attach(identity.nexusId(), this::abortAll);
+    owner.attached(this);
+    if (held != null) {
+      window.narrow(held.places());
+    }
+  }
+
+  /** Has reads and writes wait for a throttle from now on, or for none; from any thread. */
+  public void limitBy(@Nullable Throttle throttle) {
+    if (!eventLoop().inEventLoop()) {
+      eventLoop().execute(() -> limitBy(throttle));
+      return;
+    }
+    List<Task> waiting = held == null ? List.of() : held.drain();
+    held = throttle == null ? null : new HeldTasks(this, throttle);
+    for (Task task : waiting) {
+      if (!isHeld(task)) {
+        startHeld(task);
+      }
+    }
   }
 
   /** Another nexus's reset or preemption ends all tasks; from any thread. */
@@ -461,8 +484,27 @@ public final class Session {
   }
 
   private void updateWindow() {
-    window.update(flow.commands(tasks.size()));
-    counters.setUnderWay(tasks.size());
+    int underWay = tasks.size();
+    int places = flow.commands(underWay);
+    if (held != null) {
+      places = Math.min(places, held.places());
+      underWay -= held.size();
+    }
+    window.update(places);
+    counters.setUnderWay(underWay);
+  }
+
+  /** Starts a task that has waited for its limit. That wait is no load, and no latency of ours. */
+  void startHeld(Task task) {
+    task.beganNanos = clock.nanoTime();
+    updateWindow();
+    task.start();
+  }
+
+  private void forgetHeld(Task task) {
+    if (held != null && task.isBlocked()) {
+      held.forget(task);
+    }
   }
 
   /** The task's last PDU is on its way. */
@@ -473,6 +515,7 @@ public final class Session {
 
   /** Sends the response that ends the task. */
   void finish(Task task, Response response, Residual residual, int expDataSn) {
+    forgetHeld(task);
     send(task, response, residual, expDataSn, takeStatSn(task));
     ended(task);
   }
@@ -569,7 +612,9 @@ public final class Session {
   }
 
   private void command(ScsiCommand pdu) {
-    counters.countCommand();
+    // Answers that the host had not seen when it sent this command were still in its queue.
+    int unseen = Math.min(limits.commands(), Math.max(0, statSn - pdu.expStatSn()));
+    counters.countCommand(1 + tasks.size() + unseen);
     if (tasks.get(pdu.initiatorTaskTag()) != null) {
       updateWindow();
       reject(Reject.TASK_IN_PROGRESS, pdu);
@@ -580,7 +625,7 @@ public final class Session {
       return;
     }
     Task task = new Task(this, pdu);
-    boolean mayStart = tasks.add(task);
+    boolean mayStart = tasks.add(task) && !isHeld(task);
     int unasked = pdu.data().readableBytes();
     flow.arrived(unasked);
     updateWindow();
@@ -595,8 +640,14 @@ public final class Session {
 
   private void startUnblocked() {
     for (Task task = tasks.unblock(); task != null; task = tasks.unblock()) {
-      task.start();
+      if (!isHeld(task)) {
+        task.start();
+      }
     }
+  }
+
+  private boolean isHeld(Task task) {
+    return held != null && held.holds(task);
   }
 
   private void dataOut(DataOut pdu) {
@@ -728,6 +779,7 @@ public final class Session {
   private void end(List<Task> toAbort) {
     for (Task task : toAbort) {
       tasks.remove(task);
+      forgetHeld(task);
       aborted.add(task);
       task.over();
       task.whenQuiet(() -> aborted.remove(task));

@@ -1,6 +1,7 @@
 package io.sandrift.server.session;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a session has done so far. Counted by its event loop, read by anyone. */
@@ -12,6 +13,8 @@ public final class SessionCounters {
   private final LongAdder busyNanos = new LongAdder();
   private final LongAdder bytesRead = new LongAdder();
   private final LongAdder bytesWritten = new LongAdder();
+  private final AtomicLong heldNanos = new AtomicLong();
+  private final AtomicLong hostDepths = new AtomicLong();
   private final AtomicInteger underWay = new AtomicInteger();
 
   /**
@@ -54,8 +57,23 @@ public final class SessionCounters {
     return bytesWritten.sum();
   }
 
-  void countCommand() {
+  /** The time that commands have waited for their volume's limit, all together. */
+  public long heldNanos() {
+    return heldNanos.get();
+  }
+
+  /** The sum, over all commands, of how many the host had under way when it sent each. */
+  public long hostDepths() {
+    return hostDepths.get();
+  }
+
+  void countCommand(int hostDepth) {
     commands.increment();
+    hostDepths.lazySet(hostDepths.getPlain() + hostDepth);
+  }
+
+  void countHeld(long nanos) {
+    heldNanos.lazySet(heldNanos.getPlain() + nanos);
   }
 
   void countEnded(CommandKind kind, long nanos) {

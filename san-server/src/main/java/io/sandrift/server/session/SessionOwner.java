@@ -3,6 +3,9 @@ package io.sandrift.server.session;
 /** What a session tells whoever created it, on the session's event loop. */
 public interface SessionOwner {
 
+  /** A normal session is about to take its first command. */
+  default void attached(Session session) {}
+
   /** The session is closed and none of its I/O is under way any more. Called once. */
   void ended(Session session);
 

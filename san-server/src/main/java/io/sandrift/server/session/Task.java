@@ -39,8 +39,8 @@ final class Task {
   final int initiatorTaskTag;
   final Command command;
 
-  /** When the command was read from the connection. */
-  final long beganNanos;
+  /** When the command was read from the connection, or when its wait for a limit ended. */
+  long beganNanos;
 
   /** The initiator set the F bit: no unsolicited Data-Out follows the command. */
   final boolean isUnsolicitedOver;
@@ -92,6 +92,10 @@ final class Task {
 
   TaskAttribute attribute() {
     return command.attribute();
+  }
+
+  boolean isBlocked() {
+    return state == State.BLOCKED;
   }
 
   boolean isOver() {

@@ -53,6 +53,7 @@ public final class ExtentStore implements AutoCloseable {
   private final Reclaimer reclaimer;
   private final ExecutorService ioThreads;
   private final IoGate gate = new IoGate();
+  private final DiskTimes times = new DiskTimes();
   private final FailureRun failures = new FailureRun();
   private final DiskSpace space;
   private final StoreLayers layers;
@@ -290,6 +291,10 @@ public final class ExtentStore implements AutoCloseable {
 
   FailureRun failures() {
     return failures;
+  }
+
+  public DiskTimes times() {
+    return times;
   }
 
   IoGate gate() {

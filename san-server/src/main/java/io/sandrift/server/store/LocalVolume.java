@@ -102,6 +102,7 @@ public final class LocalVolume implements Stage, Extents {
 
   @Override
   public void submit(BlockRequest request) {
+    store.times().follow(id, request);
     switch (request.operation()) {
       case READ -> read(request);
       case WRITE -> write(request);
@@ -239,7 +240,7 @@ public final class LocalVolume implements Stage, Extents {
           part[0] = new HistoryReading(records, unit, piece).read(io, from.key());
           return IoStatus.OK;
         },
-        status -> then.accept(part[0]));
+        store.times().followCopy(status -> then.accept(part[0])));
   }
 
   /**
@@ -262,7 +263,10 @@ public final class LocalVolume implements Stage, Extents {
       completion.done(IoStatus.MEDIUM_ERROR);
       return;
     }
-    later(store.layers().copyThreads(), () -> restoring.restore(this::flushAndWait), completion);
+    later(
+        store.layers().copyThreads(),
+        () -> restoring.restore(this::flushAndWait),
+        store.times().followCopy(completion));
   }
 
   /**

@@ -86,6 +86,7 @@ public final class TargetServer implements AutoCloseable {
 
   private final OpenPortals openPortals = new OpenPortals();
   private volatile CommandMeter meter = CommandMeter.NONE;
+  private volatile SessionWatcher watcher = new SessionWatcher() {};
   private final AddressPlaces connections;
   private final Lobby logins;
   private final Lobby longLogins = new Lobby(LONG_LOGINS, this::isShared);
@@ -106,9 +107,15 @@ public final class TargetServer implements AutoCloseable {
   private final SessionOwner owner =
       new SessionOwner() {
         @Override
+        public void attached(Session session) {
+          watcher.began(session);
+        }
+
+        @Override
         public void ended(Session session) {
           sessions.leave(session);
           if (!session.identity().isDiscovery()) {
+            watcher.ended(session);
             distribution.ended(session);
           }
         }
@@ -200,6 +207,11 @@ public final class TargetServer implements AutoCloseable {
   /** Has what sessions do counted; those that are there already aren't. */
   public void measureBy(CommandMeter commandMeter) {
     meter = commandMeter;
+  }
+
+  /** Tells of all sessions; to be called before the first portal opens. */
+  public void watchSessions(SessionWatcher sessionWatcher) {
+    watcher = sessionWatcher;
   }
 
   /** Says which portal group this server's portals are, for targets with several paths. */

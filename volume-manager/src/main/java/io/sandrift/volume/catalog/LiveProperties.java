@@ -34,7 +34,49 @@ public record LiveProperties(
             byDefault = "1",
             min = 1,
             max = 3)
-        int minInSync) {
+        int minInSync,
+    @Described(
+            title = "Max IOPS",
+            words = "Most reads and writes a second, over all servers: 10 or more, or none",
+            byDefault = Limits.UNSET,
+            min = 0,
+            max = Limits.MOST_IOPS)
+        int maxIops,
+    @Described(
+            title = "Max bandwidth",
+            words = "Most bytes read and written a second, such as 200MiB/s, or none",
+            byDefault = Limits.UNSET,
+            min = 0,
+            max = 1L << 40)
+        long maxBytesPerSecond,
+    @Described(
+            title = "Burst",
+            words =
+                "How far and how long it may exceed its limits after a rest, such as 2x:60s, or none",
+            byDefault = Limits.UNSET)
+        String burst,
+    @Described(
+            title = "Min IOPS",
+            words = "Reads and writes a second to keep room for when clients are placed, or none",
+            byDefault = Limits.UNSET,
+            min = 0,
+            max = Limits.MOST_IOPS)
+        int minIops) {
+
+  public LiveProperties {
+    // Checks the limits, and keeps the burst in one spelling.
+    burst = new Limits(maxIops, maxBytesPerSecond, Burst.parse(burst), minIops).burst().toString();
+  }
+
+  /** Without limits. */
+  public LiveProperties(long sizeBytes, boolean multipath, int replicas, int minInSync) {
+    this(sizeBytes, multipath, replicas, minInSync, 0, 0, Limits.UNSET, 0);
+  }
+
+  /** The volume's own; its service class may add to them. */
+  public Limits limits() {
+    return new Limits(maxIops, maxBytesPerSecond, Burst.parse(burst), minIops);
+  }
 
   /**
    * @throws IllegalArgumentException if writes would wait for more replicas than there are

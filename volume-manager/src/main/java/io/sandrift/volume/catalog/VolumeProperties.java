@@ -23,6 +23,10 @@ public final class VolumeProperties {
   /** Those that may change while a volume is in use. */
   public static final List<VolumeProperty> LIVE = of(LiveProperties.class);
 
+  /** Those of them that make up {@link Limits}, in its order. */
+  public static final List<VolumeProperty> LIMITS =
+      LIVE.stream().filter(VolumeProperty::isLimit).toList();
+
   /** Those that stay as the volume was created. */
   public static final List<VolumeProperty> FIXED = of(FixedProperties.class);
 

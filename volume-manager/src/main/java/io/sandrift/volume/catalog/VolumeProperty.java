@@ -72,6 +72,16 @@ public final class VolumeProperty {
     return component.getType();
   }
 
+  /** Whether it counts bytes a second, which people write as {@code 200MiB/s}. */
+  public boolean isRate() {
+    return field().endsWith("BytesPerSecond");
+  }
+
+  /** Whether it is one of the {@link Limits}, which may be {@code none}: 0, if it is a number. */
+  public boolean isLimit() {
+    return byDefault().equals(Limits.UNSET);
+  }
+
   public boolean isSwitch() {
     return component.getType() == boolean.class;
   }
@@ -84,6 +94,12 @@ public final class VolumeProperty {
   public String shown(JsonNode value) {
     if (isSwitch()) {
       return value.asBoolean() ? "yes" : "no";
+    }
+    if (isLimit() && isDefault(value)) {
+      return Limits.UNSET;
+    }
+    if (isRate()) {
+      return new ByteSize(value.asLong()) + "/s";
     }
     return isSize() ? new ByteSize(value.asLong()).toString() : value.asText();
   }
@@ -106,6 +122,12 @@ public final class VolumeProperty {
     if (isSwitch()) {
       return BooleanNode.valueOf(Boolean.parseBoolean(text));
     }
+    if (isLimit() && isNumber() && text.equalsIgnoreCase(Limits.UNSET)) {
+      return LongNode.valueOf(0);
+    }
+    if (isRate()) {
+      return LongNode.valueOf(parseRate(text));
+    }
     if (isSize()) {
       return LongNode.valueOf(ByteSize.parse(text).bytes());
     }
@@ -117,6 +139,16 @@ public final class VolumeProperty {
       }
     }
     return TextNode.valueOf(text);
+  }
+
+  private static long parseRate(String text) {
+    try {
+      return ByteSize.parse(text.replaceFirst("(?i)/ *s(ec)? *$", "")).bytes();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a bandwidth; expected bytes a second, such as 200MiB/s, or none",
+          e);
+    }
   }
 
   /** How OpenAPI 3.1 describes it. */

@@ -90,6 +90,9 @@ final class PropertyOptions {
   }
 
   private static String label(VolumeProperty property) {
+    if (property.isRate()) {
+      return "RATE";
+    }
     if (property.isSize()) {
       return "SIZE";
     }

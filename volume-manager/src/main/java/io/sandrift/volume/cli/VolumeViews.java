@@ -42,7 +42,7 @@ final class VolumeViews {
     }
     lineage(table, volume);
     VolumeProperties.ALL.stream()
-        .filter(property -> volume.has(property.field()))
+        .filter(property -> volume.has(property.field()) && !property.isLimit())
         .forEach(
             property -> table.row(property.title(), property.shown(volume.path(property.field()))));
     redundancy(table, volume.path("redundancy"))

@@ -407,6 +407,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     return to != from
         && to.temperature() != Temperature.HOT
         && to.load().admits(service)
+        && !Guarantees.isReserved(to.load())
         && predicted(to) < from.belief();
   }
 

@@ -96,8 +96,17 @@ public record AllocationRequest(
 
   /** The next attempt, after {@code server} has refused. */
   public AllocationRequest refusedBy(ServerId server) {
+    return without(Set.of(server), attempt + 1);
+  }
+
+  /** The same attempt, with more servers that aren't to be selected. */
+  AllocationRequest avoiding(Set<ServerId> servers) {
+    return without(servers, attempt);
+  }
+
+  private AllocationRequest without(Set<ServerId> servers, int nextAttempt) {
     Set<ServerId> all = new HashSet<>(refused);
-    all.add(server);
+    all.addAll(servers);
     return new AllocationRequest(
         session,
         client,
@@ -107,7 +116,7 @@ public record AllocationRequest(
         siblings,
         locality,
         expectedPressure,
-        attempt + 1,
+        nextAttempt,
         all,
         reachedLoad);
   }

@@ -25,7 +25,7 @@ final class Ledger {
   private static final class Entry {
     private final long second;
     private int sessions;
-    private double pressure;
+    private double amount;
 
     Entry(long second) {
       this.second = second;
@@ -34,7 +34,7 @@ final class Ledger {
 
   private final Map<ServerId, Deque<Entry>> given = new HashMap<>();
 
-  void add(ServerId server, double pressure, Instant now) {
+  void add(ServerId server, double amount, Instant now) {
     Deque<Entry> entries = given.computeIfAbsent(server, key -> new ArrayDeque<>());
     Entry last = entries.peekLast();
     if (last == null || last.second != now.getEpochSecond()) {
@@ -42,17 +42,22 @@ final class Ledger {
       entries.addLast(last);
     }
     last.sessions++;
-    last.pressure += pressure;
+    last.amount += amount;
   }
 
   /** What the server's pressure is as soon as all have arrived. */
   double predicted(ServerLoad load, Instant now) {
-    double own = 0;
-    for (Entry entry : current(load, now)) {
-      own += entry.pressure;
-    }
     // Reservations are the same sessions, as the view counts them.
-    return load.pressure().value() + Math.max(load.reserved(), own);
+    return load.pressure().value() + Math.max(load.reserved(), pending(load, now));
+  }
+
+  /** The sum of what was given to the server and isn't in its last sample. */
+  double pending(ServerLoad load, Instant now) {
+    double sum = 0;
+    for (Entry entry : current(load, now)) {
+      sum += entry.amount;
+    }
+    return sum;
   }
 
   /** How many sessions the server has as soon as all have arrived. */

@@ -1,0 +1,58 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Times the store's requests, but only while somebody listens; otherwise a request pays for one
+ * field read. Safe for all threads.
+ */
+public final class DiskTimes {
+
+  /** Called on the threads that do the I/O; must not block. Times include the store's queues. */
+  public interface Listener {
+
+    /** A request for a lineage's data has ended. */
+    void served(VolumeId lineage, BlockRequest request, long nanos);
+
+    /** A piece was read or written for a rebuild or a move. */
+    void copied(int bytes, long nanos);
+  }
+
+  private volatile List<Listener> listeners = List.of();
+  private volatile boolean isOn;
+
+  public synchronized void add(Listener listener) {
+    listeners = Stream.concat(listeners.stream(), Stream.of(listener)).toList();
+    isOn = true;
+  }
+
+  public synchronized void remove(Listener listener) {
+    listeners = listeners.stream().filter(other -> !other.equals(listener)).toList();
+    isOn = !listeners.isEmpty();
+  }
+
+  void follow(VolumeId lineage, BlockRequest request) {
+    if (isOn) {
+      long began = System.nanoTime();
+      request.onEnd(
+          (same, status) -> {
+            long nanos = System.nanoTime() - began;
+            listeners.forEach(listener -> listener.served(lineage, same, nanos));
+            same.end(status);
+          });
+    }
+  }
+
+  IoCompletion followCopy(IoCompletion completion) {
+    long began = System.nanoTime();
+    return status -> {
+      listeners.forEach(listener -> listener.copied(Blocks.PIECE_BYTES, System.nanoTime() - began));
+      completion.done(status);
+    };
+  }
+}

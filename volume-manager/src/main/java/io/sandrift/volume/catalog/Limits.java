@@ -1,0 +1,86 @@
+package io.sandrift.volume.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+
+/**
+ * The limits and the guaranteed minimum of a volume or a service class. A number that is 0 is not
+ * set. {@link LiveProperties} describes the fields.
+ */
+public record Limits(int maxIops, long maxBytesPerSecond, Burst burst, int minIops) {
+
+  public static final Limits NONE = new Limits(0, 0, Burst.NONE, 0);
+
+  /** How people write a value that is not set. */
+  static final String UNSET = "none";
+
+  static final int MOST_IOPS = 100_000_000;
+
+  /** Below these, commands would come near the hosts' timeouts. */
+  private static final int LEAST_IOPS = 10;
+
+  private static final long LEAST_BYTES_PER_SECOND = 1_000_000;
+
+  public Limits {
+    if (maxIops != 0 && maxIops < LEAST_IOPS) {
+      throw new IllegalArgumentException(
+          "max-iops can't be " + maxIops + ": at least " + LEAST_IOPS + ", or none");
+    }
+    if (maxBytesPerSecond != 0 && maxBytesPerSecond < LEAST_BYTES_PER_SECOND) {
+      throw new IllegalArgumentException(
+          "max-bandwidth can't be "
+              + new ByteSize(maxBytesPerSecond)
+              + "/s: at least 1MB/s, such as 200MiB/s, or none");
+    }
+    if (maxIops != 0 && minIops > maxIops) {
+      throw new IllegalArgumentException(
+          "min-iops "
+              + minIops
+              + " is more than max-iops "
+              + maxIops
+              + "; lower --min-iops, or raise --max-iops");
+    }
+  }
+
+  /**
+   * Reads what {@link #json} wrote; a missing field is not set.
+   *
+   * @throws IllegalArgumentException if a value is not allowed
+   */
+  public static Limits read(JsonNode object) {
+    List<Object> values =
+        VolumeProperties.LIMITS.stream().map(property -> property.read(object)).toList();
+    return new Limits(
+        (int) values.get(0),
+        (long) values.get(1),
+        Burst.parse((String) values.get(2)),
+        (int) values.get(3));
+  }
+
+  public ObjectNode json() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("maxIops", maxIops)
+        .put("maxBytesPerSecond", maxBytesPerSecond)
+        .put("burst", burst.toString())
+        .put("minIops", minIops);
+  }
+
+  /** Whether commands may have to wait. */
+  public boolean hasMaximum() {
+    return maxIops > 0 || maxBytesPerSecond > 0;
+  }
+
+  /** These, with the class's values where none is set. A maximum caps an inherited minimum. */
+  public Limits orElse(Limits ofClass) {
+    int max = maxIops > 0 ? maxIops : ofClass.maxIops;
+    int min = minIops > 0 ? minIops : ofClass.minIops;
+    return new Limits(
+        max,
+        maxBytesPerSecond > 0 ? maxBytesPerSecond : ofClass.maxBytesPerSecond,
+        burst.equals(Burst.NONE) ? ofClass.burst : burst,
+        max > 0 ? Math.min(min, max) : min);
+  }
+}
