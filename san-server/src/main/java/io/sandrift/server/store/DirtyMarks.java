@@ -1,9 +1,9 @@
 package io.sandrift.server.store;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -20,11 +20,19 @@ final class DirtyMarks {
   private final FileMarks pieceFiles = new FileMarks();
   private final AtomicBoolean isMapDirty = new AtomicBoolean();
   private final LongAdder bytes = new LongAdder();
+  private final LongAdder bytesOfStore;
 
   /** Flushes that were asked for, and those that have ended: in between they may hold marks. */
   private final AtomicLong flushesBegun = new AtomicLong();
 
   private final AtomicLong flushesEnded = new AtomicLong();
+
+  /**
+   * @param bytesOfStore the sum of {@link #bytes} over all volumes
+   */
+  DirtyMarks(LongAdder bytesOfStore) {
+    this.bytesOfStore = bytesOfStore;
+  }
 
   /** A file of whole units. */
   void markFile(int index) {
@@ -39,6 +47,11 @@ final class DirtyMarks {
   /** Counts bytes that were written; says nothing of which file they are in. */
   void count(int written) {
     bytes.add(written);
+    bytesOfStore.add(written);
+  }
+
+  void forgetBytes() {
+    bytesOfStore.add(-bytes.sumThenReset());
   }
 
   /** Bytes written since the marks were last taken, or a little more. */
@@ -74,7 +87,7 @@ final class DirtyMarks {
 
   /** The files of whole units that are marked; the marks are gone. */
   List<Integer> takeFiles() {
-    bytes.reset();
+    forgetBytes();
     return files.take();
   }
 
@@ -88,43 +101,35 @@ final class DirtyMarks {
   }
 
   private static final class FileMarks {
-    /** One mark for each file there can be; mostly untouched memory. */
-    private final AtomicIntegerArray marks = new AtomicIntegerArray(SlotFamily.MAX_FILES);
+    private static final BitSet NONE = new BitSet(0);
 
-    /** One more than the highest file ever marked. */
-    private volatile int end;
+    /** Replaced and never changed, so that a write to a marked file takes no lock. */
+    private volatile BitSet marks = NONE;
 
     void mark(int index) {
-      if (marks.get(index) == 0) {
-        // First, since another writer that finds the mark set relies on it.
-        if (index >= end) {
-          raiseEnd(index + 1);
-        }
-        marks.set(index, 1);
+      if (!marks.get(index)) {
+        add(index);
       }
+    }
+
+    private synchronized void add(int index) {
+      BitSet more = new BitSet();
+      more.or(marks);
+      more.set(index);
+      marks = more;
     }
 
     boolean isEmpty() {
-      for (int i = 0; i < end; i++) {
-        if (marks.get(i) != 0) {
-          return false;
-        }
-      }
-      return true;
+      return marks.isEmpty();
     }
 
-    List<Integer> take() {
+    synchronized List<Integer> take() {
       List<Integer> taken = new ArrayList<>(2);
-      for (int i = 0; i < end; i++) {
-        if (marks.get(i) != 0 && marks.getAndSet(i, 0) != 0) {
-          taken.add(i);
-        }
+      for (int index = marks.nextSetBit(0); index >= 0; index = marks.nextSetBit(index + 1)) {
+        taken.add(index);
       }
+      marks = NONE;
       return taken;
-    }
-
-    private synchronized void raiseEnd(int newEnd) {
-      end = Math.max(end, newEnd);
     }
   }
 }

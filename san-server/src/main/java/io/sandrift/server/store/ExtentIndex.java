@@ -1,18 +1,16 @@
 package io.sandrift.server.store;
 
 import io.sandrift.volume.catalog.VolumeId;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,24 +18,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The extent map on disk. Safe for all threads.
  *
- * <pre>
- *   'v' volume (16)            → slot size (4)     a volume of this store
- *   'e' volume (16) unit (8)   → slot (8)          an extent
- *   'f' file name              → length (8)        how long a file was when it was last synced
- *   's'                        → number (8)        the last sync's: see {@link IndexDatabase}
- *   'x', 'g'                                       layers: see {@link LayerIndex}
- * </pre>
+ * <p>{@link IndexKeys} lists its records.
  *
- * <p>Each change is in the write-ahead log, and so in the operating system's hands, when the call
- * returns: it survives the process. {@link #sync} makes it survive the machine.
+ * <p>Each change is in a log, and so in the operating system's hands, when the call returns: it
+ * survives the process. {@link #sync} makes it survive the machine.
  */
 final class ExtentIndex implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExtentIndex.class);
-
-  private static final byte VOLUME = 'v';
-  private static final byte EXTENT = 'e';
-  private static final byte FILE = 'f';
 
   /**
    * The entry of this file says that the checksums are kept up. Versions without checksums want the
@@ -45,23 +33,20 @@ final class ExtentIndex implements AutoCloseable {
    */
   private static final String SUMS_KEPT = "lock";
 
-  /** Receives what {@link #load} finds. */
-  interface Loader {
-    void volume(VolumeId volume, int slotBytes) throws StoreException;
+  /** The same for the summary. The entry's value is the summary's format. */
+  private static final String SUMMARY_KEPT = "store.json";
 
-    void extent(VolumeId volume, long unit, long slot) throws StoreException;
+  private static final long SUMMARY_FORMAT = 1;
 
-    /** After all extents. */
-    void layers(RocksDB entries) throws RocksDBException, StoreException;
-
-    void file(String name, long length) throws StoreException;
-  }
-
-  private interface Entry {
-    void read(byte[] key, ByteBuffer value) throws StoreException;
-  }
+  /** An index up to this size is counted at every start, which takes a tenth of a second. */
+  private static final long SMALL_BYTES = 1 << 20;
 
   private final IndexDatabase database;
+
+  // Set while the store is being opened.
+  private IndexSummary summary = new IndexSummary();
+  private IndexWriter writer;
+  private boolean isSummaryStored;
 
   /** The files' entries. */
   private final Map<String, Long> lengths = new ConcurrentHashMap<>();
@@ -71,48 +56,73 @@ final class ExtentIndex implements AutoCloseable {
   /** To be loaded, if there is one already, and then begun. */
   ExtentIndex(IndexDatabase database) {
     this.database = database;
+    this.writer = new IndexWriter(database, summary);
   }
 
-  /** Goes through all of it, volumes first, and changes nothing. */
-  void load(Loader loader) throws StoreException {
+  /**
+   * Verifies all checksums and reads the summary. Changes nothing.
+   *
+   * @return the last synced generation of each volume that has one
+   * @throws IllegalArgumentException if records are damaged
+   */
+  Map<VolumeId, Long> load() throws StoreException {
+    Map<VolumeId, Long> generations = new HashMap<>();
     database.inspect(
         entries -> {
-          each(entries, VOLUME, (key, value) -> loader.volume(volumeOf(key), value.getInt()));
-          each(
+          IndexKeys.each(
               entries,
-              EXTENT,
-              (key, value) ->
-                  loader.extent(volumeOf(key), ByteBuffer.wrap(key).getLong(17), value.getLong()));
-          loader.layers(entries);
-          each(
+              IndexKeys.GENERATION,
+              (key, value) -> generations.put(IndexKeys.volumeOf(key), value.getLong()));
+          IndexKeys.each(
               entries,
-              FILE,
-              (key, value) -> {
-                String name = new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
-                long length = value.getLong();
-                if (name.equals(SUMS_KEPT)) {
-                  areSumsKept = true;
-                } else {
-                  lengths.put(name, length);
-                  loader.file(name, length);
-                }
-              });
+              IndexKeys.FILE,
+              (key, value) -> lengths.put(IndexKeys.fileOf(key), value.getLong()));
+          areSumsKept = lengths.remove(SUMS_KEPT) != null;
+          isSummaryStored = Objects.equals(lengths.remove(SUMMARY_KEPT), SUMMARY_FORMAT);
+          summary = summarize(entries);
+          writer = new IndexWriter(database, summary);
         });
+    return generations;
   }
 
-  private static void each(RocksDB database, byte kind, Entry reader)
-      throws RocksDBException, StoreException {
-    try (ReadOptions options = new ReadOptions().setFillCache(false);
-        RocksIterator entries = database.newIterator(options)) {
-      for (entries.seek(new byte[] {kind});
-          entries.isValid() && entries.key()[0] == kind;
-          entries.next()) {
-        reader.read(entries.key(), ByteBuffer.wrap(entries.value()));
+  private IndexSummary summarize(RocksDB entries) throws RocksDBException {
+    if (!isSummaryStored) {
+      LOG.info(
+          "Another version has had the store. Its index is read once in full, about a second for each TiB");
+      return IndexCount.of(entries, this::layersOf);
+    }
+    IndexSummary stored = IndexSummary.read(entries);
+    if (entries.getLongProperty("rocksdb.live-sst-files-size")
+                + entries.getLongProperty("rocksdb.cur-size-all-mem-tables")
+            <= SMALL_BYTES
+        && !stored.agreesWith(IndexCount.of(entries, this::layersOf))) {
+      throw new IllegalArgumentException("the records of its index don't match their summary");
+    }
+    return stored;
+  }
+
+  IndexSummary summary() {
+    return summary;
+  }
+
+  IndexWriter writer() {
+    return writer;
+  }
+
+  /** How long each file was when it was last synced. */
+  Map<String, Long> fileLengths() {
+    return Collections.unmodifiableMap(lengths);
+  }
+
+  /** Stores a summary that was made at this start. To be called before any other change. */
+  void keepSummary() throws RocksDBException {
+    if (!isSummaryStored) {
+      try (WriteBatch batch = new WriteBatch()) {
+        summary.writeTo(batch);
+        batch.put(IndexKeys.file(SUMMARY_KEPT), IndexKeys.value(SUMMARY_FORMAT));
+        database.change((entries, unsynced) -> entries.write(unsynced, batch));
       }
-      // An iterator that can't read on ends as if there were no more, and the next seek forgets it.
-      entries.status();
-    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-      throw new RocksDBException("an entry of kind " + (char) kind + " is too short");
+      isSummaryStored = true;
     }
   }
 
@@ -124,7 +134,7 @@ final class ExtentIndex implements AutoCloseable {
   /** Notes durably that no checksum is outdated. */
   void noteSumsKept() throws RocksDBException {
     if (!areSumsKept) {
-      put(fileKey(SUMS_KEPT), new byte[Long.BYTES]);
+      put(IndexKeys.file(SUMS_KEPT), new byte[Long.BYTES]);
       sync();
       areSumsKept = true;
     }
@@ -140,37 +150,37 @@ final class ExtentIndex implements AutoCloseable {
     return database.isStalled();
   }
 
-  LayerIndex layersOf(VolumeId volume) {
-    return new LayerIndex(database, volume);
+  LayerIndex layersOf(VolumeSummary volume) {
+    return new LayerIndex(database, writer, volume);
   }
 
-  void addVolume(VolumeId volume, int slotBytes) throws RocksDBException {
-    put(volumeKey(volume), ByteBuffer.allocate(4).putInt(slotBytes).array());
+  VolumeSummary addVolume(VolumeId volume, int slotBytes) throws RocksDBException {
+    put(IndexKeys.of(IndexKeys.VOLUME, volume), ByteBuffer.allocate(4).putInt(slotBytes).array());
+    return summary.add(volume, slotBytes);
   }
 
-  void put(VolumeId volume, long unit, long slot) throws RocksDBException {
-    put(extentKey(volume, unit), ByteBuffer.allocate(8).putLong(slot).array());
+  void put(VolumeId id, long unit, long slot) throws RocksDBException {
+    VolumeSummary volume = summary.volume(id);
+    writer.write(volume, unit, batch -> batch.putExtent(volume, unit, slot));
   }
 
-  void remove(VolumeId volume, long unit) throws RocksDBException {
-    byte[] key = extentKey(volume, unit);
-    database.change((entries, unsynced) -> entries.delete(unsynced, key));
-  }
-
-  /** Forgets a volume and all its extents, at once. */
-  void removeVolume(VolumeId volume) throws RocksDBException {
-    try (WriteBatch batch = new WriteBatch()) {
-      batch.delete(volumeKey(volume));
-      layersOf(volume).eraseAll(batch);
-      batch.deleteRange(extentKey(volume, 0), extentKey(volume, -1L));
-      batch.delete(extentKey(volume, -1L));
-      database.change((entries, unsynced) -> entries.write(unsynced, batch));
-    }
+  /** Reads the slots of a range of units. */
+  void readExtents(VolumeId volume, long first, long end, UnitMap.Sink sink)
+      throws RocksDBException {
+    database.read(
+        entries -> {
+          IndexKeys.each(
+              entries,
+              IndexKeys.extent(volume, first),
+              IndexKeys.extent(volume, end),
+              (key, value) -> sink.put(IndexKeys.unitOf(key), value.getLong()));
+          return sink;
+        });
   }
 
   /** Notes how long a file is; to be followed by {@link #sync}. */
   void putFile(String name, long length) throws RocksDBException {
-    put(fileKey(name), ByteBuffer.allocate(8).putLong(length).array());
+    put(IndexKeys.file(name), IndexKeys.value(length));
     lengths.put(name, length);
   }
 
@@ -193,7 +203,7 @@ final class ExtentIndex implements AutoCloseable {
     for (Map.Entry<String, Long> file : Map.copyOf(lengths).entrySet()) {
       long most = mostBytes.applyAsLong(file.getKey());
       if (most == 0) {
-        byte[] key = fileKey(file.getKey());
+        byte[] key = IndexKeys.file(file.getKey());
         database.change((entries, unsynced) -> entries.delete(unsynced, key));
         lengths.remove(file.getKey());
       } else if (most < file.getValue()) {
@@ -205,6 +215,7 @@ final class ExtentIndex implements AutoCloseable {
 
   /** Makes durable all that was changed before this call. */
   void sync() throws RocksDBException {
+    writer.drain();
     database.sync();
   }
 
@@ -225,30 +236,5 @@ final class ExtentIndex implements AutoCloseable {
 
   private void put(byte[] key, byte[] value) throws RocksDBException {
     database.change((entries, unsynced) -> entries.put(unsynced, key, value));
-  }
-
-  private static byte[] volumeKey(VolumeId volume) {
-    return key(17, VOLUME, volume).array();
-  }
-
-  static byte[] extentKey(VolumeId volume, long unit) {
-    return key(25, EXTENT, volume).putLong(unit).array();
-  }
-
-  private static byte[] fileKey(String name) {
-    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(1 + bytes.length).put(FILE).put(bytes).array();
-  }
-
-  static ByteBuffer key(int length, byte kind, VolumeId volume) {
-    return ByteBuffer.allocate(length)
-        .put(kind)
-        .putLong(volume.value().getMostSignificantBits())
-        .putLong(volume.value().getLeastSignificantBits());
-  }
-
-  private static VolumeId volumeOf(byte[] key) {
-    ByteBuffer buffer = ByteBuffer.wrap(key);
-    return new VolumeId(new UUID(buffer.getLong(1), buffer.getLong(9)));
   }
 }

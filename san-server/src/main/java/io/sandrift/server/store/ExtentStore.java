@@ -9,17 +9,21 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +46,9 @@ public final class ExtentStore implements AutoCloseable {
    */
   private static final int MAX_WAITING_IO = 16 * 1024;
 
+  /** More volumes than this share their locks, which take 12 KB a set. */
+  private static final int LOCK_SETS = 64;
+
   private final Path directory;
   private final StoreOptions options;
   private final FileLayer layer;
@@ -60,6 +67,11 @@ public final class ExtentStore implements AutoCloseable {
   private final CheckedFiles checkedFiles;
   private final MarkClearer clearer;
   private final Scrubber scrubber;
+  private final AtomicLong allocatedBytes = new AtomicLong();
+  private final LongAdder unflushedBytes = new LongAdder();
+
+  /** Guarded by this. */
+  private final Queue<UnitLocks> lockSets = new ArrayDeque<>();
 
   /** Guarded by this. */
   private final Map<VolumeId, LocalVolume> volumes = new HashMap<>();
@@ -84,14 +96,15 @@ public final class ExtentStore implements AutoCloseable {
     this.layer = layer;
     this.lock = lock;
     this.index = index;
-    this.layers = new StoreLayers(directory.resolve("store.json"));
+    this.layers = new StoreLayers(directory, layer, index.writer());
     this.run = run;
     this.hasLostPower = hasLostPower;
     this.syncer = new Syncer(index);
     this.reclaimer = new Reclaimer(syncer);
     this.space = new DiskSpace(layer, directory, options.reserveBytes(), System.nanoTime());
-    this.checkedFiles = new CheckedFiles(layer, hasLostPower, index::areSumsKept, space::hadRoom);
-    this.clearer = new MarkClearer(this::families, syncer, this::flushPending);
+    this.clearer = new MarkClearer(this::families, syncer, this::tendVolumes);
+    this.checkedFiles =
+        new CheckedFiles(layer, hasLostPower, index::areSumsKept, space::hadRoom, clearer::wakeNow);
     this.scrubber =
         new Scrubber(this::families, layer, directory.resolve("scrub"), InstantSource.system());
     AtomicInteger count = new AtomicInteger();
@@ -132,13 +145,12 @@ public final class ExtentStore implements AutoCloseable {
     LocalVolume volume = volumes.get(id);
     if (volume == null) {
       try {
-        index.addVolume(id, unitBytes);
+        volume = enter(index.addVolume(id, unitBytes), Generations.NONE);
       } catch (RocksDBException e) {
         throw new StoreException(
             "volume " + id + " can't be entered into the extent index: " + e.getMessage(), e);
       }
-      volume = new LocalVolume(this, id, family(unitBytes));
-      volumes.put(id, volume);
+
     } else if (volume.slots().slotBytes() != unitBytes) {
       throw new StoreException(
           "volume "
@@ -172,7 +184,7 @@ public final class ExtentStore implements AutoCloseable {
     }
     try {
       volume.retire();
-      index.removeVolume(id);
+
       index.sync();
     } catch (RocksDBException e) {
       throw new StoreException(
@@ -194,7 +206,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   public synchronized StoreUsage usage() throws IOException {
-    long allocated = volumes.values().stream().mapToLong(LocalVolume::allocatedBytes).sum();
+    long allocated = allocatedBytes.get();
     long reclaiming = reclaimer.waitingBytes();
     long capacity = options.capacityBytes();
     if (capacity == 0) {
@@ -230,10 +242,7 @@ public final class ExtentStore implements AutoCloseable {
       return new StoreActivity(0, syncer.syncs(), syncer.syncNanos(), false);
     }
     return new StoreActivity(
-        volumes.values().stream().mapToLong(volume -> volume.dirty().bytes()).sum(),
-        syncer.syncs(),
-        syncer.syncNanos(),
-        index.isStalled());
+        Math.max(0, unflushedBytes.sum()), syncer.syncs(), syncer.syncNanos(), index.isStalled());
   }
 
   /** Idle until it is started; it ends with the store. */
@@ -269,6 +278,7 @@ public final class ExtentStore implements AutoCloseable {
     flushVolumes();
     syncer.close();
     closeFiles();
+    closeJournal();
     noteEnd();
     index.close();
     try {
@@ -282,8 +292,8 @@ public final class ExtentStore implements AutoCloseable {
 
   /**
    * Whether what the last run had not synced may be lost: it did not end in order and was in
-   * another boot, or a sync failed. Known before the index is loaded. Every start says so until one
-   * has got through {@link #start}, so a recovery must be durable before that is called.
+   * another boot, or a sync failed. Every start says so until one has got through {@link #start},
+   * so a recovery must be durable before that is called.
    */
   boolean hasLostPower() {
     return hasLostPower;
@@ -353,19 +363,44 @@ public final class ExtentStore implements AutoCloseable {
     reclaimer.wake();
   }
 
-  private synchronized void flushPending() {
-    volumes.values().stream()
-        .filter(volume -> volume.records().generations().hasPending())
-        .forEach(volume -> syncer.flush(volume, status -> {}));
+  void countAllocated(long bytes) {
+    allocatedBytes.addAndGet(bytes);
   }
 
-  private synchronized boolean isBelowCapacity(int moreBytes) {
+  LongAdder unflushedBytes() {
+    return unflushedBytes;
+  }
+
+  synchronized UnitLocks nextLocks() {
+    UnitLocks locks = lockSets.size() < LOCK_SETS ? new UnitLocks() : lockSets.remove();
+    lockSets.add(locks);
+    return locks;
+  }
+
+  /**
+   * Flushes pending layers and drops unused maps. Returns whether there may be more to do later.
+   */
+  private boolean tendVolumes() {
+    List<LocalVolume> all;
+    synchronized (this) {
+      all = List.copyOf(volumes.values());
+    }
+    boolean hasWork = false;
+    for (LocalVolume volume : all) {
+      if (volume.records().generations().hasPending()) {
+        syncer.flush(volume, status -> {});
+        hasWork = true;
+      }
+      hasWork |= volume.records().ageHomes();
+    }
+    return hasWork;
+  }
+
+  private boolean isBelowCapacity(int moreBytes) {
     if (options.capacityBytes() == 0) {
       return true;
     }
-    long used =
-        volumes.values().stream().mapToLong(LocalVolume::allocatedBytes).sum()
-            + reclaimer.waitingBytes();
+    long used = allocatedBytes.get() + reclaimer.waitingBytes();
     return used + moreBytes <= options.capacityBytes();
   }
 
@@ -381,10 +416,10 @@ public final class ExtentStore implements AutoCloseable {
         });
   }
 
-  /** Enters a volume that the index knows, while the store is being opened. */
-  LocalVolume enter(VolumeId id, int slotBytes) {
-    LocalVolume volume = new LocalVolume(this, id, family(slotBytes));
-    volumes.put(id, volume);
+  /** Enters a volume that the index knows. */
+  synchronized LocalVolume enter(VolumeSummary summary, long syncedGeneration) {
+    LocalVolume volume = new LocalVolume(this, summary, syncedGeneration);
+    volumes.put(summary.id(), volume);
     return volume;
   }
 
@@ -395,7 +430,7 @@ public final class ExtentStore implements AutoCloseable {
    */
   void start(Map<SlotFamily, BitSet> used) throws IOException, RocksDBException {
     for (SlotFamily family : families.values()) {
-      family.begin(used.getOrDefault(family, new BitSet()));
+      syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
     }
     index.noteSumsKept();
     run.noteRunning();
@@ -407,6 +442,15 @@ public final class ExtentStore implements AutoCloseable {
   /** So that no block is pending, and lost by a power cut after the next start. */
   private synchronized void flushVolumes() {
     volumes.values().forEach(volume -> volume.flush(status -> {}));
+  }
+
+  private void closeJournal() {
+    try {
+      layers.lowerFormat();
+    } catch (IOException | RocksDBException e) {
+      hasLastSyncFailed = true;
+      LOG.error("the journal in {} could not be closed in order", directory, e);
+    }
   }
 
   private void noteEnd() {
@@ -424,6 +468,7 @@ public final class ExtentStore implements AutoCloseable {
   private synchronized void closeFiles() {
     for (SlotFamily family : families.values()) {
       try (family) {
+        syncer.syncInherited();
         for (Map.Entry<String, Long> file : family.syncAll().entrySet()) {
           index.putFile(file.getKey(), file.getValue());
         }

@@ -19,20 +19,19 @@ final class Generations {
   private volatile long synced;
 
   /** Guarded by this, like the fields below. */
-  private long current = 1;
+  private long current;
 
   private long stamped;
   private boolean isRetired;
 
-  Generations(LayerIndex index) {
+  /**
+   * @param stamped the newest that a record names
+   */
+  Generations(LayerIndex index, long synced, long stamped) {
     this.index = index;
-  }
-
-  /** Takes up what the index says, while the store is being opened. */
-  synchronized void loaded(long lastSynced, long lastStamped) {
-    synced = Math.max(synced, lastSynced);
-    stamped = Math.max(stamped, lastStamped);
-    current = Math.max(synced, stamped) + 1;
+    this.synced = synced;
+    this.stamped = stamped;
+    this.current = Math.max(synced, stamped) + 1;
   }
 
   /** The data of all generations up to this one are durable. */

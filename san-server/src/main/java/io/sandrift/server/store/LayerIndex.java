@@ -3,41 +3,50 @@ package io.sandrift.server.store;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerCodec;
 import io.sandrift.server.store.layer.LayerKey;
-import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.server.store.layer.UnitLayers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
-import org.rocksdb.WriteBatch;
 
 /**
  * One volume's layer records in the {@link ExtentIndex}. Safe for all threads.
  *
- * <pre>
- *   'x' volume (16) unit (8) branch (8) number (8) → see {@link LayerCodec}
- *   'g' volume (16)                                → the last generation that was synced (8)
- * </pre>
+ * <p>Reads include the records that the {@link IndexWriter} has deferred.
  */
 final class LayerIndex {
-
-  private static final byte LAYER = 'x';
-  private static final byte GENERATION = 'g';
-
-  private static final int UNIT_AT = 17;
-  private static final int BRANCH_AT = 25;
-  private static final int NUMBER_AT = 33;
-  private static final int KEY_BYTES = 41;
 
   /** A scan lets go of the database after about so many. */
   private static final int RECORDS_AT_ONCE = 4096;
 
   /** A unit's records, which are decoded only when they matter. */
   record Records(long unit, List<LayerKey> keys, List<byte[]> values) {
+    Records(long unit) {
+      this(unit, new ArrayList<>(), new ArrayList<>());
+    }
+
+    private void put(Layer layer) {
+      int at = Collections.binarySearch(keys, layer.key());
+      if (at >= 0) {
+        values.set(at, LayerCodec.encode(layer));
+      } else {
+        keys.add(-at - 1, layer.key());
+        values.add(-at - 1, LayerCodec.encode(layer));
+      }
+    }
+
     List<Layer> decode(int pieces) {
       List<Layer> layers = new ArrayList<>(keys.size());
       for (int i = 0; i < keys.size(); i++) {
@@ -56,10 +65,12 @@ final class LayerIndex {
   }
 
   private final IndexDatabase database;
-  private final VolumeId volume;
+  private final IndexWriter writer;
+  private final VolumeSummary volume;
 
-  LayerIndex(IndexDatabase database, VolumeId volume) {
+  LayerIndex(IndexDatabase database, IndexWriter writer, VolumeSummary volume) {
     this.database = database;
+    this.writer = writer;
     this.volume = volume;
   }
 
@@ -96,37 +107,61 @@ final class LayerIndex {
 
   private List<Records> readSome(RocksDB entries, long first, long end, LongPredicate wanted)
       throws RocksDBException {
-    List<Records> found = new ArrayList<>();
     try (Slice bound = new Slice(key(end, LayerKey.BASE));
         ReadOptions options =
-            new ReadOptions().setIterateUpperBound(bound).setFillCache(end == first + 1);
-        RocksIterator records = entries.newIterator(options)) {
-      Records last = null;
-      int count = 0;
-      records.seek(key(first, LayerKey.BASE));
-      while (records.isValid()) {
-        ByteBuffer key = ByteBuffer.wrap(records.key());
-        if (key.limit() != KEY_BYTES) {
-          throw new RocksDBException("a layer's key has " + key.limit() + " bytes");
-        }
-        if (last == null || last.unit != key.getLong(UNIT_AT)) {
-          if (count >= RECORDS_AT_ONCE) {
-            break;
+            new ReadOptions().setIterateUpperBound(bound).setFillCache(end == first + 1)) {
+      while (true) {
+        long drains = writer.drains();
+        NavigableMap<Long, Layer> deferred = writer.deferred(volume, first, end);
+        try (RocksIterator records = entries.newIterator(options)) {
+          if (deferred.isEmpty() || writer.drains() == drains) {
+            List<Records> stored = readStored(records, first, end, wanted);
+            long reached =
+                records.isValid() ? IndexKeys.unitOf(ByteBuffer.wrap(records.key())) : end;
+            deferred.keySet().removeIf(unit -> unit >= reached || !wanted.test(unit));
+            return deferred.isEmpty() ? stored : merge(stored, deferred);
           }
-          if (!wanted.test(key.getLong(UNIT_AT))) {
-            skip(records, key.getLong(UNIT_AT), end, wanted);
-            continue;
-          }
-          last = new Records(key.getLong(UNIT_AT), new ArrayList<>(), new ArrayList<>());
-          found.add(last);
         }
-        last.keys.add(new LayerKey(key.getLong(BRANCH_AT), key.getLong(NUMBER_AT)));
-        last.values.add(records.value());
-        count++;
-        records.next();
       }
-      records.status();
     }
+  }
+
+  private static List<Records> merge(List<Records> stored, Map<Long, Layer> deferred) {
+    Map<Long, Records> all = new TreeMap<>();
+    stored.forEach(records -> all.put(records.unit, records));
+    deferred.forEach((unit, layer) -> all.computeIfAbsent(unit, Records::new).put(layer));
+    return List.copyOf(all.values());
+  }
+
+  private List<Records> readStored(
+      RocksIterator records, long first, long end, LongPredicate wanted) throws RocksDBException {
+    List<Records> found = new ArrayList<>();
+    Records last = null;
+    int count = 0;
+    records.seek(key(first, LayerKey.BASE));
+    while (records.isValid()) {
+      ByteBuffer key = ByteBuffer.wrap(records.key());
+      if (key.limit() != IndexKeys.LAYER_KEY_BYTES) {
+        throw new RocksDBException("a layer's key has " + key.limit() + " bytes");
+      }
+      long unit = IndexKeys.unitOf(key);
+      if (last == null || last.unit != unit) {
+        if (count >= RECORDS_AT_ONCE) {
+          break;
+        }
+        if (!wanted.test(unit)) {
+          skip(records, unit, end, wanted);
+          continue;
+        }
+        last = new Records(unit);
+        found.add(last);
+      }
+      last.keys.add(IndexKeys.layerOf(key));
+      last.values.add(records.value());
+      count++;
+      records.next();
+    }
+    records.status();
     return found;
   }
 
@@ -147,54 +182,54 @@ final class LayerIndex {
    * Changes a unit's layers, all at once.
    *
    * @param newHome the slot that the unit gets with them, or {@link UnitMap#NONE}
+   * @param released the slots that the unit's layers no longer name
    */
-  void write(long unit, List<Layer> layers, long newHome, long synced) throws RocksDBException {
-    if (layers.size() == 1 && newHome == UnitMap.NONE && layers.get(0).needsRecord(synced)) {
-      // Nearly every first write to a block, for which a batch costs too much.
-      put(key(unit, layers.get(0).key()), LayerCodec.encode(layers.get(0)));
-      return;
-    }
-    try (WriteBatch batch = new WriteBatch()) {
-      if (newHome != UnitMap.NONE) {
-        batch.put(ExtentIndex.extentKey(volume, unit), bytesOf(newHome));
-      }
-      for (Layer layer : layers) {
-        if (layer.needsRecord(synced)) {
-          batch.put(key(unit, layer.key()), LayerCodec.encode(layer));
-        } else {
-          batch.delete(key(unit, layer.key()));
-        }
-      }
-      database.change((entries, unsynced) -> entries.write(unsynced, batch));
-    }
+  void write(long unit, List<Layer> layers, long newHome, List<Integer> released, long synced)
+      throws RocksDBException {
+    writer.write(
+        volume,
+        unit,
+        batch -> {
+          if (newHome != UnitMap.NONE) {
+            batch.putExtent(volume, unit, newHome);
+          }
+          for (Layer layer : layers) {
+            if (layer.needsRecord(synced)) {
+              batch.putLayer(volume, unit, layer);
+            } else {
+              batch.deleteLayer(volume, unit, layer.key());
+            }
+          }
+          released.forEach(slot -> batch.release(volume, slot));
+        });
   }
 
-  /** Forgets a unit's layers and its extent, all at once. */
-  void erase(long unit, List<Layer> layers) throws RocksDBException {
-    try (WriteBatch batch = new WriteBatch()) {
-      batch.delete(ExtentIndex.extentKey(volume, unit));
-      for (Layer layer : layers) {
-        batch.delete(key(unit, layer.key()));
-      }
-      database.change((entries, unsynced) -> entries.write(unsynced, batch));
-    }
+  /** After a power cut. The index must be synced before any slot is cleared. */
+  void dropPending(long synced) throws RocksDBException {
+    scan(
+        0,
+        Long.MAX_VALUE,
+        records -> {
+          List<Layer> layers = records.decode(volume.pieces());
+          layers.removeIf(layer -> layer.generation() <= synced);
+          if (!layers.isEmpty()) {
+            Set<Integer> released = slotsOf(layers);
+            layers.replaceAll(layer -> layer.withoutPending(synced));
+            released.removeAll(slotsOf(layers));
+            write(records.unit(), layers, UnitMap.NONE, List.copyOf(released), synced);
+          }
+        });
   }
 
-  void eraseAll(WriteBatch batch) throws RocksDBException {
-    batch.deleteRange(key(0, LayerKey.BASE), key(-1L, LayerKey.BASE));
-    batch.delete(generationKey());
-  }
-
-  long synced(RocksDB entries) throws RocksDBException {
-    byte[] value = entries.get(generationKey());
-    if (value != null && value.length != Long.BYTES) {
-      throw new RocksDBException("a generation has " + value.length + " bytes");
-    }
-    return value == null ? Generations.NONE : ByteBuffer.wrap(value).getLong();
+  private Set<Integer> slotsOf(List<Layer> layers) {
+    return new UnitLayers(volume.pieces(), layers)
+        .ownSlots()
+        .boxed()
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   void putSynced(long generation) throws RocksDBException {
-    put(generationKey(), bytesOf(generation));
+    put(IndexKeys.of(IndexKeys.GENERATION, volume.id()), IndexKeys.value(generation));
   }
 
   void put(byte[] key, byte[] value) throws RocksDBException {
@@ -202,18 +237,6 @@ final class LayerIndex {
   }
 
   byte[] key(long unit, LayerKey layer) {
-    return ExtentIndex.key(KEY_BYTES, LAYER, volume)
-        .putLong(unit)
-        .putLong(layer.branch())
-        .putLong(layer.number())
-        .array();
-  }
-
-  private byte[] generationKey() {
-    return ExtentIndex.key(UNIT_AT, GENERATION, volume).array();
-  }
-
-  private static byte[] bytesOf(long number) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    return IndexKeys.layer(volume.id(), unit, layer);
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.layer.Layer;
+import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.NumberFilter;
 import io.sandrift.server.store.layer.UnitLayers;
 import java.util.List;
@@ -15,7 +16,29 @@ final class LayeredUnits {
 
   private static final long COLLECTED = 1L << NumberFilter.BITS;
 
-  private final UnitMap entries = new UnitMap();
+  private final VolumeSummary volume;
+  private final UnitMap entries;
+
+  LayeredUnits(VolumeSummary volume, LayerIndex index) {
+    this.volume = volume;
+    this.entries =
+        new UnitMap(
+            (first, count) -> volume.totals().hasLayers() && volume.units().isAnyIn(first, count),
+            (first, end, sink) ->
+                index.scan(first, end, records -> sink.put(records.unit(), filterOf(records))));
+  }
+
+  private static long filterOf(LayerIndex.Records records) {
+    long numbers = 0;
+    for (LayerKey key : records.keys()) {
+      numbers |= NumberFilter.of(key);
+    }
+    return numbers;
+  }
+
+  boolean isAtHand(long unit) {
+    return entries.isAtHand(unit);
+  }
 
   boolean contains(long unit) {
     return entries.get(unit) != UnitMap.NONE;
@@ -26,30 +49,34 @@ final class LayeredUnits {
   }
 
   private long numbersOf(long unit) {
-    long entry = entries.get(unit);
+    return numbersIn(entries.get(unit));
+  }
+
+  private static long numbersIn(long entry) {
     return entry == UnitMap.NONE ? 0 : entry & NumberFilter.ALL;
   }
 
-  /** No unit from this one on is among them. */
-  long limit() {
-    return entries.limit();
+  private long next(long from) {
+    return entries.next(from, volume.units().limit());
   }
 
   void forEach(LongConsumer consumer) {
-    entries.forEachUnit(consumer);
+    for (long unit = next(0); unit != UnitMap.NONE; unit = next(unit + 1)) {
+      consumer.accept(unit);
+    }
   }
 
   /** The first from this one on that the collector has to look at, or {@link UnitMap#NONE}. */
   long nextToCollect(long from) {
-    long unit = entries.next(from);
+    long unit = next(from);
     while (unit != UnitMap.NONE && (entries.get(unit) & COLLECTED) != 0) {
-      unit = entries.next(unit + 1);
+      unit = next(unit + 1);
     }
     return unit;
   }
 
   void changed(long unit, List<Layer> layers) {
-    entries.put(unit, numbersOf(unit) | NumberFilter.of(layers));
+    entries.update(unit, entry -> numbersIn(entry) | NumberFilter.of(layers));
   }
 
   void collected(long unit, UnitLayers all) {

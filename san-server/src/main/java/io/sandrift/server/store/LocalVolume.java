@@ -6,7 +6,6 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.Sectors;
-import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -51,16 +50,16 @@ public final class LocalVolume implements Stage, Extents {
   private final UnitRecords records;
   private final UnitIo io;
   private final AtomicRequests atomic;
-  private final Collector collector;
 
-  LocalVolume(ExtentStore store, VolumeId id, SlotFamily slots) {
+  /** Made on first use. Guarded by this. */
+  private @Nullable Collector collector;
+
+  LocalVolume(ExtentStore store, VolumeSummary summary, long syncedGeneration) {
     this.store = store;
-    this.id = id;
-    this.records =
-        new UnitRecords(store, id, new VolumeSlots(store, slots, store.family(Blocks.PIECE_BYTES)));
+    this.id = summary.id();
+    this.records = new UnitRecords(store, summary, syncedGeneration);
     this.io = new UnitIo(id, records, store.layers(), store.failures());
-    this.atomic = new AtomicRequests(io, slots.slotBytes(), store.gate());
-    this.collector = new Collector(records, io, this::flushAndWait);
+    this.atomic = new AtomicRequests(io, summary.unitBytes(), store.gate());
   }
 
   VolumeId id() {
@@ -84,14 +83,9 @@ public final class LocalVolume implements Stage, Extents {
     return records.slots().allocatedBytes();
   }
 
-  /** Enters an extent that the index knows, while the store is being opened. */
-  void loaded(long unit, long slot) {
-    records.loadedHome(unit, slot);
-  }
-
   /**
-   * Ends all use: every later request is answered with UNAVAILABLE, and none is under way when this
-   * returns, but for flushes, which end with that too.
+   * Takes it out of the index, and ends all use: every later request is answered with UNAVAILABLE,
+   * and none is under way when this returns, but for flushes, which end with that too.
    */
   void retire() throws RocksDBException {
     io.retire();
@@ -123,7 +117,7 @@ public final class LocalVolume implements Stage, Extents {
   /** Whether the unit has anything, in any layer. */
   @Override
   public boolean isAllocated(long unit) {
-    return records.hasHome(unit) || records.isLayered(unit);
+    return records.isAllocated(unit);
   }
 
   /** No unit from this one on has anything. */
@@ -151,7 +145,7 @@ public final class LocalVolume implements Stage, Extents {
   }
 
   private void zero(BlockRequest request) {
-    if (records.hasHome(request.unit())) {
+    if (records.isAllocated(request.unit())) {
       pooled(request, () -> io.zero(request));
     } else {
       request.end(unlessRetired(IoStatus.OK));
@@ -172,7 +166,7 @@ public final class LocalVolume implements Stage, Extents {
 
   private void allocation(BlockRequest request) {
     if (LongStream.range(request.unit(), request.unit() + request.length())
-        .anyMatch(records::isLayered)) {
+        .anyMatch(unit -> !records.layered().isAtHand(unit) || records.isLayered(unit))) {
       pooled(request, () -> findAllocated(request));
     } else {
       request.end(findAllocated(request));
@@ -191,7 +185,7 @@ public final class LocalVolume implements Stage, Extents {
                 unit,
                 () -> allocated.set(bit, records.resolve(unit, request.view(), false).hasData()));
       } else {
-        allocated.set(bit, records.hasHome(unit));
+        allocated.set(bit, records.isAllocated(unit));
       }
     }
     request.setAllocated(allocated);
@@ -325,7 +319,14 @@ public final class LocalVolume implements Stage, Extents {
    * @return whether nothing is left to do
    */
   public boolean collect(Collection<View> live, long number, BooleanSupplier goOn) {
-    return live.isEmpty() || collector.collect(new LiveViews(live), number, goOn);
+    return live.isEmpty() || collector().collect(new LiveViews(live), number, goOn);
+  }
+
+  private synchronized Collector collector() {
+    if (collector == null) {
+      collector = new Collector(records, io, this::flushAndWait);
+    }
+    return collector;
   }
 
   /**

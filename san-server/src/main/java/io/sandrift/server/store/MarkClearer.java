@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,26 +17,37 @@ import org.slf4j.LoggerFactory;
 /**
  * The thread that keeps small what a power cut takes: it clears the {@link RegionMarks} of what
  * wasn't written for a minute, and makes durable what was found damaged. It also has pending layers
- * flushed, for hosts that never flush.
+ * flushed, for hosts that never flush, and unused maps dropped. It sleeps while there is none of
+ * that.
  */
 final class MarkClearer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MarkClearer.class);
 
-  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** Minimum time between rounds, so that one sync serves much damage. */
+  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The kernel has written most pages back by then, so that the syncs cost little. */
-  private static final int TICKS_PER_CLEARING = 60;
+  private static final long CLEARING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Supplier<List<SlotFamily>> families;
   private final Syncer syncer;
-  private final Runnable flushPending;
+  private final BooleanSupplier tendVolumes;
   private final Thread thread = new Thread(this::run, "store-marks");
   private final Map<CheckedFile, Long> savedFinds = new HashMap<>();
   private volatile boolean isClosed;
 
-  MarkClearer(Supplier<List<SlotFamily>> families, Syncer syncer, Runnable flushPending) {
-    this.flushPending = flushPending;
+  /** Whether a clearing is planned. */
+  private volatile boolean hasWork = true;
+
+  /** Whether a round is wanted before that. */
+  private volatile boolean isUrgent;
+
+  /**
+   * @param tendVolumes returns whether it is to be called again
+   */
+  MarkClearer(Supplier<List<SlotFamily>> families, Syncer syncer, BooleanSupplier tendVolumes) {
+    this.tendVolumes = tendVolumes;
     this.families = families;
     this.syncer = syncer;
     thread.setDaemon(true);
@@ -45,19 +57,57 @@ final class MarkClearer implements AutoCloseable {
     thread.start();
   }
 
+  /** Plans a clearing. Cheap enough for every write. */
+  void wake() {
+    if (!hasWork) {
+      hasWork = true;
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /** Also has new damage saved within a second. */
+  void wakeNow() {
+    hasWork = true;
+    isUrgent = true;
+    LockSupport.unpark(thread);
+  }
+
+  boolean isIdle() {
+    return !hasWork;
+  }
+
   private void run() {
-    for (long tick = 1; ; tick++) {
-      LockSupport.parkNanos(TICK_NANOS);
-      if (isClosed || syncer.isFailed()) {
-        return;
+    long lastClearing = System.nanoTime();
+    long lastRound = lastClearing;
+    while (!isClosed && !syncer.isFailed()) {
+      long now = System.nanoTime();
+      long due = isUrgent ? lastRound + REST_NANOS : lastClearing + CLEARING_NANOS;
+      if (!hasWork && !isUrgent) {
+        LockSupport.park();
+        lastClearing = System.nanoTime();
+      } else if (due - now > 0) {
+        LockSupport.parkNanos(due - now);
+      } else {
+        boolean clears = now - lastClearing >= CLEARING_NANOS;
+        isUrgent = false;
+        round(clears);
+        lastRound = System.nanoTime();
+        lastClearing = clears ? lastRound : lastClearing;
       }
-      round(tick % TICKS_PER_CLEARING == 0);
     }
   }
 
   synchronized void round(boolean clears) {
     if (clears) {
-      flushPending.run();
+      hasWork = false;
+      if (tendVolumes.getAsBoolean()) {
+        wake();
+      }
+      try {
+        syncer.syncInherited(); // which opens them, so that their marks are cleared too
+      } catch (IOException e) {
+        return; // the syncer has logged it
+      }
     }
     for (SlotFamily family : families.get()) {
       family
@@ -82,6 +132,9 @@ final class MarkClearer implements AutoCloseable {
                   if (file.upkeep().hasSyncFailed()) {
                     syncer.failed(e);
                   }
+                }
+                if (clears && file.upkeep().hasMarks()) {
+                  wake();
                 }
               });
     }

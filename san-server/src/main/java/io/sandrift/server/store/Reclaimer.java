@@ -32,9 +32,6 @@ final class Reclaimer implements AutoCloseable {
    */
   private static final int MOST_ZEROS_BYTES = 8 << 20;
 
-  /** How soon it notices that the store is being closed. */
-  private static final long POLL_MILLIS = 100;
-
   /** After a round that failed. */
   private static final long RETRY_MILLIS = 1000;
 
@@ -87,11 +84,10 @@ final class Reclaimer implements AutoCloseable {
   private void run() {
     try {
       while (!isClosed) {
-        if (work.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-          work.drainPermits();
-          for (SlotFamily slots : families) {
-            reclaim(slots);
-          }
+        work.acquire();
+        work.drainPermits();
+        for (SlotFamily slots : families) {
+          reclaim(slots);
         }
       }
     } catch (InterruptedException e) {
@@ -188,6 +184,7 @@ final class Reclaimer implements AutoCloseable {
   public void close() {
     if (!isClosed) {
       isClosed = true;
+      work.release();
       Threads.join(thread);
     }
   }

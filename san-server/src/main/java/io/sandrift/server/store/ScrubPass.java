@@ -53,7 +53,11 @@ record ScrubPass(
   }
 
   boolean isDue(Duration interval, long now) {
-    return !isRunning() && !interval.isZero() && now - beganMillis >= interval.toMillis();
+    return !isRunning() && millisUntilDue(interval, now) <= 0;
+  }
+
+  long millisUntilDue(Duration interval, long now) {
+    return interval.isZero() ? Long.MAX_VALUE : beganMillis + interval.toMillis() - now;
   }
 
   ScrubPass begun(long rate, long now) {

@@ -39,6 +39,20 @@ public final class Scrubber {
   private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** So that a change of the clock is noticed. */
+  private static final long LONGEST_SLEEP_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+  /** An extent file that may not be open. */
+  private record FileOf(SlotFamily family, int index) {
+    long size() throws IOException {
+      return family.length(index);
+    }
+
+    CheckedFile open() throws IOException {
+      return family.file(index);
+    }
+  }
+
   private final Supplier<List<SlotFamily>> families;
   private final FileLayer layer;
   private final Path record;
@@ -70,8 +84,7 @@ public final class Scrubber {
     this.interval = interval;
     this.usualRate = bytesPerSecond;
     load();
-    if (!interval.isZero()
-        && files().values().stream().anyMatch(file -> file.upkeep().lacksSums())) {
+    if (!interval.isZero() && openFiles().stream().anyMatch(file -> file.upkeep().lacksSums())) {
       begin(0);
     }
     thread.start();
@@ -116,7 +129,7 @@ public final class Scrubber {
     ByteBuffer scratch = ByteBuffer.allocateDirect(STEP_BYTES);
     while (!isClosed) {
       try {
-        for (CheckedFile file : files().values()) {
+        for (CheckedFile file : openFiles()) {
           sumForgotten(file, scratch);
         }
         if (pass().isRunning()) {
@@ -124,7 +137,9 @@ public final class Scrubber {
         } else if (pass().isDue(interval, clock.millis())) {
           begin(0);
         } else {
-          LockSupport.parkNanos(SECOND_NANOS);
+          long millis =
+              Math.min(LONGEST_SLEEP_MILLIS, pass().millisUntilDue(interval, clock.millis()));
+          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
         }
       } catch (IOException | RuntimeException | InternalError e) {
         LOG.error("the scrub has failed, and goes on in a minute; check the disk", e);
@@ -153,7 +168,7 @@ public final class Scrubber {
 
   private void scrubNextFile(ByteBuffer scratch) throws IOException {
     ScrubPass from = pass();
-    Map.Entry<Long, CheckedFile> next = files().higherEntry(from.place() - FileLayer.FILE_BYTES);
+    Map.Entry<Long, FileOf> next = files().higherEntry(from.place() - FileLayer.FILE_BYTES);
     if (next == null) {
       advance(from, from.wrapped(clock.millis()));
       return;
@@ -166,7 +181,7 @@ public final class Scrubber {
       long at = Math.max(0, from.place() - start);
       try {
         if (at < size) {
-          step(next.getValue(), at, scratch);
+          step(next.getValue().open(), at, scratch);
         }
       } finally {
         advance(
@@ -210,21 +225,26 @@ public final class Scrubber {
     return asked > 0 ? asked : usualRate;
   }
 
+  /** All that lack sums are among them. */
+  private List<CheckedFile> openFiles() {
+    return families.get().stream().flatMap(family -> family.openFiles().values().stream()).toList();
+  }
+
   /** By the place of their first byte, which is the same in every run. */
-  private NavigableMap<Long, CheckedFile> files() {
-    NavigableMap<Long, CheckedFile> files = new TreeMap<>();
+  private NavigableMap<Long, FileOf> files() {
+    NavigableMap<Long, FileOf> files = new TreeMap<>();
     for (SlotFamily family : families.get()) {
       long first = (long) family.slotBytes() / Sum.BLOCK_BYTES * SlotFamily.MAX_FILES;
-      family
-          .openFiles()
-          .forEach((index, file) -> files.put((first + index) * FileLayer.FILE_BYTES, file));
+      for (int index = 0; index < family.fileLimit(); index++) {
+        files.put((first + index) * FileLayer.FILE_BYTES, new FileOf(family, index));
+      }
     }
     return files;
   }
 
   private long bytesBefore(long place) {
     long bytes = 0;
-    for (Map.Entry<Long, CheckedFile> file : files().headMap(place).entrySet()) {
+    for (Map.Entry<Long, FileOf> file : files().headMap(place).entrySet()) {
       try {
         bytes += Math.min(file.getValue().size(), place - file.getKey());
       } catch (IOException e) {

@@ -9,9 +9,13 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +71,9 @@ final class SlotFamily implements Closeable {
   /** No file from this one on is open. Written under this. */
   private volatile int openLimit;
 
+  /** The length of each file at the start. It holds until the file is opened. */
+  private volatile List<Long> startLengths = List.of();
+
   SlotFamily(CheckedFiles opener, Path directory, int slotBytes) {
     this.opener = opener;
     this.directory = directory;
@@ -80,9 +87,11 @@ final class SlotFamily implements Closeable {
 
   /**
    * Says, once at the start, which slots have an owner; cuts off everything behind them, and takes
-   * all others for freed.
+   * all others for freed. Most files are opened only on first use.
+   *
+   * @return the files that the last run may have left dirty
    */
-  void begin(BitSet owned) throws IOException {
+  Set<Integer> begin(BitSet owned) throws IOException {
     int end = owned.length();
     synchronized (this) {
       fresh = end;
@@ -90,19 +99,46 @@ final class SlotFamily implements Closeable {
       freed.flip(0, end);
       freedSlots = freed.cardinality();
     }
+    List<Long> lengths = new ArrayList<>();
+    Set<Integer> dirty = new TreeSet<>();
     for (int index = 0; index < MAX_FILES; index++) {
       Path path = path(index);
-      long used = Math.max(0, Math.min(slotsPerFile, end - (long) index * slotsPerFile));
-      if (used == 0 && !path.toFile().exists()) {
-        return;
+      long usedBytes =
+          Math.max(0, Math.min(slotsPerFile, end - (long) index * slotsPerFile)) * slotBytes;
+      if (usedBytes == 0 && !path.toFile().exists()) {
+        break;
       }
-      CheckedFile file = file(index);
-      if (file.size() > used * slotBytes) {
-        file.truncate(used * slotBytes);
+      CheckedFiles.Found found = opener.look(path);
+      lengths.add(found.length());
+      if (found.mayBeDirty()) {
+        dirty.add(index);
+      }
+      // The first file tells whether there are holes.
+      if (index == 0 || found.needsRecovery()) {
+        open(index);
+      }
+      if (found.length() > usedBytes) {
+        file(index).truncate(usedBytes);
         // Before anything is written there again, or a power cut could bring the old bytes back.
-        file.sync();
+        file(index).sync();
       }
     }
+    startLengths = lengths;
+    return dirty;
+  }
+
+  /** No file from this one on has anything. */
+  int fileLimit() {
+    return Math.max(openLimit, startLengths.size());
+  }
+
+  /** Doesn't open the file. */
+  long length(int index) throws IOException {
+    CheckedFile file = files.get(index);
+    if (file != null) {
+      return file.size();
+    }
+    return index < startLengths.size() ? startLengths.get(index) : 0;
   }
 
   /**
@@ -256,7 +292,7 @@ final class SlotFamily implements Closeable {
     fileOf(slot).overwrite(position(slot) + offset, length);
   }
 
-  /** By their index: all that hold a slot which was written. */
+  /** By their index. All files with known damage are among them. */
   Map<Integer, CheckedFile> openFiles() {
     Map<Integer, CheckedFile> open = new LinkedHashMap<>();
     for (int index = 0; index < openLimit; index++) {
@@ -315,7 +351,8 @@ final class SlotFamily implements Closeable {
     return file(fileIndexOf(slot));
   }
 
-  private CheckedFile file(int index) throws IOException {
+  /** Opens it if need be. */
+  CheckedFile file(int index) throws IOException {
     CheckedFile file = files.get(index);
     return file != null ? file : open(index);
   }

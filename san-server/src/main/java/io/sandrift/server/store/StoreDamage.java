@@ -35,7 +35,7 @@ public final class StoreDamage {
     return sum(file -> file.damage().changes());
   }
 
-  /** The units of a lineage that have damaged slots. Blocks, and may read all its layer records. */
+  /** The units of a lineage that have damaged slots. Blocks, and may read all its records. */
   public SortedSet<Long> units(VolumeId lineage) throws StoreException {
     SortedSet<Long> units = new TreeSet<>();
     LocalVolume volume = store.find(lineage).orElse(null);
@@ -43,17 +43,24 @@ public final class StoreDamage {
       return units;
     }
     UnitRecords records = volume.records();
-    for (long unit = 0, limit = records.unitLimit(); unit < limit; unit++) {
-      long home = records.home(unit);
-      if (home != UnitMap.NONE && volume.slots().isDamaged(home, 0, records.unitBytes())) {
-        units.add(unit);
-      }
-    }
     SlotFamily pieces = records.slots().pieces();
-    if (pieces.openFiles().values().stream().allMatch(file -> file.damage().count() == 0)) {
-      return units;
-    }
     try {
+      if (hasDamage(volume.slots())) {
+        store
+            .index()
+            .readExtents(
+                lineage,
+                0,
+                Long.MAX_VALUE,
+                (unit, home) -> {
+                  if (volume.slots().isDamaged(home, 0, records.unitBytes())) {
+                    units.add(unit);
+                  }
+                });
+      }
+      if (!hasDamage(pieces)) {
+        return units;
+      }
       records
           .index()
           .scan(
@@ -68,7 +75,7 @@ public final class StoreDamage {
               });
     } catch (RocksDBException e) {
       throw new StoreException(
-          "the layers of volume " + lineage + " can't be read: " + e.getMessage(), e);
+          "the records of volume " + lineage + " can't be read: " + e.getMessage(), e);
     }
     return units;
   }
@@ -77,6 +84,10 @@ public final class StoreDamage {
   public List<DamagedRange> ranges(VolumeId lineage, long unit, Map<Long, View> views) {
     LocalVolume volume = store.find(lineage).orElse(null);
     return volume == null ? List.of() : volume.damage(unit, views);
+  }
+
+  private static boolean hasDamage(SlotFamily slots) {
+    return slots.openFiles().values().stream().anyMatch(file -> file.damage().count() > 0);
   }
 
   private long sum(ToLongFunction<CheckedFile> number) {

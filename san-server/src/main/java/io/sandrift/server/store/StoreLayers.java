@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.Journal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -7,6 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,12 +23,21 @@ final class StoreLayers implements AutoCloseable {
   private static final int MAX_WAITING_COPIES = 16 * 1024;
 
   private final Path superblock;
+  private final Path journalFile;
+  private final FileLayer layer;
+  private final IndexWriter writer;
   private final ResolvedCache cache = new ResolvedCache(Runtime.getRuntime().maxMemory() / 8);
   private final ThreadPoolExecutor copyThreads;
   private volatile boolean isFormatRaised;
 
-  StoreLayers(Path superblock) {
-    this.superblock = superblock;
+  /** Guarded by this. */
+  private @Nullable Journal journal;
+
+  StoreLayers(Path directory, FileLayer layer, IndexWriter writer) {
+    this.superblock = directory.resolve("store.json");
+    this.journalFile = directory.resolve("journal");
+    this.layer = layer;
+    this.writer = writer;
     AtomicInteger count = new AtomicInteger();
     this.copyThreads =
         new ThreadPoolExecutor(
@@ -55,13 +68,33 @@ final class StoreLayers implements AutoCloseable {
     return isFormatRaised;
   }
 
-  /** Shuts out, durably, the versions that would serve a layered unit as a plain one. */
-  void raiseFormat() throws IOException {
+  /** Begins the journal, and durably shuts out the versions that know no layers or no journal. */
+  void raiseFormat() throws IOException, RocksDBException {
     if (!isFormatRaised) {
-      synchronized (this) {
-        Superblock.allowLayers(superblock);
-        isFormatRaised = true;
+      beginJournal();
+    }
+  }
+
+  private synchronized void beginJournal() throws IOException, RocksDBException {
+    if (journal == null) {
+      journal = Journal.create(layer, journalFile);
+    }
+    if (!isFormatRaised) {
+      Superblock.setFormat(superblock, Superblock.JOURNAL_FORMAT);
+      writer.useJournal(journal);
+      isFormatRaised = true;
+    }
+  }
+
+  /** Ends the journal, once the index was synced for the last time. */
+  synchronized void lowerFormat() throws IOException, RocksDBException {
+    if (journal != null) {
+      try {
+        writer.useJournal(null);
+      } finally {
+        journal.close();
       }
+      Superblock.setFormat(superblock, Superblock.LAYERED_FORMAT);
     }
   }
 

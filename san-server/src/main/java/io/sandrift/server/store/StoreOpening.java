@@ -2,9 +2,11 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.Journal;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -14,12 +16,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rocksdb.AbstractEventListener;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Opens a store: looks through all of it first, and lets it begin only when everything was read and
- * found whole. What is damaged is refused and left as it is. Used once, by one thread.
+ * Opens a store: first verifies the checksums of its index and the lengths of its files. What is
+ * damaged is refused and left as it is. Used once, by one thread.
  */
 final class StoreOpening {
 
@@ -29,7 +30,6 @@ final class StoreOpening {
   private final StoreOptions options;
   private final FileLayer layer;
   private final List<AbstractEventListener> listeners;
-  private final LayerLoading layerLoading = new LayerLoading();
 
   StoreOpening(Path directory, StoreOptions options, FileLayer layer) {
     this(directory, options, layer, List.of());
@@ -71,13 +71,32 @@ final class StoreOpening {
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      ExtentStore store =
-          new ExtentStore(
-              directory, options, layer, lock, index, run, hasIndex && hasLostPower(run));
-      Map<SlotFamily, BitSet> used = hasIndex ? load(store, index) : Map.of();
+      boolean hasLostPower = hasIndex && hasLostPower(run);
+      Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
+      boolean hasJournal =
+          Files.exists(superblock)
+              && Superblock.readOrCreate(superblock, false).format() == Superblock.JOURNAL_FORMAT;
+      List<ByteBuffer> journal = hasJournal && !hasLostPower ? readJournal() : List.of();
+
       index.begin();
       Superblock.readOrCreate(superblock, !Files.exists(superblock));
-      begin(store, index, used);
+      try {
+        index.keepSummary();
+        if (hasJournal) {
+          replay(journal, index, superblock);
+        }
+        if (hasLostPower) {
+          dropPending(index, generations);
+        }
+      } catch (IOException | RocksDBException e) {
+        throw unwritable(e);
+      }
+      ExtentStore store =
+          new ExtentStore(directory, options, layer, lock, index, run, hasLostPower);
+      for (VolumeSummary volume : index.summary().volumes()) {
+        store.enter(volume, generations.getOrDefault(volume.id(), Generations.NONE));
+      }
+      begin(store, index);
       return store;
     } catch (StoreException | RuntimeException e) {
       if (index != null) {
@@ -135,78 +154,68 @@ final class StoreOpening {
     }
   }
 
-  /** Enters all volumes and extents into the store; returns which slots have an owner. */
-  private Map<SlotFamily, BitSet> load(ExtentStore store, ExtentIndex index) throws StoreException {
-    Map<VolumeId, LocalVolume> volumes = new HashMap<>();
-    Map<SlotFamily, BitSet> used = new HashMap<>();
-    index.load(
-        new ExtentIndex.Loader() {
-          @Override
-          public void volume(VolumeId id, int slotBytes) {
-            LocalVolume volume = store.enter(id, slotBytes);
-            volumes.put(id, volume);
-            used.putIfAbsent(volume.slots(), new BitSet());
-          }
+  /** Returns the volumes' last synced generations. */
+  private Map<VolumeId, Long> load(ExtentIndex index) throws StoreException {
+    try {
+      Map<VolumeId, Long> generations = index.load();
+      for (Map.Entry<String, Long> file : index.fileLengths().entrySet()) {
+        checkLength(directory.resolve(file.getKey()), file.getValue());
+      }
+      return generations;
+    } catch (IllegalArgumentException e) {
+      throw damaged(String.valueOf(e.getMessage()));
+    }
+  }
 
-          @Override
-          public void extent(VolumeId id, long unit, long slot) throws StoreException {
-            LocalVolume volume = volumes.get(id);
-            if (volume == null || slot < 0 || slot > Integer.MAX_VALUE || unit < 0) {
-              throw damaged(
-                  "unit " + unit + " of volume " + id + " has slot " + slot + ", which can't be");
-            }
-            BitSet slots = used.computeIfAbsent(volume.slots(), family -> new BitSet());
-            if (slots.get((int) slot)) {
-              throw damaged(
-                  "slot "
-                      + slot
-                      + " belongs to two units, one of them unit "
-                      + unit
-                      + " of volume "
-                      + id);
-            }
-            slots.set((int) slot);
-            volume.loaded(unit, slot);
-          }
+  private void checkLength(Path path, long length) throws StoreException {
+    try {
+      long found = layer.length(path);
+      if (found < length) {
+        throw damaged(
+            path
+                + (found < 0 ? " is missing" : " is shorter than it was: " + found + " bytes")
+                + "; when it was last synced it had "
+                + length);
+      }
+    } catch (IOException e) {
+      throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+    }
+  }
 
-          @Override
-          public void layers(RocksDB entries) throws RocksDBException, StoreException {
-            for (LocalVolume volume : volumes.values()) {
-              BitSet slots =
-                  used.computeIfAbsent(volume.records().slots().pieces(), family -> new BitSet());
-              try {
-                layerLoading.load(entries, volume.records(), slots, store.hasLostPower());
-              } catch (IllegalArgumentException e) {
-                throw damaged("the layers of volume " + volume.id() + ", " + e.getMessage());
-              }
-            }
-          }
+  private List<ByteBuffer> readJournal() throws StoreException {
+    Path path = directory.resolve("journal");
+    try {
+      return Journal.read(layer, path);
+    } catch (IllegalArgumentException e) {
+      throw damaged(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+    }
+  }
 
-          @Override
-          public void file(String name, long length) throws StoreException {
-            Path path = directory.resolve(name);
-            try {
-              long found = layer.length(path);
-              if (found < length) {
-                throw damaged(
-                    path
-                        + (found < 0
-                            ? " is missing"
-                            : " is shorter than it was: " + found + " bytes")
-                        + "; when it was last synced it had "
-                        + length);
-              }
-            } catch (IOException e) {
-              throw new StoreException(path + " can't be read: " + e.getMessage(), e);
-            }
-          }
-        });
-    return used;
+  /** Lowers the format too, so that no later start replays the same entries over newer records. */
+  private static void replay(List<ByteBuffer> journal, ExtentIndex index, Path superblock)
+      throws IOException, RocksDBException {
+    index.writer().replay(journal);
+    Superblock.setFormat(superblock, Superblock.LAYERED_FORMAT);
+  }
+
+  private static void dropPending(ExtentIndex index, Map<VolumeId, Long> generations)
+      throws RocksDBException {
+    for (VolumeSummary volume : index.summary().volumes()) {
+      long synced = generations.getOrDefault(volume.id(), Generations.NONE);
+      if (volume.totals().generation() > synced) {
+        index.layersOf(volume).dropPending(synced);
+      }
+    }
   }
 
   /** Lets the store begin, which cuts off what nobody owns. */
-  private void begin(ExtentStore store, ExtentIndex index, Map<SlotFamily, BitSet> used)
-      throws StoreException {
+  private void begin(ExtentStore store, ExtentIndex index) throws StoreException {
+    Map<SlotFamily, BitSet> used = new HashMap<>();
+    store
+        .families()
+        .forEach(family -> used.put(family, index.summary().slots(family.slotBytes()).toBitSet()));
     Map<String, Long> lengths = new HashMap<>();
     used.forEach(
         (family, slots) -> {
@@ -219,11 +228,10 @@ final class StoreOpening {
           }
         });
     try {
-      layerLoading.recover();
+
       index.lowerLengths(name -> lengths.getOrDefault(name, 0L));
     } catch (RocksDBException e) {
-      throw new StoreException(
-          "the extent index in " + directory + " can't be written: " + e.getMessage(), e);
+      throw unwritable(e);
     }
     try {
       for (Path file : extentFiles()) {
@@ -237,6 +245,11 @@ final class StoreOpening {
       throw new StoreException(
           "the extent files in " + directory + " can't be opened: " + e.getMessage(), e);
     }
+  }
+
+  private StoreException unwritable(Exception e) {
+    return new StoreException(
+        "the extent index in " + directory + " can't be written: " + e.getMessage(), e);
   }
 
   private StoreException damaged(String what) {

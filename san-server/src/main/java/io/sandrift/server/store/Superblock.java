@@ -25,6 +25,9 @@ record Superblock(int format, String id) {
   /** The same with layer records, from before the first one on. */
   static final int LAYERED_FORMAT = 2;
 
+  /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */
+  static final int JOURNAL_FORMAT = 3;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Reads the file, or writes a new one if the directory has no store yet. */
@@ -36,15 +39,15 @@ record Superblock(int format, String id) {
         return created;
       }
       Superblock read = JSON.readValue(Files.readAllBytes(file), Superblock.class);
-      if (read.format != FORMAT && read.format != LAYERED_FORMAT) {
+      if (read.format < FORMAT || read.format > JOURNAL_FORMAT) {
         throw new StoreException(
             file
                 + " says format "
                 + read.format
                 + ", and this version of Sandrift knows formats "
                 + FORMAT
-                + " and "
-                + LAYERED_FORMAT
+                + " to "
+                + JOURNAL_FORMAT
                 + " only; start the version that wrote it, or a newer one");
       }
       return read;
@@ -60,14 +63,10 @@ record Superblock(int format, String id) {
     }
   }
 
-  /** Raises the format, durably, unless that was done before. */
-  static void allowLayers(Path file) throws IOException {
-    Superblock read = JSON.readValue(Files.readAllBytes(file), Superblock.class);
-    if (read.format < LAYERED_FORMAT) {
-      new Superblock(LAYERED_FORMAT, read.id).write(file);
-    } else {
-      syncName(file); // whoever renamed it may have been killed just then
-    }
+  /** Changes the format, durably. */
+  static void setFormat(Path file, int format) throws IOException {
+    new Superblock(format, JSON.readValue(Files.readAllBytes(file), Superblock.class).id)
+        .write(file);
   }
 
   private void write(Path file) throws IOException {

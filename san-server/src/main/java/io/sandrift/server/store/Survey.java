@@ -127,7 +127,7 @@ final class Survey {
     LongConsumer plainUpTo =
         limit -> {
           for (long unit = next[0]; unit < limit; unit++) {
-            if (records.hasHome(unit) && units.test(unit)) {
+            if (isPlain(unit) && units.test(unit)) {
               plain.accept(unit);
             }
           }
@@ -144,6 +144,11 @@ final class Survey {
               layered.accept(found);
             });
     plainUpTo.accept(Math.min(end, records.unitLimit()));
+  }
+
+  /** For a unit in which the scan found no layers. Loads no map of a volume that never had any. */
+  private boolean isPlain(long unit) {
+    return records.mayHaveLayers() ? records.hasHome(unit) : records.isAllocated(unit);
   }
 
   /** Joins adjacent ranges of the same kind. */

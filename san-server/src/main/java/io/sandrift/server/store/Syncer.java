@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.RocksDBException;
@@ -44,6 +45,9 @@ final class Syncer implements AutoCloseable {
   /** Held while a file is synced, and until its failure is known to all. */
   private final Object syncingFile = new Object();
 
+  /** The files that the last run may have left dirty, in any volume. The first flush syncs them. */
+  private final Map<SlotFamily, Set<Integer>> inherited = new ConcurrentHashMap<>();
+
   private volatile Runnable onFailure = () -> {};
   private volatile boolean isFailed;
   private volatile boolean isClosed;
@@ -59,6 +63,25 @@ final class Syncer implements AutoCloseable {
   void start(Runnable onFailure) {
     this.onFailure = onFailure;
     thread.start();
+  }
+
+  /** Called before the start. */
+  void inherit(SlotFamily family, Set<Integer> files) {
+    if (!files.isEmpty()) {
+      inherited.put(family, files);
+    }
+  }
+
+  /**
+   * Syncs those files on the calling thread, unless that was done. Returns whether there were any.
+   */
+  boolean syncInherited() throws IOException {
+    if (inherited.isEmpty()) {
+      return false;
+    }
+    syncFiles(inherited);
+    inherited.clear();
+    return true;
   }
 
   /** Whether a sync has failed, so that all that follow fail too. */
@@ -79,7 +102,10 @@ final class Syncer implements AutoCloseable {
   /** Makes durable what the volume has completed so far. */
   void flush(LocalVolume volume, IoCompletion completion) {
     // Another flush may have taken the marks of a write, and not its generation.
-    boolean isDurable = !volume.records().generations().hasPending() && volume.dirty().isDurable();
+    boolean isDurable =
+        inherited.isEmpty()
+            && !volume.records().generations().hasPending()
+            && volume.dirty().isDurable();
     if (isClosed) {
       completion.done(IoStatus.UNAVAILABLE);
     } else if (isFailed) {
@@ -157,9 +183,10 @@ final class Syncer implements AutoCloseable {
       }
     }
     try {
+      boolean hasNewLengths = syncInherited();
       syncFiles(files);
       noteSynced(ended);
-      if (!mapped.isEmpty()) {
+      if (hasNewLengths || !mapped.isEmpty()) {
         syncIndex();
       }
       // Another thread's sync may have been told of what this flush's data met.

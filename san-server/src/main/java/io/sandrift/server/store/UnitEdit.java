@@ -142,7 +142,7 @@ final class UnitEdit implements AutoCloseable {
     for (Layer.Draft draft : drafts.values()) {
       changed.add(draft.finish(generation, records.generations().synced()));
     }
-    records.change(unit, changed, newHome, writer);
+    records.change(unit, changed, newHome, released, writer);
     newHome = UnitMap.NONE;
     taken.clear();
     // The reclaimer syncs the index before it touches them.

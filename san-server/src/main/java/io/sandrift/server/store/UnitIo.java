@@ -10,6 +10,7 @@ import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.concurrent.locks.StampedLock;
@@ -36,7 +37,7 @@ final class UnitIo {
   private final UnitRecords records;
   private final StoreLayers layers;
   private final FailureRun failures;
-  private final UnitLocks locks = new UnitLocks();
+  private final UnitLocks locks;
   private final PlainIo plain;
   private final LayeredIo layered;
   private volatile boolean isRetired;
@@ -44,6 +45,7 @@ final class UnitIo {
   UnitIo(VolumeId id, UnitRecords records, StoreLayers layers, FailureRun failures) {
     this.id = id;
     this.records = records;
+    this.locks = records.locks();
     this.layers = layers;
     this.failures = failures;
     this.plain = new PlainIo(records);
@@ -69,6 +71,9 @@ final class UnitIo {
    * map that is evicted just then is loaded by the thread that was to be spared.
    */
   boolean isAtHand(long unit, View view, boolean isWrite) {
+    if (!records.isAtHand(unit)) {
+      return false;
+    }
     if (!records.isLayered(unit)) {
       return !isWrite || view.from() == 0 || layers.isFormatRaised();
     }
@@ -91,7 +96,7 @@ final class UnitIo {
       if (!isRetired) {
         records.slots().prepare(records.home(write.unit()), likelySlot(write));
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       return failed(write.unit(), "written", e);
     }
     return write(gate, write, source);
@@ -145,7 +150,7 @@ final class UnitIo {
         failures.succeeded();
       }
       return IoStatus.OK;
-    } catch (IOException | RocksDBException e) {
+    } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "read", e);
     }
   }
@@ -177,7 +182,7 @@ final class UnitIo {
       }
       failures.succeeded();
       return IoStatus.OK;
-    } catch (IOException | RocksDBException e) {
+    } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "written", e);
     } finally {
       gate.recordWrite(System.nanoTime() - began, length);
@@ -226,7 +231,7 @@ final class UnitIo {
       }
       work.run();
       return IoStatus.OK;
-    } catch (IOException | RocksDBException e) {
+    } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, done, e);
     } finally {
       locks.of(unit).unlock(stamp);
@@ -255,11 +260,12 @@ final class UnitIo {
   }
 
   private String place(long unit, Exception e) {
-    if (e instanceof RocksDBException) {
+    if (e instanceof RocksDBException || e instanceof UncheckedIOException) {
       return "the extent index";
     }
     SlotFamily homes = records.slots().homes();
-    boolean isInOneFile = records.hasHome(unit) && !records.isLayered(unit);
+    boolean isInOneFile =
+        records.isAtHand(unit) && records.hasHome(unit) && !records.isLayered(unit);
     return String.valueOf(
         isInOneFile
             ? homes.path(homes.fileIndexOf(records.home(unit)))

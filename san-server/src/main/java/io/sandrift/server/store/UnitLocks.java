@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * Locks for the units of one volume, a few hundred for all of them. Reads share a unit's lock; what
- * writes holds it alone.
+ * Locks for the units of a volume, a few hundred for all of them. Volumes may share a set. Reads
+ * share a unit's lock; what writes holds it alone.
  */
 final class UnitLocks {
 

@@ -4,43 +4,79 @@ import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
-import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * What one volume's units consist of, kept alike in the index and in memory. Memory has each unit's
- * home and whether it has layer records; the records are read when they are needed. Safe for all
- * threads; callers hold the unit's lock, and alone if they change it.
+ * What one volume's units consist of, kept alike in the index and in memory. Memory caches each
+ * unit's home and whether it has layer records; the records are read when they are needed. Safe for
+ * all threads; callers hold the unit's lock, and alone if they change it.
  */
 final class UnitRecords {
 
   private final ExtentStore store;
-  private final VolumeId id;
+  private final VolumeSummary summary;
   private final VolumeSlots slots;
   private final LayerIndex index;
   private final Generations generations;
   private final ResolvedCache cache;
   private final Merges merges;
-  private final UnitMap homes = new UnitMap();
+  private final UnitMap homes;
+  private final LayeredUnits layered;
+  private final UnitLocks locks;
 
-  private final LayeredUnits layered = new LayeredUnits();
+  /** Set once the volume is being deleted. Guarded by this. */
+  private @Nullable Retired retired;
 
-  /** The slots of 64 KiB of a volume that is being deleted. Guarded by this. */
-  private final BitSet retiredSlots = new BitSet();
+  private record Retired(BitSet homes, BitSet pieces) {}
 
-  UnitRecords(ExtentStore store, VolumeId id, VolumeSlots slots) {
+  /**
+   * @param synced the last generation that was
+   */
+  UnitRecords(ExtentStore store, VolumeSummary summary, long synced) {
     this.store = store;
-    this.id = id;
-    this.slots = slots;
-    this.index = store.index().layersOf(id);
-    this.generations = new Generations(index);
+    this.summary = summary;
+    this.slots = new VolumeSlots(store, summary);
+    this.index = store.index().layersOf(summary);
+    this.homes = new UnitMap(summary.units()::isAnyIn, this::readHomes);
+    this.layered = new LayeredUnits(summary, index);
+    this.locks = store.nextLocks();
+    this.generations = new Generations(index, synced, summary.totals().generation());
     this.cache = store.layers().cache();
     this.merges = new Merges(slots);
+  }
+
+  private void readHomes(long first, long end, UnitMap.Sink sink) throws RocksDBException {
+    store.index().readExtents(summary.id(), first, end, sink);
+    store.clearer().wake();
+  }
+
+  /** See {@link UnitMap#age}. */
+  boolean ageHomes() {
+    return homes.age();
+  }
+
+  /** Whether {@link #home} and {@link #isLayered} need no I/O. */
+  boolean isAtHand(long unit) {
+    return homes.isAtHand(unit) && layered.isAtHand(unit);
+  }
+
+  /** Whether the unit has anything, in any layer. Needs no I/O. */
+  boolean isAllocated(long unit) {
+    return summary.units().get(unit);
+  }
+
+  boolean mayHaveLayers() {
+    return summary.totals().hasLayers();
+  }
+
+  UnitLocks locks() {
+    return locks;
   }
 
   VolumeSlots slots() {
@@ -81,28 +117,20 @@ final class UnitRecords {
   }
 
   long unitLimit() {
-    return Math.max(homes.limit(), layered.limit());
+    return summary.units().limit();
   }
 
   LayeredUnits layered() {
     return layered;
   }
 
-  void markLayered(long unit, List<Layer> changed) {
-    layered.changed(unit, changed);
-    slots.dirty().markMap();
-  }
-
-  void loadedHome(long unit, long home) {
-    homes.put(unit, home);
-    slots.loadedHome(home);
-    slots.dirty().markMap();
-  }
-
   /** May wait for the disk, if the unit is layered. */
   UnitLayers layers(long unit) throws RocksDBException {
-    return UnitLayers.of(
-        pieces(), hasHome(unit), isLayered(unit) ? index.read(unit, pieces()) : List.of());
+    return UnitLayers.of(pieces(), hasHome(unit), recorded(unit));
+  }
+
+  private List<Layer> recorded(long unit) throws RocksDBException {
+    return isLayered(unit) ? index.read(unit, pieces()) : List.of();
   }
 
   /** A view's map, if that takes no reading of the index. */
@@ -126,7 +154,7 @@ final class UnitRecords {
 
   /** Makes a unit that had nothing a plain one. */
   void enterHome(long unit, long home) throws RocksDBException {
-    store.index().put(id, unit, home);
+    store.index().put(summary.id(), unit, home);
     homes.put(unit, home);
     slots.dirty().markMap();
   }
@@ -135,13 +163,27 @@ final class UnitRecords {
    * Changes layers, all or none.
    *
    * @param newHome what the unit gets with them, or {@link UnitMap#NONE}
+   * @param released the slots that they no longer name
    * @param writer the map by which they were written, if it was a view that did it
    */
-  void change(long unit, List<Layer> layers, long newHome, @Nullable ResolvedUnit writer)
+  void change(
+      long unit,
+      List<Layer> layers,
+      long newHome,
+      List<Integer> released,
+      @Nullable ResolvedUnit writer)
       throws IOException, RocksDBException {
     store.layers().raiseFormat();
-    index.write(unit, layers, newHome, generations.synced());
-    markLayered(unit, layers);
+    long synced = generations.synced();
+    boolean onlyGrows = writer != null && newHome == UnitMap.NONE && released.isEmpty();
+    if (onlyGrows && layers.size() == 1 && layers.get(0).needsRecord(synced) && isAllocated(unit)) {
+      store.index().writer().defer(summary, unit, layers.get(0));
+    } else {
+      index.write(unit, layers, newHome, released, synced);
+    }
+    layered.changed(unit, layers);
+    slots.dirty().markMap();
+    store.clearer().wake();
     if (newHome != UnitMap.NONE) {
       homes.put(unit, newHome);
     }
@@ -154,24 +196,26 @@ final class UnitRecords {
 
   /** For a unit that is whole in its home as layer (0, 0), and has no other. */
   void makePlain(long unit) throws RocksDBException {
-    index.write(unit, List.of(Layer.plain(pieces())), UnitMap.NONE, generations.synced());
+    index.write(
+        unit, List.of(Layer.plain(pieces())), UnitMap.NONE, List.of(), generations.synced());
     forgetLayers(unit);
   }
 
   /** Frees all that a unit has. */
   void erase(long unit) throws RocksDBException {
-    long home = home(unit);
-    if (isLayered(unit)) {
-      UnitLayers layers = layers(unit);
-      index.erase(unit, layers.layers());
-      forgetLayers(unit);
-      layers.ownSlots().forEach(slots::freePiece);
-    } else if (home != UnitMap.NONE) {
-      store.index().remove(id, unit);
+    if (!isAllocated(unit)) {
+      return;
     }
+    long home = home(unit);
+    UnitLayers layers = new UnitLayers(pieces(), recorded(unit));
+    store
+        .index()
+        .writer()
+        .write(summary, unit, batch -> batch.deleteUnit(summary, unit, home, layers));
+    forgetLayers(unit);
+    layers.ownSlots().forEach(slots::freePiece);
     if (home != UnitMap.NONE) {
       homes.put(unit, UnitMap.NONE);
-      slots.dirty().markMap();
       slots.freeHome(home);
     }
   }
@@ -183,22 +227,30 @@ final class UnitRecords {
     merges.cancel(unit);
   }
 
-  /** Notes the slots that only the index knows, before it forgets the volume. */
+  /** Takes the volume out of the index, and notes which slots it had. May be repeated. */
   synchronized void retire() throws RocksDBException {
+    if (retired != null) {
+      return;
+    }
     generations.retire();
-    layered.forEach(unit -> cache.forget(this, unit));
+    Retired owned = new Retired(new BitSet(), new BitSet());
+    store
+        .index()
+        .readExtents(summary.id(), 0, Long.MAX_VALUE, (unit, home) -> owned.homes.set((int) home));
     index.scan(
         0,
         Long.MAX_VALUE,
-        records ->
-            new UnitLayers(pieces(), records.decode(pieces()))
-                .ownSlots()
-                .forEach(retiredSlots::set));
+        records -> {
+          cache.forget(this, records.unit());
+          new UnitLayers(pieces(), records.decode(pieces())).ownSlots().forEach(owned.pieces::set);
+        });
+    store.index().writer().write(batch -> batch.deleteVolume(summary, owned.homes, owned.pieces));
+    retired = owned;
   }
 
-  /** Once, when the index has forgotten the volume. */
+  /** Called once, when that is durable. */
   synchronized void freeAll() {
-    homes.forEachUnit(unit -> slots.homes().free(homes.get(unit)));
-    retiredSlots.stream().forEach(slots.pieces()::free);
+    Retired owned = Objects.requireNonNull(retired);
+    slots.freeAll(owned.homes, owned.pieces);
   }
 }

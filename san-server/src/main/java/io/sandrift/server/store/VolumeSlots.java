@@ -9,6 +9,7 @@ import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.Patch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +25,15 @@ final class VolumeSlots {
   private final ExtentStore store;
   private final SlotFamily homes;
   private final SlotFamily pieces;
-  private final DirtyMarks dirty = new DirtyMarks();
+  private final DirtyMarks dirty;
   private final AtomicLong allocatedBytes = new AtomicLong();
 
-  VolumeSlots(ExtentStore store, SlotFamily homes, SlotFamily pieces) {
+  VolumeSlots(ExtentStore store, VolumeSummary volume) {
     this.store = store;
-    this.homes = homes;
-    this.pieces = pieces;
+    this.homes = store.family(volume.unitBytes());
+    this.pieces = store.family(Blocks.PIECE_BYTES);
+    this.dirty = new DirtyMarks(store.unflushedBytes());
+    count(volume.totals().bytes());
   }
 
   SlotFamily homes() {
@@ -49,15 +52,9 @@ final class VolumeSlots {
     return allocatedBytes.get();
   }
 
-  /** A process that was killed may have left it in the page cache only, so it counts as dirty. */
-  void loadedHome(long home) {
-    mark(home, Patch.HOME);
-    allocatedBytes.addAndGet(homes.slotBytes());
-  }
-
-  void loadedPiece(int slot) {
-    mark(UnitMap.NONE, slot);
-    allocatedBytes.addAndGet(pieces.slotBytes());
+  private void count(long bytes) {
+    allocatedBytes.addAndGet(bytes);
+    store.countAllocated(bytes);
   }
 
   long takeHome() throws Refusal {
@@ -73,19 +70,27 @@ final class VolumeSlots {
     if (slot < 0) {
       throw new Refusal(IoStatus.NO_SPACE);
     }
-    allocatedBytes.addAndGet(family.slotBytes());
+    count(family.slotBytes());
     return slot;
   }
 
   /** To be called when the index doesn't name the slot any more, or never did. */
   void freeHome(long home) {
-    allocatedBytes.addAndGet(-homes.slotBytes());
+    count(-homes.slotBytes());
     store.giveBack(homes, home);
   }
 
   void freePiece(int slot) {
-    allocatedBytes.addAndGet(-pieces.slotBytes());
+    count(-pieces.slotBytes());
     store.giveBack(pieces, slot);
+  }
+
+  /** For a volume that was deleted. */
+  void freeAll(BitSet allHomes, BitSet allPieces) {
+    count(-allocatedBytes());
+    dirty.forgetBytes();
+    allHomes.stream().forEach(homes::free);
+    allPieces.stream().forEach(pieces::free);
   }
 
   void read(long home, int slot, int offset, ByteBuffer destination) throws IOException {

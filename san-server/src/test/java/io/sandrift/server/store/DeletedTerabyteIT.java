@@ -68,9 +68,16 @@ class DeletedTerabyteIT {
       try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT)) {
         store.replica(LARGE, UNIT);
         store.replica(SMALL, UNIT);
-        for (int unit = 0; unit < EXTENTS; unit++) {
-          store.index().put(LARGE, unit, unit);
-        }
+        VolumeSummary large = store.index().summary().volume(LARGE);
+        store
+            .index()
+            .writer()
+            .write(
+                batch -> {
+                  for (int unit = 0; unit < EXTENTS; unit++) {
+                    batch.putExtent(large, unit, unit);
+                  }
+                });
         store.index().put(SMALL, 0, EXTENTS); // so that the files aren't just cut off
       }
     }

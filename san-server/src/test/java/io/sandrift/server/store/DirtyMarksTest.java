@@ -3,13 +3,14 @@ package io.sandrift.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S11")
 class DirtyMarksTest {
 
-  private final DirtyMarks marks = new DirtyMarks();
+  private final DirtyMarks marks = new DirtyMarks(new LongAdder());
 
   @Test
   void whatWasWrittenIsDurableOnceAFlushHasTakenItsMarksAndEnded() {
@@ -80,7 +81,7 @@ class DirtyMarksTest {
 
   @Test
   void aWriteToTheNextNewFileIsOwedToTheDisk() {
-    DirtyMarks growing = new DirtyMarks();
+    DirtyMarks growing = new DirtyMarks(new LongAdder());
     for (int file = 0; file < 3; file++) {
       growing.markFile(file);
 

@@ -76,7 +76,7 @@ class LayerCostIT {
         }
         layers.add(draft.finish(0, 0));
       }
-      index.write(unit, layers, unit, 0);
+      index.write(unit, layers, unit, List.of(), 0);
     }
   }
 

@@ -112,6 +112,8 @@ class LayersTest {
 
     store.write(now(), 0, filled(BLOCK, 2));
 
+    assertThat(store.directory.resolve("store.json")).content().contains("\"format\":3");
+    store.close();
     assertThat(store.directory.resolve("store.json")).content().contains("\"format\":2");
   }
 

@@ -1,52 +1,84 @@
 package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("S11")
 class UnitMapTest {
+  private static final List<Long> UNITS = List.of(1_000_000L, 0L, 1L, 511L, 512L, 8192L);
 
-  private static final long[] UNITS = {0, 1, 4095, 4096, 4097, 8192, 1_000_000};
+  private final NavigableMap<Long, Long> index = new ConcurrentSkipListMap<>();
+  private Runnable afterRead = () -> {};
+  private final UnitMap map =
+      new UnitMap(
+          (first, count) -> !index.subMap(first, first + count).isEmpty(),
+          (first, end, sink) -> {
+            index.subMap(first, end).forEach(sink::put);
+            afterRead.run();
+          });
 
-  private final UnitMap map = new UnitMap();
+  @BeforeEach
+  void fill() {
+    UNITS.forEach(unit -> put(unit, 3 * unit));
+  }
 
-  @Test
-  void anEmptyMapHasNoSlots() {
-    for (long unit : UNITS) {
-      assertThat(map.get(unit)).isEqualTo(UnitMap.NONE);
-    }
+  private void put(long unit, long slot) {
+    index.put(unit, slot);
+    map.put(unit, slot);
   }
 
   @Test
   void eachUnitHasTheSlotThatItWasGiven() {
-    for (long unit : UNITS) {
-      map.put(unit, 3 * unit);
-    }
-    for (long unit : UNITS) {
-      assertThat(map.get(unit)).isEqualTo(3 * unit);
-    }
+    assertThat(UNITS).allMatch(unit -> map.get(unit) == 3 * unit).allMatch(map::isAtHand);
     assertThat(map.get(2)).isEqualTo(UnitMap.NONE);
-    assertThat(map.get(500_000)).isEqualTo(UnitMap.NONE);
   }
 
   @Test
-  void aPageBelowTheHighestIsAddedWithoutLosingOthers() {
-    map.put(1_000_000, 7);
-    map.put(5000, 8);
-    assertThat(map.get(1_000_000)).isEqualTo(7);
-    assertThat(map.get(5000)).isEqualTo(8);
+  void onlyAUnitWithASlotNeedsALoad() {
+    assertThat(map.isAtHand(1)).isFalse();
+    assertThat(map.isAtHand(2)).isTrue();
   }
 
   @Test
   void onlyUnitsWithASlotAreGoneThrough() {
-    for (long unit : UNITS) {
-      map.put(unit, 0);
+    assertThat(
+            LongStream.iterate(
+                0, unit -> unit != UnitMap.NONE, unit -> map.next(unit + 1, 2_000_000)))
+        .containsExactlyElementsOf(index.keySet());
+  }
+
+  @Test
+  void onlyUnusedPagesAreDropped() {
+    map.get(0);
+    for (int i = 0; i < UnitMap.MAX_AGE; i++) {
+      map.get(512);
+      map.age();
     }
-    map.put(4096, UnitMap.NONE);
-    List<Long> found = new ArrayList<>();
-    map.forEachUnit(found::add);
-    assertThat(found).containsExactly(0L, 1L, 4095L, 4097L, 8192L, 1_000_000L);
+
+    assertThat(map.isAtHand(0)).isFalse();
+    assertThat(map.isAtHand(512)).isTrue();
+  }
+
+  @Test
+  void aChangeDuringALoadIsKept() throws Exception {
+    Thread writer = new Thread(() -> put(1, 77));
+    afterRead =
+        () -> {
+          writer.start();
+          await().until(() -> !writer.isAlive() || writer.getState() == Thread.State.WAITING);
+        };
+
+    map.get(0);
+    writer.join();
+
+    assertThat(map.get(1)).isEqualTo(77);
   }
 }

@@ -166,6 +166,7 @@ public final class CheckedFile implements ExtentFile {
   private void noteDamage(long position, String what) {
     if (damage.set(blockAt(position), true)) {
       found.incrementAndGet();
+      marks.askForUpkeep();
       if (damage.count() <= MOST_LOGGED) {
         LOG.warn("the block at byte {} of {} {}; check the disk", position, path, what);
       }

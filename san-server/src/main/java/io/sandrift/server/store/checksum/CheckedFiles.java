@@ -14,10 +14,19 @@ import java.util.function.BooleanSupplier;
  */
 public final class CheckedFiles {
 
+  /**
+   * What the last run has left of a file.
+   *
+   * @param mayBeDirty whether some of it may be in the page cache only
+   * @param needsRecovery whether it must be opened before the store starts
+   */
+  public record Found(long length, boolean mayBeDirty, boolean needsRecovery) {}
+
   private final FileLayer layer;
   private final boolean hasLostPower;
   private final BooleanSupplier areSumsKept;
   private final BooleanSupplier hasRoom;
+  private final Runnable onUpkeep;
 
   /**
    * @param areSumsKept false if a version without checksums has had the store last
@@ -25,10 +34,39 @@ public final class CheckedFiles {
    */
   public CheckedFiles(
       FileLayer layer, boolean hasLostPower, BooleanSupplier areSumsKept, BooleanSupplier hasRoom) {
+    this(layer, hasLostPower, areSumsKept, hasRoom, () -> {});
+  }
+
+  /**
+   * @param onUpkeep run when a region was marked or damage was found; must not block
+   */
+  public CheckedFiles(
+      FileLayer layer,
+      boolean hasLostPower,
+      BooleanSupplier areSumsKept,
+      BooleanSupplier hasRoom,
+      Runnable onUpkeep) {
+    this.onUpkeep = onUpkeep;
     this.layer = layer;
     this.hasLostPower = hasLostPower;
     this.areSumsKept = areSumsKept;
     this.hasRoom = hasRoom;
+  }
+
+  /** Reads only the file's marks. */
+  public Found look(Path path) throws IOException {
+    long length = layer.length(path);
+    if (length <= 0) {
+      return new Found(0, false, false);
+    }
+    if (!areSumsKept.getAsBoolean() || layer.length(beside(path, "sums")) <= 0) {
+      return new Found(length, true, true);
+    }
+    try (ExtentFile file = layer.open(beside(path, "marks"))) {
+      RegionMarks.Saved saved = RegionMarks.Saved.read(file);
+      boolean isMarked = !saved.marked().isEmpty();
+      return new Found(length, isMarked, (isMarked && hasLostPower) || !saved.damaged().isEmpty());
+    }
   }
 
   /** Opens a file, once in a run. What it forgets is forgotten durably. */
@@ -48,7 +86,7 @@ public final class CheckedFiles {
               path,
               parts.get(0),
               new SumFile(parts.get(1), hasRoom),
-              new RegionMarks(parts.get(2)),
+              new RegionMarks(parts.get(2), onUpkeep),
               hasRoom);
       if (!isEmpty) {
         file.upkeep().recover(hasLostPower, hasSums);

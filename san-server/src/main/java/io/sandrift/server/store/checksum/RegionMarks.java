@@ -36,7 +36,23 @@ public final class RegionMarks implements Closeable {
   private static final int IDLE = 1;
   private static final int WRITTEN = 2;
 
+  /** What the file says. */
+  record Saved(BitSet marked, BitSet damaged) {
+    static Saved read(ExtentFile file) throws IOException {
+      ByteBuffer sector = SealedSector.read(file);
+      if (sector == null) {
+        BitSet all = new BitSet();
+        all.set(0, REGIONS);
+        return new Saved(all, all);
+      }
+      return new Saved(
+          BitSet.valueOf(sector.slice(0, BITMAP_BYTES)),
+          BitSet.valueOf(sector.slice(BITMAP_BYTES, BITMAP_BYTES)));
+    }
+  }
+
   private final ExtentFile file;
+  private final Runnable onUpkeep;
   private final AtomicIntegerArray states = new AtomicIntegerArray(REGIONS);
 
   // Guarded by this.
@@ -44,8 +60,14 @@ public final class RegionMarks implements Closeable {
   private int width = 1;
   private long lastMarkNanos = System.nanoTime() - BURST_NANOS;
 
-  RegionMarks(ExtentFile file) {
+  RegionMarks(ExtentFile file, Runnable onUpkeep) {
     this.file = file;
+    this.onUpkeep = onUpkeep;
+  }
+
+  /** Says that there are marks to clear or damage to save. */
+  void askForUpkeep() {
+    onUpkeep.run();
   }
 
   static int regionOf(long position) {
@@ -54,18 +76,11 @@ public final class RegionMarks implements Closeable {
 
   /** Takes up what the last run has left. */
   public synchronized void load() throws IOException {
-    ByteBuffer sector = SealedSector.read(file);
-    BitSet marked = new BitSet();
-    if (sector == null) {
-      marked.set(0, REGIONS);
-      damaged.set(0, REGIONS);
-    } else {
-      marked = BitSet.valueOf(sector.slice(0, BITMAP_BYTES));
-      damaged = BitSet.valueOf(sector.slice(BITMAP_BYTES, BITMAP_BYTES));
-    }
-    marked.stream().forEach(region -> states.set(region, IDLE));
+    Saved saved = Saved.read(file);
+    damaged = saved.damaged();
+    saved.marked().stream().forEach(region -> states.set(region, IDLE));
     // A process that was killed may have left marks that are not durable yet.
-    if (sector != null && !marked.isEmpty()) {
+    if (file.size() > 0 && !saved.marked().isEmpty()) {
       file.sync();
     }
   }
@@ -95,6 +110,7 @@ public final class RegionMarks implements Closeable {
       states.compareAndSet(each, CLEAR, IDLE);
     }
     lastMarkNanos = System.nanoTime();
+    askForUpkeep();
   }
 
   BitSet marked() {

@@ -93,6 +93,10 @@ public final class SumUpkeep {
     return region;
   }
 
+  public boolean hasMarks() {
+    return !marks.marked().isEmpty();
+  }
+
   /** Clears the marks of the regions that weren't written since the last call. */
   public void clearIdleMarks(DataSync data) throws IOException {
     BitSet idle = marks.idle();

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The operating system's files. */
@@ -16,6 +19,9 @@ public final class SystemFiles implements FileLayer {
   private static final Set<String> NEVER_IN_PLACE = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
 
   private final Path libraries;
+
+  /** By directory, since each look-up reads the table of all mounts. */
+  private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
 
   /**
    * @param libraries where native libraries may be unpacked
@@ -30,7 +36,7 @@ public final class SystemFiles implements FileLayer {
         FileChannel.open(
             path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     try {
-      boolean isInPlace = !NEVER_IN_PLACE.contains(Files.getFileStore(path).type());
+      boolean isInPlace = !NEVER_IN_PLACE.contains(fileSystemOf(path));
       return new SystemFile(path, channel, LinuxFile.open(path, libraries), isInPlace);
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -40,7 +46,21 @@ public final class SystemFiles implements FileLayer {
 
   @Override
   public long length(Path path) throws IOException {
-    return Files.exists(path) ? Files.size(path) : -1;
+    try {
+      return Files.size(path);
+    } catch (NoSuchFileException e) {
+      return -1;
+    }
+  }
+
+  private String fileSystemOf(Path file) throws IOException {
+    Path directory = file.resolveSibling(".");
+    String type = fileSystems.get(directory);
+    if (type == null) {
+      type = Files.getFileStore(file).type();
+      fileSystems.put(directory, type);
+    }
+    return type;
   }
 
   @Override

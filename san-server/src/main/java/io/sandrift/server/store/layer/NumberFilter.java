@@ -19,9 +19,13 @@ public final class NumberFilter {
   public static long of(List<Layer> layers) {
     long filter = 0;
     for (Layer layer : layers) {
-      filter |= 1L << (layer.key().number() % BITS);
+      filter |= of(layer.key());
     }
     return filter;
+  }
+
+  public static long of(LayerKey layer) {
+    return 1L << (layer.number() % BITS);
   }
 
   /** The layers that only one of two views includes. */
