@@ -91,6 +91,7 @@ public class BlockRequest {
   private ByteBuf buffer;
   private final int index;
   private final int length;
+  private boolean mayWait;
   private long epoch;
   private long viewNumber;
   private View view = View.PLAIN;
@@ -265,5 +266,17 @@ public class BlockRequest {
   public final void end(IoStatus status) {
     listeners--;
     way[listeners].ended(this, status);
+  }
+
+  /**
+   * Whether the thread that submits this FLUSH may wait for a fast disk: it has no other server to
+   * ask. Not sent to peers.
+   */
+  public boolean mayWait() {
+    return mayWait;
+  }
+
+  public void setMayWait(boolean mayWait) {
+    this.mayWait = mayWait;
   }
 }

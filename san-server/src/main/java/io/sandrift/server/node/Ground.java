@@ -73,7 +73,8 @@ record Ground(
           new StoreOptions(
               settings.get(ServerSettings.STORE_CAPACITY),
               settings.get(ServerSettings.STORE_RESERVE),
-              settings.get(ServerSettings.STORE_IO_THREADS)));
+              settings.get(ServerSettings.STORE_IO_THREADS),
+              settings.get(ServerSettings.STORE_FLUSH_TARGET)));
     } catch (StoreException e) {
       throw new CompletionException(e);
     }

@@ -323,6 +323,13 @@ public final class ServerSettings {
           256L << 20,
           "Space of the file system that stays free, so that the store itself never hits its end.");
 
+  public static final Setting<Duration> STORE_FLUSH_TARGET =
+      declare(
+          "store.flush-target",
+          SettingType.duration(Duration.ofMillis(100), Duration.ofHours(1)),
+          Duration.ofSeconds(15),
+          "Writes that outrun the disk are slowed to its pace before a flush would take this long.");
+
   public static final Setting<String> STORE_REPLACES =
       declare(
           "store.replaces",

@@ -63,6 +63,10 @@ final class DirtyMarks {
     isMapDirty.set(true);
   }
 
+  boolean isMapDirty() {
+    return isMapDirty.get();
+  }
+
   void flushBegan() {
     flushesBegun.incrementAndGet();
   }

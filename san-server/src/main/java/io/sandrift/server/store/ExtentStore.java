@@ -5,6 +5,7 @@ import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.SystemFiles;
+import io.sandrift.server.store.writeback.Writeback;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,6 +59,8 @@ public final class ExtentStore implements AutoCloseable {
   private final boolean hasLostPower;
   private final Syncer syncer;
   private final Reclaimer reclaimer;
+  private final Writeback writeback;
+  private final Thread writebackThread;
   private final ExecutorService ioThreads;
   private final IoGate gate = new IoGate();
   private final DiskTimes times = new DiskTimes();
@@ -101,6 +104,9 @@ public final class ExtentStore implements AutoCloseable {
     this.hasLostPower = hasLostPower;
     this.syncer = new Syncer(index);
     this.reclaimer = new Reclaimer(syncer);
+    this.writeback = new Writeback(options.flushTarget(), syncer::failed);
+    this.writebackThread = new Thread(writeback, "store-writeback");
+    writebackThread.setDaemon(true);
     this.space = new DiskSpace(layer, directory, options.reserveBytes(), System.nanoTime());
     this.clearer = new MarkClearer(this::families, syncer, this::tendVolumes);
     this.checkedFiles =
@@ -266,6 +272,8 @@ public final class ExtentStore implements AutoCloseable {
     scrubber.close();
     clearer.close();
     reclaimer.close();
+    writeback.stop();
+    Threads.join(writebackThread);
     ioThreads.shutdown();
     try {
       if (!ioThreads.awaitTermination(30, TimeUnit.SECONDS)) {
@@ -321,6 +329,10 @@ public final class ExtentStore implements AutoCloseable {
 
   boolean hasHalfTheReserve() {
     return space.hasHalfTheReserve(System.nanoTime());
+  }
+
+  Writeback writeback() {
+    return writeback;
   }
 
   Syncer syncer() {
@@ -388,7 +400,7 @@ public final class ExtentStore implements AutoCloseable {
     boolean hasWork = false;
     for (LocalVolume volume : all) {
       if (volume.records().generations().hasPending()) {
-        syncer.flush(volume, status -> {});
+        volume.flush(status -> {});
         hasWork = true;
       }
       hasWork |= volume.records().ageHomes();
@@ -410,7 +422,7 @@ public final class ExtentStore implements AutoCloseable {
     return families.computeIfAbsent(
         slotBytes,
         bytes -> {
-          SlotFamily family = new SlotFamily(checkedFiles, directory, bytes);
+          SlotFamily family = new SlotFamily(checkedFiles, writeback, directory, bytes);
           reclaimer.add(family);
           return family;
         });
@@ -437,6 +449,7 @@ public final class ExtentStore implements AutoCloseable {
     syncer.start(this::noteEnd);
     clearer.start();
     reclaimer.start();
+    writebackThread.start();
   }
 
   /** So that no block is pending, and lost by a power cut after the next start. */

@@ -104,7 +104,7 @@ public final class LocalVolume implements Stage, Extents {
       case ZERO -> zero(request);
       case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
       case OR -> pooled(request, () -> atomic.or(request));
-      case FLUSH -> flush(request::end);
+      case FLUSH -> submitFlush(request);
       case ALLOCATION -> allocation(request);
     }
   }
@@ -127,6 +127,7 @@ public final class LocalVolume implements Stage, Extents {
   }
 
   private void read(BlockRequest request) {
+    store.syncer().loneWriter().disturb();
     if (store.gate().isInline() && io.isAtHand(request.unit(), request.view(), false)) {
       request.end(io.read(store.gate(), request, inline(request)));
     } else {
@@ -135,13 +136,20 @@ public final class LocalVolume implements Stage, Extents {
   }
 
   private void write(BlockRequest request) {
-    if (store.gate().isInline()
+    store.syncer().loneWriter().wrote(this);
+    if (store.writeback().isBehind()) {
+      store.writeback().hold(request.length(), () -> writePooled(request));
+    } else if (store.gate().isInline()
         && io.isAtHand(request.unit(), request.view(), true)
         && io.isPrepared(request)) {
       request.end(io.write(store.gate(), request, inline(request)));
     } else {
-      pooled(request, () -> io.prepareAndWrite(store.gate(), request, data(request)));
+      writePooled(request);
     }
+  }
+
+  private void writePooled(BlockRequest request) {
+    pooled(request, () -> io.prepareAndWrite(store.gate(), request, data(request)));
   }
 
   private void zero(BlockRequest request) {
@@ -152,8 +160,13 @@ public final class LocalVolume implements Stage, Extents {
     }
   }
 
+  private void submitFlush(BlockRequest request) {
+
+    store.syncer().flush(this, request.mayWait(), status -> request.end(unlessRetired(status)));
+  }
+
   void flush(IoCompletion completion) {
-    store.syncer().flush(this, status -> completion.done(unlessRetired(status)));
+    store.syncer().flush(this, false, status -> completion.done(unlessRetired(status)));
   }
 
   private IoStatus flushAndWait() {

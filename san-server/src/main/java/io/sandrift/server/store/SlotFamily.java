@@ -5,6 +5,8 @@ import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.checksum.Sum;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.writeback.DirtyRegions;
+import io.sandrift.server.store.writeback.Writeback;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,10 +43,15 @@ final class SlotFamily implements Closeable {
   private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
 
   private final CheckedFiles opener;
+  private final Writeback writeback;
   private final Path directory;
   private final int slotBytes;
   private final int slotsPerFile;
   private final AtomicReferenceArray<@Nullable CheckedFile> files =
+      new AtomicReferenceArray<>(MAX_FILES);
+
+  /** Of each file that is open. */
+  private final AtomicReferenceArray<DirtyRegions> dirtyRegions =
       new AtomicReferenceArray<>(MAX_FILES);
 
   /** Those that nobody owns, and that may hold something. Guarded by this. */
@@ -74,8 +81,9 @@ final class SlotFamily implements Closeable {
   /** The length of each file at the start. It holds until the file is opened. */
   private volatile List<Long> startLengths = List.of();
 
-  SlotFamily(CheckedFiles opener, Path directory, int slotBytes) {
+  SlotFamily(CheckedFiles opener, Writeback writeback, Path directory, int slotBytes) {
     this.opener = opener;
+    this.writeback = writeback;
     this.directory = directory;
     this.slotBytes = slotBytes;
     this.slotsPerFile = (int) (FileLayer.FILE_BYTES / slotBytes);
@@ -222,7 +230,11 @@ final class SlotFamily implements Closeable {
   }
 
   void write(long slot, int offset, ByteBuffer source) throws IOException {
-    fileOf(slot).write(source, position(slot) + offset);
+    int index = fileIndexOf(slot);
+    long position = position(slot) + offset;
+    int length = source.remaining();
+    file(index).write(source, position);
+    dirtyRegions.get(index).wrote(position, length);
   }
 
   /** See {@link CheckedFile#salvage}. */
@@ -312,6 +324,7 @@ final class SlotFamily implements Closeable {
   long sync(int fileIndex) throws IOException {
     CheckedFile file = file(fileIndex);
     long length = file.size();
+    dirtyRegions.get(fileIndex).clear();
     file.sync();
     return length;
   }
@@ -364,6 +377,7 @@ final class SlotFamily implements Closeable {
       // On a full disk it is too late to ask.
       hasHoles = hasHoles && file.canPunch();
       openLimit = Math.max(openLimit, index + 1);
+      dirtyRegions.set(index, writeback.add(file));
       files.set(index, file);
     }
     return file;

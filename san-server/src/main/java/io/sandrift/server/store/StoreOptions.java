@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import java.time.Duration;
+
 /**
  * How much a store may take.
  *
@@ -8,10 +10,16 @@ package io.sandrift.server.store;
  * @param reserveBytes how much of the file system is to stay free, so that the index can always be
  *     written
  * @param ioThreads how many threads do the I/O that the page cache doesn't answer, 1 or more
+ * @param flushTarget writes are slowed down when a flush would take longer than this
  */
-public record StoreOptions(long capacityBytes, long reserveBytes, int ioThreads) {
+public record StoreOptions(
+    long capacityBytes, long reserveBytes, int ioThreads, Duration flushTarget) {
 
   public static final StoreOptions DEFAULT = new StoreOptions(0, 256L * 1024 * 1024, 8);
+
+  public StoreOptions(long capacityBytes, long reserveBytes, int ioThreads) {
+    this(capacityBytes, reserveBytes, ioThreads, Duration.ofSeconds(15));
+  }
 
   public StoreOptions {
     if (capacityBytes < 0 || reserveBytes < 0 || ioThreads < 1) {

@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * The thread that makes writes durable. Flushes that arrive while it syncs are served together by
  * its next round: one {@code fdatasync} for each file that any of their volumes wrote to, then one
  * sync of the index's log.
+ *
+ * <p>The round of a {@link LoneWriter} runs on its own thread.
  *
  * <p>An index that finds no space is no such failure: what it was told it still has, and the next
  * flush tries again.
@@ -33,11 +37,21 @@ final class Syncer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Syncer.class);
 
+  private static final int MAX_INLINE_BYTES = 64 << 10;
+
   private record Flush(LocalVolume volume, IoCompletion completion) {}
 
   private final ExtentIndex index;
   private final LinkedBlockingQueue<Runnable> requests = new LinkedBlockingQueue<>();
-  private final List<Flush> batch = new ArrayList<>();
+  private final List<Flush> waiting = new ArrayList<>();
+  private final LoneWriter loneWriter = new LoneWriter();
+
+  /** Held for a round: a flush relies on the rounds before it for the marks that they took. */
+  private final ReentrantLock round = new ReentrantLock();
+
+  /** Threads that sync a file, or wait to. */
+  private final AtomicInteger fileSyncs = new AtomicInteger();
+
   private final Thread thread = new Thread(this::run, "store-sync");
   private final LongAdder syncs = new LongAdder();
   private final LongAdder syncNanos = new LongAdder();
@@ -99,8 +113,16 @@ final class Syncer implements AutoCloseable {
     return syncNanos.sum();
   }
 
-  /** Makes durable what the volume has completed so far. */
-  void flush(LocalVolume volume, IoCompletion completion) {
+  LoneWriter loneWriter() {
+    return loneWriter;
+  }
+
+  /**
+   * Makes durable what the volume has completed so far.
+   *
+   * @param mayWait whether the calling thread may do a short sync itself
+   */
+  void flush(LocalVolume volume, boolean mayWait, IoCompletion completion) {
     // Another flush may have taken the marks of a write, and not its generation.
     boolean isDurable =
         inherited.isEmpty()
@@ -115,16 +137,26 @@ final class Syncer implements AutoCloseable {
       completion.done(IoStatus.OK);
     } else {
       volume.dirty().flushBegan();
-      requests.add(
-          () ->
-              batch.add(
-                  new Flush(
-                      volume,
-                      status -> {
-                        volume.dirty().flushEnded();
-                        completion.done(status);
-                      })));
+      Flush flush =
+          new Flush(
+              volume,
+              status -> {
+                volume.dirty().flushEnded();
+                completion.done(status);
+              });
+      if (mayWait && isShort(volume) && round.tryLock()) {
+        serveAndUnlock(List.of(flush));
+      } else {
+        requests.add(() -> waiting.add(flush));
+      }
     }
+  }
+
+  private boolean isShort(LocalVolume volume) {
+    return loneWriter.mayFlushInline(volume)
+        && fileSyncs.get() == 0
+        && !volume.dirty().isMapDirty()
+        && volume.dirty().bytes() <= MAX_INLINE_BYTES;
   }
 
   private void run() {
@@ -135,19 +167,35 @@ final class Syncer implements AutoCloseable {
         requests.drainTo(taken);
         taken.forEach(Runnable::run);
         taken.clear();
-        long began = System.nanoTime();
-        Set<LocalVolume> mapped = new HashSet<>();
-        IoStatus status = sync(mapped);
-        syncs.increment();
-        syncNanos.add(System.nanoTime() - began);
-        for (Flush flush : batch) {
-          boolean needsNoSpace = status == IoStatus.NO_SPACE && !mapped.contains(flush.volume);
-          complete(flush, needsNoSpace ? IoStatus.OK : status);
-        }
-        batch.clear();
+        round.lock();
+        serveAndUnlock(waiting);
+        waiting.clear();
       }
     } catch (InterruptedException e) {
       LOG.error("the syncing thread was interrupted, which nobody should do", e);
+    }
+  }
+
+  private void serveAndUnlock(List<Flush> batch) {
+    long began = System.nanoTime();
+    Set<LocalVolume> mapped = new HashSet<>();
+    IoStatus status;
+    try {
+      status = sync(batch, mapped);
+    } finally {
+      round.unlock();
+    }
+    long nanos = System.nanoTime() - began;
+    syncs.increment();
+    syncNanos.add(nanos);
+    if (batch.size() == 1 && requests.isEmpty()) {
+      loneWriter.flushed(batch.get(0).volume, nanos);
+    } else {
+      loneWriter.disturb();
+    }
+    for (Flush flush : batch) {
+      boolean needsNoSpace = status == IoStatus.NO_SPACE && !mapped.contains(flush.volume);
+      complete(flush, needsNoSpace ? IoStatus.OK : status);
     }
   }
 
@@ -164,7 +212,7 @@ final class Syncer implements AutoCloseable {
    *
    * @param mapped takes in the volumes whose maps have changed; NO_SPACE is for them alone
    */
-  private IoStatus sync(Set<LocalVolume> mapped) {
+  private IoStatus sync(List<Flush> batch, Set<LocalVolume> mapped) {
     Map<SlotFamily, Set<Integer>> files = new HashMap<>();
     Map<Generations, Long> ended = new HashMap<>();
     for (Flush flush : batch) {
@@ -210,7 +258,12 @@ final class Syncer implements AutoCloseable {
   void syncFiles(Map<SlotFamily, Set<Integer>> files) throws IOException {
     for (Map.Entry<SlotFamily, Set<Integer>> entry : files.entrySet()) {
       for (int file : entry.getValue()) {
-        syncFile(entry.getKey(), file);
+        fileSyncs.incrementAndGet();
+        try {
+          syncFile(entry.getKey(), file);
+        } finally {
+          fileSyncs.decrementAndGet();
+        }
       }
     }
   }

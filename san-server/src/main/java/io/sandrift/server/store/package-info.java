@@ -6,6 +6,7 @@
  *   store.json      the format's version, and which store this is
  *   index/          RocksDB: volume and unit → slot, and the layers of snapshots
  *   synced          how far the index's log was synced
+ *   journal         layer records on their way to the index
  *   run             in which boot the store last ran, and how that ended
  *   extents-1024k-0 slots of 1 MiB, written in place
  *   extents-64k-0   slots of 64 KiB, for what is written after a snapshot
@@ -15,10 +16,10 @@
  * </pre>
  *
  * <p>Opened by the node; the last {@link io.sandrift.server.block.Stage} of requests, on event
- * loops. Threads of its own: one that syncs, one that clears freed slots, one that clears marks,
- * one that scrubs, a few for copies between stores, and a few for I/O that a slow disk would make
- * an event loop wait for. Imports block, RocksDB and Netty's buffers; knows neither SCSI nor
- * ZooKeeper.
+ * loops. Threads of its own: one that syncs, one that writes back, one that clears freed slots, one
+ * that clears marks, one that scrubs, a few for copies between stores, and a few for I/O that a
+ * slow disk would make an event loop wait for. Imports block, RocksDB and Netty's buffers; knows
+ * neither SCSI nor ZooKeeper.
  */
 @NullMarked
 package io.sandrift.server.store;

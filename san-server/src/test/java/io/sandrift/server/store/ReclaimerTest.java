@@ -51,7 +51,9 @@ class ReclaimerTest {
 
   /** A family whose slots are all in use, with something in each page. */
   private SlotFamily used(int slotBytes, int slots) throws Exception {
-    SlotFamily family = new SlotFamily(VolatileFiles.checked(files), directory, slotBytes);
+    SlotFamily family =
+        new SlotFamily(
+            VolatileFiles.checked(files), VolatileFiles.idleWriteback(), directory, slotBytes);
     BitSet owned = new BitSet();
     owned.set(0, slots);
     family.begin(owned);
@@ -116,7 +118,9 @@ class ReclaimerTest {
 
   @Test
   void aFileThatCanNotBeClearedKeepsNoOthersWaiting() throws Exception {
-    SlotFamily broken = new SlotFamily(VolatileFiles.checked(new Lost()), directory, SLOT);
+    SlotFamily broken =
+        new SlotFamily(
+            VolatileFiles.checked(new Lost()), VolatileFiles.idleWriteback(), directory, SLOT);
     broken.free(0);
     reclaimer.add(broken);
     used(SLOT / 2, 1).free(0);

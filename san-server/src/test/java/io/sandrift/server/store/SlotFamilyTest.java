@@ -26,7 +26,9 @@ class SlotFamilyTest {
   private final VolatileFiles files = new VolatileFiles();
 
   private SlotFamily family(int... owned) throws Exception {
-    SlotFamily family = new SlotFamily(VolatileFiles.checked(files), directory, SLOT);
+    SlotFamily family =
+        new SlotFamily(
+            VolatileFiles.checked(files), VolatileFiles.idleWriteback(), directory, SLOT);
     family.begin(slots(owned));
     return family;
   }
@@ -183,12 +185,21 @@ class SlotFamilyTest {
       file.setLength(SLOT + 100);
     }
     SlotFamily family =
-        new SlotFamily(VolatileFiles.checked(new SystemFiles(directory)), directory, SLOT);
+        new SlotFamily(
+            VolatileFiles.checked(new SystemFiles(directory)),
+            VolatileFiles.idleWriteback(),
+            directory,
+            SLOT);
     family.begin(slots(0));
     family.close();
     assertThat(Files.size(first)).isEqualTo(SLOT);
     assertThat(Files.size(second)).isZero();
-    family = new SlotFamily(VolatileFiles.checked(new SystemFiles(directory)), directory, SLOT);
+    family =
+        new SlotFamily(
+            VolatileFiles.checked(new SystemFiles(directory)),
+            VolatileFiles.idleWriteback(),
+            directory,
+            SLOT);
     family.begin(slots());
     family.close();
     assertThat(Files.size(first)).isZero();

@@ -4,6 +4,7 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Stage;
@@ -110,6 +111,28 @@ class SyncerTest {
       assertThat(disk.flush()).isEqualTo(IoStatus.MEDIUM_ERROR);
       files.setSyncHook(() -> {});
       assertThat(disk.flush()).isEqualTo(IoStatus.MEDIUM_ERROR);
+    }
+  }
+
+  @Test
+  void aLoneWritersFlushSyncsOnItsOwnThread() throws Exception {
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      LocalVolume volume = store.replica(A, UNIT);
+      Disk disk = new Disk(volume);
+      disk.write(0, 0, filled(512, 1));
+      disk.flush();
+      disk.write(0, 0, filled(512, 2));
+      for (int i = 0; i <= LoneWriter.PROOF; i++) {
+        store.syncer().loneWriter().flushed(volume, 0);
+      }
+      CompletableFuture<Thread> syncing = new CompletableFuture<>();
+      files.setSyncHook(() -> syncing.complete(Thread.currentThread()));
+
+      BlockRequest flush = Requests.flush(status -> {});
+      flush.setMayWait(true);
+      volume.submit(flush);
+
+      assertThat(syncing).isCompletedWithValue(Thread.currentThread());
     }
   }
 

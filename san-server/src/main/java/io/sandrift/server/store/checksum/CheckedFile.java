@@ -463,6 +463,16 @@ public final class CheckedFile implements ExtentFile {
   }
 
   @Override
+  public void startWriteback(long position, long length) throws IOException {
+    data.startWriteback(position, length);
+  }
+
+  @Override
+  public void awaitWriteback(long position, long length) throws IOException {
+    data.awaitWriteback(position, length);
+  }
+
+  @Override
   public long size() throws IOException {
     return data.size();
   }

@@ -82,6 +82,12 @@ public interface FileLayer {
      */
     boolean isSolid(long position, long length) throws IOException;
 
+    /** Begins to hand a part to the disk, where the system can do that. Makes nothing durable. */
+    default void startWriteback(long position, long length) throws IOException {}
+
+    /** Waits until the disk has taken it. */
+    default void awaitWriteback(long position, long length) throws IOException {}
+
     /** Makes all that was written durable. */
     void sync() throws IOException;
 

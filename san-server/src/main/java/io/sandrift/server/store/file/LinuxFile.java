@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file's holes, which Linux tells and makes and Java doesn't: a second descriptor of a file that
- * is open already. Safe for all threads, but for {@link #close}.
+ * A file's holes and writeback, which Java has no calls for: a second descriptor of a file that is
+ * open already. Safe for all threads, but for {@link #close}.
  */
 final class LinuxFile implements AutoCloseable {
 
@@ -43,6 +43,12 @@ final class LinuxFile implements AutoCloseable {
 
   /** madvise(2): MADV_RANDOM. */
   private static final int RANDOM = 1;
+
+  /** sync_file_range(2): SYNC_FILE_RANGE_WRITE. */
+  private static final int START_WRITING = 2;
+
+  /** sync_file_range(2): SYNC_FILE_RANGE_WAIT_AFTER. */
+  private static final int AWAIT_WRITING = 4;
 
   private static final int EINTR = 4;
   private static final int ENXIO = 6;
@@ -120,6 +126,24 @@ final class LinuxFile implements AutoCloseable {
     }
   }
 
+  void startWriteback(long position, long length) throws IOException {
+    syncRange(position, length, START_WRITING);
+  }
+
+  void awaitWriteback(long position, long length) throws IOException {
+    syncRange(position, length, AWAIT_WRITING);
+  }
+
+  private void syncRange(long position, long length, int flags) throws IOException {
+    try {
+      Calls.sync_file_range(descriptor, position, length, flags);
+    } catch (LastErrorException e) {
+      if (e.getErrorCode() != EINTR && !REFUSALS.contains(e.getErrorCode())) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+  }
+
   /** Whether there is no hole in a part of the file. */
   boolean isSolid(long position, long length) {
     try {
@@ -164,6 +188,9 @@ final class LinuxFile implements AutoCloseable {
         throws LastErrorException;
 
     static native long lseek(int descriptor, long position, int from) throws LastErrorException;
+
+    static native int sync_file_range(int descriptor, long position, long length, int flags)
+        throws LastErrorException;
 
     static native int madvise(Pointer address, long length, int advice);
 

@@ -74,16 +74,16 @@ public final class SystemFiles implements FileLayer {
 
     private final Path path;
     private final FileChannel channel;
-    private final @Nullable LinuxFile holes;
+    private final @Nullable LinuxFile linux;
     private final boolean isInPlace;
 
     /** Whether the file's name is known to be durable, which a sync of the file doesn't promise. */
     private volatile boolean isNamed;
 
-    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile holes, boolean isInPlace) {
+    SystemFile(Path path, FileChannel channel, @Nullable LinuxFile linux, boolean isInPlace) {
       this.path = path;
       this.channel = channel;
-      this.holes = holes;
+      this.linux = linux;
       this.isInPlace = isInPlace;
     }
 
@@ -135,17 +135,17 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public boolean isHole(long position, long length) throws IOException {
-      return position >= size() || (holes != null && holes.isHole(position, length));
+      return position >= size() || (linux != null && linux.isHole(position, length));
     }
 
     @Override
     public boolean punch(long position, long length) throws IOException {
-      return holes != null && holes.punch(position, length);
+      return linux != null && linux.punch(position, length);
     }
 
     @Override
     public boolean isSolid(long position, long length) {
-      return isInPlace && holes != null && holes.isSolid(position, length);
+      return isInPlace && linux != null && linux.isSolid(position, length);
     }
 
     @Override
@@ -166,6 +166,20 @@ public final class SystemFiles implements FileLayer {
     }
 
     @Override
+    public void startWriteback(long position, long length) throws IOException {
+      if (linux != null) {
+        linux.startWriteback(position, length);
+      }
+    }
+
+    @Override
+    public void awaitWriteback(long position, long length) throws IOException {
+      if (linux != null) {
+        linux.awaitWriteback(position, length);
+      }
+    }
+
+    @Override
     public long size() throws IOException {
       return channel.size();
     }
@@ -177,8 +191,8 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public void close() throws IOException {
-      if (holes != null) {
-        holes.close();
+      if (linux != null) {
+        linux.close();
       }
       channel.close();
     }

@@ -1,6 +1,7 @@
 package io.sandrift.server.store.file;
 
 import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.writeback.Writeback;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -53,6 +54,11 @@ public final class VolatileFiles implements FileLayer {
   /** Opens files as a store does that has lost nothing. */
   public static CheckedFiles checked(FileLayer layer) {
     return new CheckedFiles(layer, false, () -> true, () -> true);
+  }
+
+  /** One that no thread runs. */
+  public static Writeback idleWriteback() {
+    return new Writeback(Duration.ofSeconds(1), failure -> {});
   }
 
   /** From now on there is room for so much more; holes make more of it. */

@@ -1,0 +1,150 @@
+package io.sandrift.server.store;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.SystemFiles;
+import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.Layer;
+import io.sandrift.server.store.layer.LayerKey;
+import io.sandrift.server.store.layer.Patch;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.rocksdb.RocksDBException;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stores and the figures of {@code deploy/bench/store-start}. In the store's package, to enter
+ * extents without their data.
+ */
+final class StoreStartBench {
+  private static final int UNIT = 1 << 20;
+  private static final int PIECES = UNIT / Blocks.PIECE_BYTES;
+  private static final int UNITS_AT_ONCE = 1024;
+
+  /** Each snapshot is followed by writes to one unit in so many. */
+  private static final int CHANGED = 20;
+
+  private final ExtentStore store;
+  private final int volumes;
+  private final int units;
+  private final int snapshots;
+  private int homeSlots;
+  private int pieceSlots;
+
+  private StoreStartBench(ExtentStore store, long gibibytes, int volumes, int snapshots) {
+    this.store = store;
+    this.volumes = volumes;
+    this.units = (int) (gibibytes * 1024 / volumes);
+    this.snapshots = snapshots;
+  }
+
+  /** STEP DIRECTORY GIB VOLUMES SNAPSHOTS */
+  public static void main(String[] args) throws Exception {
+    // A server has both before it opens its store.
+    new ObjectMapper().readValue("{}", Map.class);
+    LoggerFactory.getILoggerFactory();
+    long heap = usedHeap();
+    long began = System.nanoTime();
+    try (ExtentStore store = ExtentStore.open(Path.of(args[1]), StoreOptions.DEFAULT)) {
+      double seconds = (System.nanoTime() - began) / 1e9;
+      StoreStartBench bench =
+          new StoreStartBench(
+              store, Long.parseLong(args[2]), Integer.parseInt(args[3]), Integer.parseInt(args[4]));
+      switch (args[0]) {
+        case "fill" -> bench.fill();
+        case "write-and-die" -> {
+          System.out.printf("%9.1f %12.2f", (usedHeap() - heap) / 1e6, seconds);
+          bench.writeNewExtents();
+          Runtime.getRuntime().halt(0);
+        }
+        default -> System.out.printf(" %12.2f%n", seconds);
+      }
+    }
+  }
+
+  private void fill() throws Exception {
+    for (int number = 0; number < volumes; number++) {
+      store.replica(id(number), UNIT);
+    }
+    for (int number = 0; number < volumes; number++) {
+      VolumeSummary volume = store.index().summary().volume(id(number));
+      for (int unit = 0; unit < units; unit += UNITS_AT_ONCE) {
+        int first = unit;
+        store.index().writer().write(batch -> enter(batch, volume, first));
+      }
+    }
+    makeFiles(store.family(UNIT), homeSlots);
+    makeFiles(store.family(Blocks.PIECE_BYTES), pieceSlots);
+  }
+
+  private void enter(IndexBatch batch, VolumeSummary volume, int first) throws RocksDBException {
+    for (int unit = first; unit < Math.min(units, first + UNITS_AT_ONCE); unit++) {
+      batch.putExtent(volume, unit, homeSlots++);
+      for (int number = 1 + unit % CHANGED; number <= snapshots; number += CHANGED) {
+        Layer.Draft draft = Layer.empty(new LayerKey(0, number), PIECES).draft();
+        for (int piece = 0; piece < PIECES; piece++) {
+          draft.set(piece, new Patch(pieceSlots++, Blocks.ALL, 0));
+        }
+        batch.putLayer(volume, unit, draft.finish(0, 0));
+      }
+    }
+  }
+
+  /** Sparse ones of full length, with checksums. Closes each, to need few descriptors. */
+  private void makeFiles(SlotFamily family, long slots) throws Exception {
+    long perFile = FileLayer.FILE_BYTES / family.slotBytes();
+    CheckedFiles files =
+        new CheckedFiles(
+            new SystemFiles(family.path(0).resolveSibling("index")), false, () -> true, () -> true);
+    for (long first = 0; first < slots; first += perFile) {
+      Path path = family.path(family.fileIndexOf(first));
+      long length = Math.min(perFile, slots - first) * family.slotBytes();
+      try (CheckedFile file = files.open(path)) {
+        file.write(ByteBuffer.allocate(Blocks.BYTES), length - Blocks.BYTES);
+        file.upkeep().finish();
+      }
+      store.index().putFile(path.getFileName().toString(), length);
+    }
+  }
+
+  /** Leaves a log that the next start has to replay. */
+  private void writeNewExtents() throws Exception {
+    for (int i = 0; i < 2000; i++) {
+      CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+      BlockRequest write =
+          new BlockRequest(
+              BlockRequest.Operation.WRITE,
+              units + i,
+              0,
+              Unpooled.wrappedBuffer(new byte[Blocks.BYTES]),
+              0,
+              Blocks.BYTES,
+              (request, status) -> ended.complete(status));
+      write.setView(new View(0, snapshots, View.NOW, null));
+      store.replica(id(i % volumes), UNIT).submit(write);
+      if (ended.join() != IoStatus.OK) {
+        throw new IOException("a write has ended with " + ended.join());
+      }
+    }
+  }
+
+  private static VolumeId id(int number) {
+    return new VolumeId(new UUID(1, number));
+  }
+
+  private static long usedHeap() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+}
