@@ -192,3 +192,23 @@ tests:
               summary: "the disk of s1:8480 has changed stored data"
               description: "None of it was served. Check the disk, and run 'sandrift store scrub'."
               runbook: docs/checksums.md#blocks-are-damaged
+
+  - name: overcommit that two servers report is one alert
+    interval: 1m
+    input_series:
+      - series: sandrift_alerts{job="sandrift",instance="s1:8480",alert="Overcommitted"}
+        values: 0 1x5
+      - series: sandrift_alerts{job="sandrift",instance="s2:8480",alert="Overcommitted"}
+        values: 0 1x5
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: SandriftOvercommitted
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sandrift}
+            exp_annotations:
+              summary: "volumes are promised more space than there is"
+              description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
+              runbook: docs/troubleshooting.md#the-store-is-full
+      - eval_time: 4m
+        alertname: SandriftStoreFullSoon
+        exp_alerts: []

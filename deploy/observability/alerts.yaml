@@ -93,6 +93,26 @@ groups:
           description: "Look at the disk, at the pressure's parts, and at the server's neighbours."
           runbook: docs/troubleshooting.md#it-is-slow
 
+      - alert: SandriftOvercommitted
+        expr: max by (job) (sandrift_alerts{alert="Overcommitted"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "volumes are promised more space than there is"
+          description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
+          runbook: docs/troubleshooting.md#the-store-is-full
+
+      - alert: SandriftStoreFullSoon
+        expr: max by (job) (sandrift_alerts{alert="StoreFullSoon"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a store will be full within a week"
+          description: "'sandrift cluster capacity' tells which, and when. Free space, or add a server and repartition."
+          runbook: docs/troubleshooting.md#the-store-is-full
+
       - alert: SandriftStoreFilling
         expr: sandrift_store_used_bytes / (sandrift_store_capacity_bytes > 0) > 0.85
         for: 10m

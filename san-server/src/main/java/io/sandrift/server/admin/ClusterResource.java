@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** {@code /v1/cluster}: all servers, and what is wrong with them in words. */
@@ -35,6 +36,7 @@ public final class ClusterResource implements AdminResource {
   private final Redundancies redundancies;
   private final Coordination coordination;
   private final ClusterRoles roles;
+  private Supplier<List<String>> warnings = List::of;
 
   public ClusterResource(
       ServerStatus status,
@@ -47,6 +49,12 @@ public final class ClusterResource implements AdminResource {
     this.redundancies = Objects.requireNonNull(redundancies);
     this.coordination = Objects.requireNonNull(coordination);
     this.roles = Objects.requireNonNull(roles);
+  }
+
+  /** Adds these warnings to the answer; they don't count against the health. */
+  public ClusterResource warningOf(Supplier<List<String>> source) {
+    warnings = source;
+    return this;
   }
 
   @Override
@@ -63,6 +71,7 @@ public final class ClusterResource implements AdminResource {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
     ArrayNode words = answer.putArray("problems");
+    warnings.get().forEach(answer.putArray("warnings")::add);
     ObjectNode zookeeper = answer.putObject("zookeeper");
     zookeeper
         .put("connect", coordination.connectString())

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** {@code /v1/volumes}: create, list, show, grow and delete volumes. */
@@ -39,6 +40,7 @@ public final class VolumesResource implements AdminResource {
   private final Redundancies redundancies;
   private final Families families;
   private final VolumeCreation creations;
+  private Supplier<List<String>> warnings = List::of;
 
   public VolumesResource(
       VolumeCatalog catalog,
@@ -59,6 +61,12 @@ public final class VolumesResource implements AdminResource {
     this.served = Objects.requireNonNull(served);
     this.shares = Objects.requireNonNull(shares);
     this.coordination = Objects.requireNonNull(coordination);
+  }
+
+  /** Adds these warnings to each answer that promises more space. */
+  public VolumesResource warningOf(Supplier<List<String>> source) {
+    warnings = source;
+    return this;
   }
 
   @Override
@@ -129,7 +137,7 @@ public final class VolumesResource implements AdminResource {
       redundancies.await(volume, now -> now.isComplete() || !now.hasEnoughServers(), COPIES_LIMIT);
     }
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
-    exchange.answer(creation.created() ? 201 : 200, view(volume));
+    exchange.answer(creation.created() ? 201 : 200, warned(view(volume)));
   }
 
   private void show(Exchange exchange) {
@@ -149,6 +157,7 @@ public final class VolumesResource implements AdminResource {
     if (Stream.of(fields).noneMatch(body::has)) {
       throw new Problem(422, "say what to change: " + String.join(", ", fields));
     }
+    boolean promisesMore = body.has("sizeBytes") || body.has("replicas");
     Volume volume;
     try {
       Volume before = find(exchange, catalog);
@@ -162,7 +171,12 @@ public final class VolumesResource implements AdminResource {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
     served.awaitOnline(volume, SETTLE_LIMIT);
-    exchange.answer(view(volume));
+    exchange.answer(promisesMore ? warned(view(volume)) : view(volume));
+  }
+
+  private ObjectNode warned(ObjectNode view) {
+    warnings.get().forEach(warning -> view.withArray("warnings").add(warning));
+    return view;
   }
 
   /** Relatives share their copies, so a change to a scratch clone would weaken its origin. */

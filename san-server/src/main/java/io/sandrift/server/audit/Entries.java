@@ -50,7 +50,7 @@ public final class Entries {
   }
 
   /** When it happened; the epoch if the entry doesn't say. */
-  static Instant at(JsonNode entry) {
+  public static Instant at(JsonNode entry) {
     try {
       return Instant.parse(entry.path("at").asText());
     } catch (DateTimeException e) {

@@ -96,6 +96,30 @@ public final class ServerMetrics {
   public static final Metric STORE_CAPACITY =
       gauge("sandrift_store_capacity_bytes", "bytes", null, "Most that they may take.");
 
+  public static final Metric STORE_PROMISED =
+      gauge(
+          "sandrift_store_promised_bytes",
+          "bytes",
+          null,
+          "What the copies here take once their volumes are full.");
+
+  public static final Metric STORE_FULL_IN =
+      gauge(
+          "sandrift_store_full_in_seconds",
+          "seconds",
+          null,
+          "Time until the store is full; ten years if it isn't filling.");
+
+  public static final Metric ALERTS =
+      gauge(
+          "sandrift_alerts",
+          "",
+          "alert",
+          "Open alerts in the cluster, as 'sandrift cluster alerts' lists them.");
+
+  public static final Metric LOGINS_REFUSED =
+      counter("sandrift_logins_refused", "", null, "iSCSI logins that this server has refused.");
+
   public static final Metric STORE_DIRTY =
       gauge(
           "sandrift_store_dirty_bytes",

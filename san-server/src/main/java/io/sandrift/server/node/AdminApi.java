@@ -36,6 +36,9 @@ import io.sandrift.server.admin.UsersResource;
 import io.sandrift.server.admin.VolumeMapResource;
 import io.sandrift.server.admin.VolumesResource;
 import io.sandrift.server.admin.ZooKeeperUsers;
+import io.sandrift.server.alert.AlertsResource;
+import io.sandrift.server.alert.VolumeFindings;
+import io.sandrift.server.capacity.CapacityResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.measure.PrometheusPage;
 import io.sandrift.server.measure.RedundancyGauges;
@@ -45,6 +48,7 @@ import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.snapshot.Snapshots;
+import io.sandrift.server.trend.TrendsResource;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -59,7 +63,7 @@ import java.util.List;
  *
  * @param address with the port that it really has
  */
-record AdminApi(HostPort address, NodeStatus status) {
+record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
 
   static AdminApi open(
       NodeSettings settings,
@@ -114,6 +118,18 @@ record AdminApi(HostPort address, NodeStatus status) {
     ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
     AuditLog audit = AdminDoor.audit(ground.directory().audit());
+    History history = History.open(settings, ground, cluster, volumes, audit.trail(), clock, parts);
+    HistoryRounds rounds =
+        parts.add(
+            new HistoryRounds(
+                history,
+                audit.trail(),
+                ground,
+                volumes,
+                status,
+                link,
+                new VolumeFindings(redundancies::all),
+                clock));
     ZooKeeperUsers users = parts.add(new ZooKeeperUsers(ground.zookeeper()));
     users.start();
     Snapshots snapshots = volumes.snapshots();
@@ -128,15 +144,16 @@ record AdminApi(HostPort address, NodeStatus status) {
             scrub.resource(status, questions),
             access,
             new VolumesResource(
-                catalog,
-                volumes.hosting(),
-                shares,
-                link,
-                access,
-                admission,
-                redundancies,
-                families,
-                snapshots::clone),
+                    catalog,
+                    volumes.hosting(),
+                    shares,
+                    link,
+                    access,
+                    admission,
+                    redundancies,
+                    families,
+                    snapshots::clone)
+                .warningOf(history::warnings),
             new SnapshotsResource(
                 snapshots,
                 families,
@@ -148,6 +165,9 @@ record AdminApi(HostPort address, NodeStatus status) {
             new SessionsResource(distribution, moves, catalog, status),
             new OperationsResource(repartitioner, distribution, removal, moves),
             new AuditResource(audit, status, questions),
+            new TrendsResource(history.trends(), ground.self(), history::keepers, questions, clock),
+            new CapacityResource(history.capacity(), history::keepers, questions),
+            new AlertsResource(history.alerts(), link),
             new PoliciesResource(distribution, cluster.portals().targets()),
             new ServersResource(distribution, status, removal, gone, redundancies),
             new RepartitionResource(repartitioner, catalog),
@@ -159,11 +179,12 @@ record AdminApi(HostPort address, NodeStatus status) {
                     load.measurements(), () -> RedundancyGauges.of(redundancies.all()))),
             new HealthResource(status::obstacles),
             new ClusterResource(
-                status,
-                shares,
-                redundancies,
-                link,
-                new NodeRoles(distribution, cluster.portals().group())),
+                    status,
+                    shares,
+                    redundancies,
+                    link,
+                    new NodeRoles(distribution, cluster.portals().group()))
+                .warningOf(history::warnings),
             new UsersResource(users, clock));
     AdminServer server =
         parts.add(
@@ -173,6 +194,7 @@ record AdminApi(HostPort address, NodeStatus status) {
     } catch (IOException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     }
-    return new AdminApi(settings.get(ServerSettings.ADMIN_ADDRESS).withPort(server.port()), status);
+    return new AdminApi(
+        settings.get(ServerSettings.ADMIN_ADDRESS).withPort(server.port()), status, rounds);
   }
 }

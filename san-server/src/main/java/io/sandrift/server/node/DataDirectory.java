@@ -136,6 +136,10 @@ final class DataDirectory implements AutoCloseable {
     return path.resolve("audit");
   }
 
+  Path trends() {
+    return path.resolve("trends");
+  }
+
   Path zookeeper() {
     return path.resolve("zookeeper");
   }

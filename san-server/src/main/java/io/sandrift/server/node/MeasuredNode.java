@@ -75,7 +75,7 @@ final class MeasuredNode implements MeasuredServer {
   @Override
   public StoreUsage storeUsage() {
     try {
-      lastUsage = store.usage();
+      lastUsage = store.usageOnDisk();
     } catch (IOException e) {
       // The file system didn't answer; what it said before is nearer the truth than nothing.
       return lastUsage;

@@ -85,6 +85,7 @@ public final class Node implements AutoCloseable {
     Member self = self(ground, cluster, admin);
     join(self, ground, cluster, volumes, balance);
     admin.status().registered(self, cluster.membership());
+    admin.history().start();
     return new Running(
         self,
         cluster.peers().address(),
@@ -107,7 +108,7 @@ public final class Node implements AutoCloseable {
         services.isEmpty() ? Set.of() : Set.of(services.split(",", -1)),
         version,
         clock.instant(),
-        PeerVersions.OURS.abilities(DiskIdentity.NAA_6),
+        PeerVersions.OURS.abilities(DiskIdentity.NAA_6, History.ABILITY),
         zone(cluster));
   }
 

@@ -316,6 +316,13 @@ public final class ServerSettings {
           0L,
           "Most that all volumes may take here; 0 is whatever the file system gives.");
 
+  public static final Setting<Integer> STORE_OVERCOMMIT =
+      declare(
+          "store.overcommit",
+          SettingType.count("percent", 1, 1_000_000),
+          100,
+          "Warn when thin volumes and their copies are promised more than this much of the space; set it alike on all servers.");
+
   public static final Setting<Long> STORE_RESERVE =
       declare(
           "store.reserve",

@@ -224,6 +224,19 @@ public final class ExtentStore implements AutoCloseable {
     return new StoreUsage(capacity, allocated, reclaiming);
   }
 
+  /** As {@link #usage}, but with no more capacity than the disk has, whatever was set. */
+  public StoreUsage usageOnDisk() throws IOException {
+    StoreUsage usage = usage();
+    if (options.capacityBytes() == 0) {
+      return usage;
+    }
+    long free = Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
+    return new StoreUsage(
+        Math.min(usage.capacity(), usage.allocated() + usage.reclaiming() + free),
+        usage.allocated(),
+        usage.reclaiming());
+  }
+
   /** Whether flushes fail, or all reads and writes have failed lately. */
   public boolean hasDiskFailed() {
     return !isHealthy() || failures.isTooLong();

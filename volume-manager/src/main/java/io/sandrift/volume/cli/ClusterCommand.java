@@ -11,7 +11,12 @@ import picocli.CommandLine.Spec;
     description = "Look at the cluster as a whole.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
-    subcommands = {ClusterStatusCommand.class},
+    subcommands = {
+      ClusterStatusCommand.class,
+      ClusterCapacityCommand.class,
+      ClusterTrendsCommand.class,
+      ClusterAlertsCommand.class
+    },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCode.OK_LINE,
@@ -28,6 +33,7 @@ public final class ClusterCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say what to do: status");
+    throw new ParameterException(
+        spec.commandLine(), "say what to do: status, capacity, trends or alerts");
   }
 }

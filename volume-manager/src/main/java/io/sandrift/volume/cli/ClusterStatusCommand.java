@@ -33,7 +33,9 @@ import picocli.CommandLine.Spec;
     })
 final class ClusterStatusCommand implements Runnable {
 
-  @Option(names = "--check", description = "End with exit code 1 unless all is well.")
+  @Option(
+      names = "--check",
+      description = "End with exit code 1 unless the health is ok; warnings don't count.")
   private boolean check;
 
   @Mixin private AdminOption admin = new AdminOption();
@@ -51,6 +53,7 @@ final class ClusterStatusCommand implements Runnable {
       cluster
           .path("problems")
           .forEach(problem -> out.println("  - " + Visible.line(problem.asText())));
+      Warnings.tell(cluster, output.format(), out);
       if (cluster.has("volumes")) {
         out.println("Volumes: " + counts(cluster.path("volumes")));
       }

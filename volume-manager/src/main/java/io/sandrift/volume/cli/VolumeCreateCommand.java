@@ -74,6 +74,7 @@ final class VolumeCreateCommand implements Runnable {
     AdminClient server = admin.connect();
     JsonNode created = server.post(VolumeCommand.VOLUMES, request(server));
     output.format().print(spec.commandLine().getOut(), created, () -> VolumeViews.one(created));
+    Warnings.tell(created, output.format(), spec.commandLine().getErr());
   }
 
   private ObjectNode request(AdminClient server) {

@@ -55,6 +55,7 @@ final class VolumeReplicasCommand implements Runnable {
     JsonNode changed =
         client.put(
             path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));
+    Warnings.tell(changed, shared.format(), shared.err());
     if (changed.has("relatives")) {
       shared
           .err()

@@ -67,5 +67,6 @@ final class VolumeResizeCommand implements Runnable {
                 .objectNode()
                 .put("sizeBytes", size.roundedUpTo(blockBytes).bytes()));
     output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
+    Warnings.tell(volume, output.format(), spec.commandLine().getErr());
   }
 }

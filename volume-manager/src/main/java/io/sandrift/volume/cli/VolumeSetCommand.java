@@ -57,5 +57,6 @@ final class VolumeSetCommand implements Runnable {
     JsonNode volume =
         admin.connect().put(VolumeCommand.VOLUMES + "/" + name + "/properties", changes);
     output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
+    Warnings.tell(volume, output.format(), spec.commandLine().getErr());
   }
 }

@@ -36,11 +36,14 @@ public final class Words {
         : first;
   }
 
-  /** {@code 40 s}, {@code 15 min}, {@code 3 h}. */
+  /** {@code 40 s}, {@code 15 min}, {@code 3 h}, {@code 12 days}. */
   public static String rounded(Duration time) {
     long seconds = time.toSeconds();
     if (seconds < 90) {
       return seconds + " s";
+    }
+    if (time.toDays() >= 3) {
+      return Math.round(time.toHours() / 24.0) + " days";
     }
     return time.toMinutes() < 90
         ? Math.round(seconds / 60.0) + " min"

@@ -1,0 +1,66 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.server.node.Node;
+import io.sandrift.server.node.Running;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.catalog.VolumeName;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** A single server inside the test's process, where a restart takes little time. */
+final class NodeHere implements AutoCloseable {
+  private final Node node;
+  private final Running running;
+
+  NodeHere(Path data, SettingsReader settings) throws Exception {
+    node =
+        new Node(
+            settings
+                .flag(ServerSettings.DATA_DIR, data.toString())
+                .flag(ServerSettings.SERVER_ID, "one")
+                .flag(ServerSettings.PORTALS, "127.0.0.1:0")
+                .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+                .conclude(),
+            "test",
+            volume -> {});
+    running = node.start();
+  }
+
+  String run(String command) {
+    return run(0, command);
+  }
+
+  String run(int exitCode, String command) {
+    return Sandrift.runHere(running.self().admin(), exitCode, command);
+  }
+
+  void eventually(String command, String pattern) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(250))
+        .pollDelay(Duration.ZERO)
+        .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
+  }
+
+  /** Whether a command of qemu-io succeeds. */
+  boolean qemu(String volume, String command) throws Exception {
+    String url =
+        "iscsi://"
+            + running.self().portals().get(0)
+            + "/"
+            + VolumeName.TARGET_PREFIX
+            + volume
+            + "/0";
+    return Tool.run(Duration.ofMinutes(1), "qemu-io", "-f", "raw", "-c", command, url).exitCode()
+        == 0;
+  }
+
+  @Override
+  public void close() {
+    node.close();
+  }
+}

@@ -1,0 +1,42 @@
+package io.sandrift.server.alert;
+
+import java.time.Duration;
+
+/**
+ * The alerts that servers raise. Prometheus's rule for the same trouble has {@code Sandrift} before
+ * the name.
+ */
+public enum AlertType {
+  VOLUME_UNREACHABLE("VolumeUnreachable", "critical", Duration.ofSeconds(10)),
+  WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
+  COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
+  DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
+  BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
+  OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
+  STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),
+  STORE_FILLING("StoreFilling", "warning", Duration.ZERO),
+  STORE_FULL("StoreFull", "critical", Duration.ZERO),
+  SATURATED("Saturated", "warning", Duration.ofMinutes(10)),
+  LATENCY_HIGH("LatencyHigh", "warning", Duration.ofMinutes(10)),
+  FLUSH_SLOW("FlushSlow", "warning", Duration.ofMinutes(10)),
+
+  ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ZERO);
+
+  private final String title;
+  final String severity;
+
+  /** How long the trouble must last before the alert is raised. */
+  final Duration delay;
+
+  AlertType(String title, String severity, Duration delay) {
+    this.title = title;
+    this.severity = severity;
+    this.delay = delay;
+  }
+
+  /** As the API writes it. */
+  @Override
+  public String toString() {
+    return title;
+  }
+}

@@ -1,0 +1,93 @@
+package io.sandrift.server.node;
+
+import com.codahale.metrics.Counter;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.alert.AlertType;
+import io.sandrift.server.alert.Alerts;
+import io.sandrift.server.audit.AuditTrail;
+import io.sandrift.server.audit.RefusedLogin;
+import io.sandrift.server.capacity.Capacity;
+import io.sandrift.server.capacity.Promises;
+import io.sandrift.server.measure.Measurements;
+import io.sandrift.server.measure.ServerMetrics;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.trend.Trends;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+
+/** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
+record History(
+    Trends trends, Promises promises, Capacity capacity, Alerts alerts, Membership membership) {
+  /** The ability of a server that keeps trends and raises alerts. */
+  static final String ABILITY = "history-1";
+
+  static History open(
+      NodeSettings settings,
+      Ground ground,
+      Cluster cluster,
+      Volumes volumes,
+      AuditTrail trail,
+      Clock clock,
+      OpenParts parts) {
+    ServerId self = ground.self();
+    Trends trends = new Trends(ground.directory().trends());
+    Promises promises = new Promises(volumes.mirror()::map);
+    volumes.mirror().watchMaps(promises::placed);
+    volumes.mirror().watch(promises);
+    Alerts alerts =
+        parts.add(new Alerts(self, ground.zookeeper(), cluster.membership(), trail, clock));
+    Capacity capacity =
+        new Capacity(
+            self,
+            volumes.load(),
+            promises,
+            trends.own(),
+            alerts::open,
+            settings.get(ServerSettings.STORE_OVERCOMMIT),
+            clock);
+
+    Measurements metrics = volumes.load().measurements();
+    metrics.tell(ServerMetrics.STORE_PROMISED, () -> promises.bytesAt(self));
+    metrics.tell(ServerMetrics.STORE_FULL_IN, () -> capacity.fullIn().toSeconds());
+    for (AlertType type : AlertType.values()) {
+      metrics.tell(
+          ServerMetrics.ALERTS,
+          type.toString(),
+          () -> alerts.open().stream().filter(alert -> alert.is(type)).count());
+    }
+    Counter refusals = metrics.counter(ServerMetrics.LOGINS_REFUSED);
+    cluster
+        .portals()
+        .server()
+        .tellOfRefusals(
+            (client, initiator, target, reason) -> {
+              refusals.inc();
+              trail.refused(
+                  new RefusedLogin(
+                      clock.instant(),
+                      self.value(),
+                      client.getHostAddress(),
+                      initiator,
+                      target,
+                      reason));
+            });
+    return new History(trends, promises, capacity, alerts, cluster.membership());
+  }
+
+  /** The running servers that have the {@link #ABILITY}, the one that has run longest first. */
+  List<ServerId> keepers() {
+    return membership.members().stream()
+        .filter(member -> member.abilities().contains(ABILITY))
+        .sorted(Comparator.comparing(Member::started))
+        .map(Member::id)
+        .toList();
+  }
+
+  List<String> warnings() {
+    return capacity.warnings(0);
+  }
+}

@@ -1,0 +1,216 @@
+package io.sandrift.server.node;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.server.admin.Coordination;
+import io.sandrift.server.alert.AlertType;
+import io.sandrift.server.alert.Alerts;
+import io.sandrift.server.alert.Finding;
+import io.sandrift.server.alert.LoadFindings;
+import io.sandrift.server.alert.VolumeFindings;
+import io.sandrift.server.audit.AuditTrail;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves trends and refused logins, and reports alerts and servers, on the thread {@code history}. A
+ * round in which nothing has changed sends nothing.
+ */
+final class HistoryRounds implements Membership.Listener, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HistoryRounds.class);
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final int ROUNDS_PER_SAVE = 6;
+
+  /** How long a stop waits to be recorded as one. */
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
+
+  private final History history;
+  private final AuditTrail trail;
+  private final Ground ground;
+  private final Volumes volumes;
+  private final NodeStatus status;
+  private final Coordination zookeeper;
+  private final VolumeFindings volumeFindings;
+  private final Clock clock;
+  private final ScheduledExecutorService thread =
+      new ScheduledThreadPoolExecutor(
+          1, new DefaultThreadFactory("history", true), new ThreadPoolExecutor.DiscardPolicy());
+
+  private volatile boolean isStarted;
+
+  /** Confined to {@code load-monitor}. */
+  private long lastPromisedBytes;
+
+  private long rounds;
+  private @Nullable Instant unreportedOutage;
+
+  private interface Step {
+    void run() throws Exception;
+  }
+
+  HistoryRounds(
+      History history,
+      AuditTrail trail,
+      Ground ground,
+      Volumes volumes,
+      NodeStatus status,
+      Coordination zookeeper,
+      VolumeFindings volumeFindings,
+      Clock clock) {
+    this.history = history;
+    this.trail = trail;
+    this.ground = ground;
+    this.volumes = volumes;
+    this.status = status;
+    this.zookeeper = zookeeper;
+    this.volumeFindings = volumeFindings;
+    this.clock = clock;
+  }
+
+  /** Called once this server is a member. */
+  void start() {
+    isStarted = true;
+    volumes.load().monitor().addListener(this::sampled);
+    volumes.mirror().watchMaps(map -> volumeFindings.changed());
+    history
+        .alerts()
+        .start(
+            () -> {
+              volumeFindings.changed();
+              thread.execute(guarded(history.alerts()::copyEvents));
+            });
+    history.membership().addListener(this);
+    membersChanged();
+    thread.scheduleWithFixedDelay(
+        guarded(this::round), PAUSE.toSeconds(), PAUSE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /**
+   * On {@code load-monitor}. An administrator who was just warned of overcommit finds its alert,
+   * too.
+   */
+  private void sampled(Sample sample) {
+    long promised = history.promises().totalBytes();
+    history
+        .trends()
+        .add(sample, volumes.load().get(), history.promises().bytesAt(ground.self()), promised);
+    if (promised != lastPromisedBytes
+        && history.capacity().overcommit(0).isPresent()
+        && history.alerts().open().stream().noneMatch(alert -> alert.is(AlertType.OVERCOMMITTED))) {
+      thread.execute(guarded(this::round));
+    }
+    lastPromisedBytes = promised;
+  }
+
+  @Override
+  public void present(Member member) {
+    membersChanged();
+  }
+
+  @Override
+  public void gone(ServerId id) {
+    membersChanged();
+  }
+
+  private void membersChanged() {
+    thread.execute(
+        guarded(
+            () -> {
+              if (speaksForCluster()) {
+                history.alerts().reportMembers();
+              }
+            }));
+  }
+
+  private void round() throws Exception {
+    trail.flush(clock.instant());
+    if (rounds++ % ROUNDS_PER_SAVE == 0) {
+      history.trends().save();
+    }
+    Optional<Instant> away = zookeeper.awaySince();
+    if (away.isPresent()) {
+      unreportedOutage = away.get();
+      return;
+    }
+    Alerts alerts = history.alerts();
+    if (unreportedOutage != null) {
+      alerts.reportOutage(unreportedOutage);
+      unreportedOutage = null;
+    }
+    alerts.reportOwn(ownFindings());
+    if (speaksForCluster()) {
+      alerts.reportMembers();
+      alerts.reportCluster(clusterFindings());
+    }
+  }
+
+  private boolean speaksForCluster() {
+    return zookeeper.awaySince().isEmpty() && history.keepers().indexOf(ground.self()) == 0;
+  }
+
+  private List<Finding> ownFindings() {
+    ServerId self = ground.self();
+    List<Finding> findings = new ArrayList<>(history.capacity().ownFindings());
+    Optional.ofNullable(volumes.load().get().find(self))
+        .map(LoadFindings::of)
+        .ifPresent(findings::addAll);
+    status
+        .damage()
+        .ifPresent(
+            damage ->
+                findings.add(
+                    new Finding(AlertType.BLOCKS_DAMAGED, "server " + self + " " + damage)));
+    if (ground.store().hasDiskFailed()) {
+      findings.add(
+          new Finding(
+              AlertType.DISK_FAILED,
+              "the disk of server " + self + " has failed; check it, then restart"));
+    }
+    return findings;
+  }
+
+  private List<Finding> clusterFindings() {
+    List<Finding> findings = new ArrayList<>(volumeFindings.next());
+    history.capacity().overcommit(0).ifPresent(findings::add);
+    return findings;
+  }
+
+  private Runnable guarded(Step step) {
+    return () -> {
+      try {
+        step.run();
+      } catch (Exception e) {
+        if (!thread.isShutdown()) {
+          log.warn("Alerts and events are recorded later: {}", e.toString());
+        }
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+    if (isStarted && zookeeper.awaySince().isEmpty()) {
+      CompletableFuture.runAsync(guarded(() -> history.alerts().reportStop(status.self())))
+          .completeOnTimeout(null, STOP_LIMIT.toSeconds(), TimeUnit.SECONDS)
+          .join();
+    }
+    trail.flush(Instant.MAX);
+    history.trends().save();
+  }
+}

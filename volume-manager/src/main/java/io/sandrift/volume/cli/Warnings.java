@@ -1,0 +1,20 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.text.Visible;
+import java.io.PrintWriter;
+
+/** The warnings in an answer. They change no exit code. */
+final class Warnings {
+  private Warnings() {}
+
+  /** Prints them after a table; other formats have them in the field {@code warnings}. */
+  static void tell(JsonNode answer, OutputFormat format, PrintWriter out) {
+    if (format == OutputFormat.table) {
+      answer
+          .path("warnings")
+          .forEach(warning -> out.println("Warning: " + Visible.line(warning.asText())));
+      out.flush();
+    }
+  }
+}
