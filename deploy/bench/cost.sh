@@ -1,55 +1,75 @@
-# Sourced, after servers.sh, by the benchmarks that measure the servers' processor time for each access.
+# Sourced, after servers.sh, by the benchmarks that measure the servers' processor time for each access. The initiator is libiscsi.
 # Wants $rounds, $seconds, $span, and the array workloads: name -> "PATTERN BLOCK DEPTH".
 
-declare -A portal_of=() # by volume: the server that it is used through, if not "one"
-way() { url "${portal_of[$1]:-one}" "$1"; }
-bench() { # bench URL PATTERN BLOCK DEPTH MORE...
-  "$sandrift" client bench "$1" --pattern "$2" --block-size "$3" --queue-depth "$4" --seconds "$seconds" \
-    --span "${span}MiB" --destroy-data -o json "${@:5}"
+cc -O2 "$root/deploy/bench/limit/load.c" -o "$work/load" -liscsi ||
+  { echo "${0##*/}: can't build the initiator; apt-get install gcc libiscsi-dev" >&2; exit 1; }
+
+declare -A url_of=()  # by volume: its URL, unless it is used through the server "one"
+declare -A pids_of=() # by volume: the processes that serve it, unless that is all
+way() { echo "${url_of[$1]:-$(url one "$1")}"; }
+bench() { # bench URL PATTERN BLOCK DEPTH
+  "$work/load" "$1" $((span << 20)) "$seconds" "$2" "$(numfmt --from=auto "${3%B}")" "$4"
 }
-fill() {
-  await 60 "$sandrift" client info "$(way "$1")"
-  bench "$(way "$1")" seqwrite 1MiB 8 --fill >/dev/null
-}
+fill() { await 60 bench "$(way "$1")" fill 1MiB 8; }
 create() { "$sandrift" volume create "$1" --size "${span}MiB" --admin "$(admin)" "${@:2}" >/dev/null; }
 
-ticks() { # of all servers' user and system time, but for the JIT compilers': they have nothing to do after a while
-  for pid in "${pids[@]}"; do cat /proc/"$pid"/task/*/stat; done 2>/dev/null |
-    awk '/\(C[12] CompilerThre/ {next} {sub(/.*\) /, ""); sum += $12 + $13} END {print sum}'
-}
-hertz=$(getconf CLK_TCK) idle=0
-
-rest() { # finds how many ticks a second the servers use when idle
-  sleep 5 # what they have to do for new volumes and servers is over by then
-  local before
-  before=$(ticks)
-  sleep 5
-  idle=$(jq -n "($(ticks) - $before) / 5")
+start_limit() { # start_limit late|early|mirror: the bare target in C, as a volume of that name
+  [[ -x $work/limit ]] || cc -O2 -pthread "$root/deploy/bench/limit/limit.c" -o "$work/limit"
+  "$work/limit" "$work/$1.img" $((span << 20)) "$1" >"$work/$1.port" &
+  pids+=($!) pids_of[$1]=$!
+  await 10 test -s "$work/$1.port"
+  url_of[$1]=iscsi://127.0.0.1:$(<"$work/$1.port")/iqn.2026-11.io.sandrift.bench:limit/0
 }
 
-measure() { # measure FILE URL PATTERN BLOCK DEPTH: appends "microseconds of processor time per access, accesses per second"
-  local before after
-  before=$(ticks)
-  bench "${@:2}" >"$work/result.json"
-  after=$(ticks)
-  jq -r --argjson t $((after - before)) --argjson idle "$idle" --argjson hz "$hertz" \
-    '"\(($t - $idle * .accesses / .iops) / $hz * 1e6 / .accesses) \(.iops)"' "$work/result.json" >>"$1"
+start_former() { # start_former LAUNCHER: a server of an earlier version, with the volume "earlier"
+  "$1" server --data-dir "$work/former" --portals 127.0.0.1:0 --admin-address 127.0.0.1:0 --access-open true \
+    --zookeeper-embedded-port 0 >"$work/former.log" 2>&1 &
+  pids+=($!) pids_of[earlier]=$!
+  await 90 grep -q '^  data ' "$work/former.log"
+  "$1" volume create earlier --size "${span}MiB" --admin "$(told former 'admin API')" >/dev/null
+  url_of[earlier]=$(url former earlier)
 }
 
-# What the JVMs compile is compiled in the first rounds, which don't count; long accesses, being few, take longer.
-warm_rounds() { [[ $1 == 1m-* ]] && echo 3 || echo 1; }
+thread_times() { # "thread nanoseconds" for the processes in $serving; the JIT compilers' work ends, so they are left out
+  local pid thread name nanos
+  for pid in ${serving:-${pids[*]}}; do
+    for thread in /proc/"$pid"/task/*; do
+      if read -r name <"$thread/comm" && read -r nanos _ <"$thread/schedstat" && [[ $name != *Compiler* ]]; then
+        echo "$thread $nanos"
+      fi
+    done 2>/dev/null
+  done
+}
 
-in_turn() { # in_turn WORKLOAD VOLUME...: the rounds of a workload, into $work/VOLUME.WORKLOAD
-  local name=$1 pattern block depth round volume
+measure() { # measure FILE URL PATTERN BLOCK DEPTH: appends "µs of processor time per access, accesses per second, p99 in µs"
+  local result
+  thread_times >"$work/before"
+  result=$(bench "${@:2}")
+  thread_times | awk -v accesses="${result%% *}" -v rest="${result#* }" \
+    'NR == FNR {before[$1] = $2; next} {sum += $2 - before[$1]} END {print sum / 1000 / accesses, rest}' "$work/before" - >>"$1"
+}
+
+warm_up() { # warm_up VOLUME...: has the JVMs compile what the workloads need
+  local volume workload
+  for volume; do
+    for workload in "${workloads[@]}" "${workloads[@]}"; do
+      # shellcheck disable=SC2086  # three words
+      seconds=1 bench "$(way "$volume")" $workload >/dev/null
+    done
+  done
+}
+
+in_turn() { # in_turn WORKLOAD VOLUME...: the rounds of a workload, into $work/VOLUME.WORKLOAD; the first doesn't count
+  local name=$1 pattern block depth round volume measured
   read -r pattern block depth <<<"${workloads[$name]}"
-  for ((round = -$(warm_rounds "$name"); round < rounds; round++)); do
+  for ((round = -1; round < rounds; round++)); do
     for volume in "${@:2}"; do
       measured=$work/$volume.$name
       ((round >= 0)) || measured=/dev/null
-      measure "$measured" "$(way "$volume")" "$pattern" "$block" "$depth"
+      serving=${pids_of[$volume]:-} measure "$measured" "$(way "$volume")" "$pattern" "$block" "$depth"
     done
   done
 }
 ratio() { # ratio FILE FILE COLUMN: the median of the rounds' ratios, the second file's to the first one's
-  paste -d' ' "$1" "$2" | awk -v c="$3" '{print $(c + 2) / $c}' | median
+  paste -d' ' "$1" "$2" | awk -v c="$3" '{print $(c + 3) / $c}' | median
 }
