@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Turns a connection's bytes into {@link Pdu}s, and what can't be read into {@link PduFault}s, for
  * the handlers behind it.
  *
- * <p>A PDU that lies whole in one received buffer shares that buffer's memory. A larger one gets a
- * buffer of its own, and a {@link PduReceiveAllocator} lets the socket fill that directly, so that
- * its bytes are copied once, by the kernel.
+ * <p>Long data stay in the memory that they were received into, see {@link ReceiveBuffers}.
  *
  * <p>Confined to its event loop. How much it holds is bounded: one header, and one data segment of
  * the agreed length.
@@ -40,10 +38,11 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
   private static final int MAX_HEADER =
       BasicHeader.BYTES + BasicHeader.MAX_AHS_BYTES + Digests.BYTES;
 
-  /** How many bytes a PDU may hold for each byte of its data. */
-  private static final int MAX_HELD_RATIO = 16;
+  /** Room for a command with a block of 4 KiB. */
+  private static final int LEAST_RECEIVE_BYTES = 8 * 1024;
 
   private final Sender sender;
+  private final ReceiveBuffers buffers = new ReceiveBuffers(LEAST_RECEIVE_BYTES);
   private final Crc32c crc = new Crc32c();
   private Digests digests = Digests.NONE;
   private int maxDataSegmentLength;
@@ -53,13 +52,8 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
   /** The part of a header that has come so far, when its end hasn't; allocated while that is so. */
   private @Nullable ByteBuf partialHeader;
 
-  /**
-   * The header of the PDU whose data are being received, and those data; both set in state DATA
-   * only.
-   */
+  /** The header of the PDU whose data are being received; set in state DATA only. */
   private @Nullable ByteBuf header;
-
-  private @Nullable ByteBuf body;
 
   /**
    * @param maxDataSegmentLength the longest data segment to be accepted, in bytes; a longer one is
@@ -82,12 +76,8 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
     this.maxDataSegmentLength = maxDataSegmentLength;
   }
 
-  /**
-   * The buffer that the rest of the data segment under way belongs in, from its writer index on;
-   * null between PDUs. For {@link PduReceiveAllocator}.
-   */
-  @Nullable ByteBuf body() {
-    return body;
+  ReceiveBuffers buffers() {
+    return buffers;
   }
 
   @Override
@@ -194,74 +184,54 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
       emit(ctx, buffer, start, ahsLength, Unpooled.EMPTY_BUFFER);
       return;
     }
-    int bodyLength = bodyLength(dataLength);
-    if (received.readableBytes() >= bodyLength) {
-      int dataStart = received.readerIndex();
-      received.skipBytes(bodyLength);
-      if (dataDigestMatches(received, dataStart, dataLength)) {
-        emit(ctx, buffer, start, ahsLength, part(ctx, received, dataStart, dataLength));
-      } else {
-        fail(ctx, PduFault.Kind.DATA_DIGEST, "the data do not match their digest", buffer, start);
-      }
-      return;
+    buffers.expect(covered + digests.headerBytes(), bodyLength(dataLength));
+    ByteBuf body = buffers.gather(ctx.alloc(), received);
+    if (body != null) {
+      dataComplete(ctx, buffer, start, body);
+    } else {
+      header = Unpooled.buffer(covered).writeBytes(buffer, start, covered);
+      state = State.DATA;
     }
-    header = ctx.alloc().buffer(covered).writeBytes(buffer, start, covered);
-    body = ctx.alloc().directBuffer(bodyLength, bodyLength);
-    state = State.DATA;
   }
 
   private void readData(ChannelHandlerContext ctx, ByteBuf received) {
-    ByteBuf whole = Objects.requireNonNull(body);
-    int length = Math.min(whole.writableBytes(), received.readableBytes());
-    if (PduReceiveAllocator.isPartOf(whole, received)) {
-      received.skipBytes(length);
-      whole.writerIndex(whole.writerIndex() + length);
-    } else {
-      whole.writeBytes(received, length);
-    }
-    if (whole.isWritable()) {
+    ByteBuf body = buffers.gather(ctx.alloc(), received);
+    if (body == null) {
       return;
     }
     ByteBuf of = Objects.requireNonNull(header);
     header = null;
-    body = null;
     state = State.HEADER;
     try {
-      int dataLength = BasicHeader.dataSegmentLength(of, 0);
-      if (dataDigestMatches(whole, 0, dataLength)) {
-        emit(
-            ctx, of, 0, of.readableBytes() - BasicHeader.BYTES, whole.retainedSlice(0, dataLength));
-      } else {
-        fail(ctx, PduFault.Kind.DATA_DIGEST, "the data do not match their digest", of, 0);
-      }
+      dataComplete(ctx, of, 0, body);
     } finally {
       of.release();
-      whole.release();
     }
   }
 
   /**
-   * A data segment out of a received buffer. A slice keeps the whole buffer alive, so what is small
-   * beside it is copied: else a peer could have a byte hold 64 KiB for as long as its command
-   * waits.
+   * @param body the data with padding and digest
    */
-  private static ByteBuf part(
-      ChannelHandlerContext ctx, ByteBuf received, int dataStart, int dataLength) {
-    return dataLength * MAX_HELD_RATIO < received.capacity()
-        ? ctx.alloc().buffer(dataLength, dataLength).writeBytes(received, dataStart, dataLength)
-        : received.retainedSlice(dataStart, dataLength);
+  private void dataComplete(ChannelHandlerContext ctx, ByteBuf buffer, int start, ByteBuf body) {
+    int dataLength = BasicHeader.dataSegmentLength(buffer, start);
+    if (dataDigestMatches(body, dataLength)) {
+      emit(ctx, buffer, start, BasicHeader.ahsLength(buffer, start), body.writerIndex(dataLength));
+    } else {
+      body.release();
+      fail(ctx, PduFault.Kind.DATA_DIGEST, "the data do not match their digest", buffer, start);
+    }
   }
 
   private int bodyLength(int dataLength) {
     return dataLength + PduEncoder.padding(dataLength) + digests.dataBytes(dataLength);
   }
 
-  private boolean dataDigestMatches(ByteBuf buffer, int dataStart, int dataLength) {
+  private boolean dataDigestMatches(ByteBuf body, int dataLength) {
     if (!digests.data()) {
       return true;
     }
     int covered = dataLength + PduEncoder.padding(dataLength);
-    return crc.over(buffer, dataStart, covered) == buffer.getIntLE(dataStart + covered);
+    return crc.over(body, 0, covered) == body.getIntLE(covered);
   }
 
   private void emit(
@@ -301,9 +271,6 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
       header.release();
       header = null;
     }
-    if (body != null) {
-      body.release();
-      body = null;
-    }
+    buffers.clear();
   }
 }

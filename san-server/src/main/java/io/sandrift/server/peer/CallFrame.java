@@ -1,7 +1,6 @@
 package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -31,22 +30,16 @@ record CallFrame(int id, String topic, ByteBuf request) implements PeerFrame {
 
   @Override
   public void putFields(ByteBuf header, int at) {
-    header.setInt(at + 36, topic.getBytes(StandardCharsets.UTF_8).length);
+    header.setInt(at + 36, prefix().length);
+  }
+
+  @Override
+  public byte[] prefix() {
+    return topic.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
   public ByteBuf takeData() {
-    // One part on the heap would have the socket copy all of them.
-    ByteBuf name =
-        request.isDirect()
-            ? request.alloc().directBuffer(topic.length())
-            : Unpooled.buffer(topic.length());
-    name.writeCharSequence(topic, StandardCharsets.UTF_8);
-    return Unpooled.wrappedBuffer(name, request);
-  }
-
-  @Override
-  public void release() {
-    request.release();
+    return request;
   }
 }

@@ -76,6 +76,11 @@ final class FrameHeader {
 
   static int digest(CRC32C crc, ByteBuf buffer, int index, int length) {
     crc.reset();
+    return digestOn(crc, buffer, index, length);
+  }
+
+  /** The digest of what {@code crc} has seen, followed by these bytes. */
+  static int digestOn(CRC32C crc, ByteBuf buffer, int index, int length) {
     if (length > 0) {
       if (buffer.nioBufferCount() == 1) {
         crc.update(buffer.internalNioBuffer(index, length));

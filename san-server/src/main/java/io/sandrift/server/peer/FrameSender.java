@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Frames to bytes, on one channel. What is sent within one turn of the event loop goes out in one
- * system call, or in several when it is long, and headers that follow each other in one buffer.
- * Confined to the channel's event loop, but for {@link #onLoop}.
+ * system call, or in several when it is long, and headers and short data that follow each other in
+ * one buffer. Confined to the channel's event loop, but for {@link #onLoop}.
  */
 final class FrameSender {
 
@@ -25,6 +25,9 @@ final class FrameSender {
 
   /** The headers of as many requests as an initiator usually has under way. */
   private static final int HEADERS_BYTES = 40 * FrameHeader.BYTES;
+
+  /** Data up to this length are copied behind their header. */
+  private static final int SHORT_BYTES = 256;
 
   private final Channel channel;
   private final Runnable onFlushed;
@@ -69,13 +72,16 @@ final class FrameSender {
     }
     ByteBuf data = frame.takeData();
     int length = data.readableBytes();
-    ByteBuf header = roomForHeader();
-    putHeader(frame, data, header, header.writerIndex());
-    header.writerIndex(header.writerIndex() + FrameHeader.BYTES);
-    if (length > 0) {
+    byte[] prefix = frame.prefix();
+    boolean isShort = length <= SHORT_BYTES;
+    ByteBuf header = room(FrameHeader.BYTES + prefix.length + (isShort ? length : 0));
+    putHeader(frame, prefix, data, header, header.writerIndex());
+    header.writerIndex(header.writerIndex() + FrameHeader.BYTES).writeBytes(prefix);
+    if (!isShort) {
       channel.write(header.readRetainedSlice(header.readableBytes()), channel.voidPromise());
       channel.write(data, channel.voidPromise());
     } else {
+      header.writeBytes(data, data.readerIndex(), length);
       data.release();
     }
     flushSoon(length);
@@ -89,24 +95,26 @@ final class FrameSender {
     ByteBuf data = frame.data();
     int start = data.readerIndex() - FrameHeader.BYTES;
     int length = data.readableBytes();
-    putHeader(frame, data, data, start);
+    putHeader(frame, frame.prefix(), data, data, start);
     shipHeaders();
     channel.write(data.readerIndex(start), channel.voidPromise());
     flushSoon(length);
   }
 
-  private void putHeader(PeerFrame frame, ByteBuf data, ByteBuf out, int index) {
+  private void putHeader(PeerFrame frame, byte[] prefix, ByteBuf data, ByteBuf out, int index) {
     int length = data.readableBytes();
-    int dataCrc = length == 0 ? 0 : FrameHeader.digest(crc, data, data.readerIndex(), length);
-    FrameHeader.put(frame, out, index, length, dataCrc, crc);
+    crc.reset();
+    crc.update(prefix);
+    int dataCrc = FrameHeader.digestOn(crc, data, data.readerIndex(), length);
+    FrameHeader.put(frame, out, index, prefix.length + length, dataCrc, crc);
   }
 
-  private ByteBuf roomForHeader() {
-    if (headers != null && headers.writableBytes() < FrameHeader.BYTES) {
+  private ByteBuf room(int bytes) {
+    if (headers != null && headers.writableBytes() < bytes) {
       shipHeaders();
     }
     if (headers == null) {
-      headers = channel.alloc().directBuffer(HEADERS_BYTES, HEADERS_BYTES);
+      headers = channel.alloc().directBuffer(Math.max(bytes, HEADERS_BYTES));
     }
     return headers;
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.util.internal.EmptyArrays;
 
 /**
  * One message between servers: a header of fixed length, of which each kind of frame has its own
@@ -34,6 +35,11 @@ sealed interface PeerFrame
 
   /** Writes the frame's own fields into the header that begins at {@code at} and is all zeros. */
   default void putFields(ByteBuf header, int at) {}
+
+  /** Bytes that go before {@link #takeData}, as a part of the data. */
+  default byte[] prefix() {
+    return EmptyArrays.EMPTY_BYTES;
+  }
 
   /** The data behind the header; asked for once, by who releases them. */
   default ByteBuf takeData() {

@@ -1,18 +1,21 @@
 package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.sandrift.iscsi.codec.ReceiveBuffers;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Bytes to frames. What is received holds many frames, or a part of a long one. Data are copied to
- * where they belong, into the buffer that the request brought along; where there is none, those
- * that were received whole stay where they are, and the frame holds that memory.
+ * where they belong, into the buffer that the request brought along; where there is none, they stay
+ * in the {@link ReceiveBuffers}.
  *
  * <p>Data could be received where they belong directly, once their header has come. That takes more
  * system calls, each for less, and costs more than the copy even for data of 256 KiB.
@@ -51,6 +54,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   private static final int MOST_RECEIVE_BYTES = 1 << 20;
 
   private final Destination destination;
+  private final ReceiveBuffers buffers = new ReceiveBuffers(LEAST_RECEIVE_BYTES);
   private final CRC32C crc = new CRC32C();
 
   /** Of the next frame, as far as it has come; whole while its data are awaited. */
@@ -60,6 +64,8 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   private int maxDataBytes;
   private State state = State.HEADER;
   private @Nullable FrameKind kind;
+
+  /** The destination's memory while it is being filled. */
   private @Nullable ByteBuf data;
 
   /**
@@ -112,6 +118,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   /** From now on nothing is decoded, and no {@link Destination}'s memory is written to. */
   void stop() {
     state = State.BROKEN;
+    buffers.clear();
     if (data != null) {
       data.release();
       data = null;
@@ -147,35 +154,42 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
       emit(ctx, its, complete, start, Unpooled.EMPTY_BUFFER);
       return;
     }
-    ByteBuf wanted = destination.forData(its, complete, start, length);
-    if (wanted == null && received.readableBytes() >= length) {
-      emit(ctx, its, complete, start, received.readRetainedSlice(length));
+    data = destination.forData(its, complete, start, length);
+    if (data == null) {
+      buffers.expect(FrameHeader.BYTES, length);
+    }
+    ByteBuf whole = gather(ctx, received);
+    if (whole != null) {
+      emit(ctx, its, complete, start, whole);
       return;
     }
     if (!header.isReadable()) {
       header.writeBytes(complete, start, FrameHeader.BYTES);
     }
     kind = its;
-    data = wanted != null ? wanted : ctx.alloc().directBuffer(length, length);
     state = State.DATA;
-    if (received.isReadable()) {
-      readData(ctx, received);
-    }
   }
 
   private void readData(ChannelHandlerContext ctx, ByteBuf received) {
-    ByteBuf filling = data;
-    FrameKind its = kind;
-    if (filling == null || its == null) {
-      throw new IllegalStateException("no data are expected");
-    }
-    int part = Math.min(filling.writableBytes(), received.readableBytes());
-    filling.writeBytes(received, part);
-    if (!filling.isWritable()) {
-      data = null;
+    ByteBuf whole = gather(ctx, received);
+    if (whole != null) {
       state = State.HEADER;
-      emit(ctx, its, header, 0, filling);
+      emit(ctx, Objects.requireNonNull(kind), header, 0, whole);
     }
+  }
+
+  /** The frame's data; null while some are missing. */
+  private @Nullable ByteBuf gather(ChannelHandlerContext ctx, ByteBuf received) {
+    ByteBuf filling = data;
+    if (filling == null) {
+      return buffers.gather(ctx.alloc(), received);
+    }
+    filling.writeBytes(received, Math.min(filling.writableBytes(), received.readableBytes()));
+    if (filling.isWritable()) {
+      return null;
+    }
+    data = null;
+    return filling;
   }
 
   private void emit(
@@ -209,7 +223,8 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   private int receiveBytes() {
     int missing = data == null ? 0 : data.writableBytes();
     long expected = Math.max(destination.expectedBytes(), missing + FrameHeader.BYTES);
-    return (int) Math.min(Math.max(expected, LEAST_RECEIVE_BYTES), MOST_RECEIVE_BYTES);
+    return (int)
+        Math.min(Math.max(expected, buffers.freshBytes(MOST_RECEIVE_BYTES)), MOST_RECEIVE_BYTES);
   }
 
   /** See {@link #sizeReceives}. */
@@ -220,6 +235,17 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         "deprecation") // RecvByteBufAllocator.newHandle returns its deprecated base type
     public Handle newHandle() {
       return new MaxMessageHandle() {
+        @Override
+        public ByteBuf allocate(ByteBufAllocator allocator) {
+          return buffers.next(allocator, guess());
+        }
+
+        @Override
+        public void lastBytesRead(int bytes) {
+          super.lastBytesRead(bytes);
+          buffers.received(bytes, attemptedBytesRead());
+        }
+
         @Override
         public int guess() {
           return receiveBytes();

@@ -25,7 +25,9 @@ final class Following {
   }
 
   void received(Message.Write write) {
-    unfinished.headMap(write.finished()).clear();
+    while (!unfinished.isEmpty() && unfinished.firstKey() < write.finished()) {
+      unfinished.pollFirstEntry();
+    }
     if (write.number() >= write.finished()) {
       unfinished.put(write.number(), write.range());
     }

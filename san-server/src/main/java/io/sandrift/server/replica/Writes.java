@@ -2,8 +2,7 @@ package io.sandrift.server.replica;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ final class Writes {
   private final class UnderWay {
     private final Message.Write write;
     private final Consumer<LocalCopy.Written> then;
-    private final Set<Member> awaited = new LinkedHashSet<>();
+    private final List<Member> awaited = new ArrayList<>(2);
     private boolean isHere;
     private LocalCopy.@Nullable Written written;
 

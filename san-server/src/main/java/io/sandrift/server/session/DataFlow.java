@@ -42,6 +42,10 @@ final class DataFlow {
   /** Tasks that wait for room, in the order in which they are helped. */
   private final Set<Task> waiting = new LinkedHashSet<>();
 
+  /** Tasks that wait for the channel, the oldest first: one read ends before the next goes on. */
+  private final Set<Task> stalled = new LinkedHashSet<>();
+
+  private boolean isResumeDue;
   private boolean isLooking;
   private boolean isLookDue;
   private boolean isLookScheduled;
@@ -76,6 +80,36 @@ final class DataFlow {
     return room;
   }
 
+  /** Whether the channel takes a task's data now. If not, the task is told to go on later. */
+  boolean maySend(Task task) {
+    if (transmitter.isWritable()) {
+      return true;
+    }
+    stalled.add(task);
+    return false;
+  }
+
+  /** Lets stalled tasks go on, as far as the channel takes their data. */
+  void resumeSoon() {
+    if (!stalled.isEmpty() && !isResumeDue && transmitter.isWritable()) {
+      isResumeDue = true;
+      // Unlike execute, this lets the event loop read its sockets first.
+      channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void resume() {
+    isResumeDue = false;
+    while (!stalled.isEmpty() && transmitter.isWritable()) {
+      Task oldest = stalled.iterator().next();
+      oldest.goOn();
+      if (transmitter.isWritable()) {
+        stalled.remove(oldest);
+      }
+    }
+    transmitter.flush();
+  }
+
   /** Counts data in that were asked for. */
   void take(long bytes) {
     share.take(bytes);
@@ -89,12 +123,16 @@ final class DataFlow {
 
   /** The task is over. */
   void forget(Task task) {
+    if (!stalled.isEmpty()) {
+      stalled.remove(task);
+    }
     if (!waiting.isEmpty()) {
       waiting.remove(task);
     }
   }
 
   private void lookSoon() {
+    resumeSoon();
     if (!waiting.isEmpty() && !isLookDue) {
       isLookDue = true;
       channel.eventLoop().execute(this::look);

@@ -95,7 +95,7 @@ final class DataInTransfer {
       session.finish(task, Response.GOOD, task.residual(execution.length()), 0);
       return;
     }
-    while (!task.isOver() && mayAsk()) {
+    while (!task.isOver() && mayAsk() && session.flow().maySend(task)) {
       int length = session.flow().room(task, nextLength());
       if (length == 0) {
         return;
@@ -107,7 +107,6 @@ final class DataInTransfer {
   private boolean mayAsk() {
     Transmitter transmitter = session.transmitter();
     return asked < toSend
-        && transmitter.isWritable()
         && (ahead.isEmpty()
             || (ahead.size() < MOST_AHEAD && transmitter.detachedBytes() < AHEAD_BYTES));
   }

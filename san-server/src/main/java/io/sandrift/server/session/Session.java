@@ -288,8 +288,10 @@ public final class Session {
 
   /** A batch of received PDUs begins; what is sent waits for {@link #endTurn}. */
   public void beginTurn() {
-    lastHeardNanos = clock.nanoTime();
-    transmitter.beginTurn();
+    if (!transmitter.isTurn()) {
+      lastHeardNanos = clock.nanoTime();
+      transmitter.beginTurn();
+    }
   }
 
   /** The batch is over: sends what it gave rise to. */
@@ -341,10 +343,7 @@ public final class Session {
 
   /** The channel takes data again. */
   public void writable() {
-    for (Task task : tasks.all()) {
-      task.goOn();
-    }
-    transmitter.flush();
+    flow.resumeSoon();
     flow.setCongested(false);
   }
 

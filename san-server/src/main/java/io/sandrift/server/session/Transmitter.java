@@ -225,6 +225,10 @@ final class Transmitter {
     isTurn = true;
   }
 
+  boolean isTurn() {
+    return isTurn;
+  }
+
   void endTurn() {
     isTurn = false;
     flush();

@@ -58,8 +58,8 @@ public final class TargetServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(TargetServer.class);
 
-  /** Data received in one read: a batch of small commands, or a good part of a large Data-Out. */
-  private static final int RECEIVE_BYTES = 64 * 1024;
+  /** The most that is received at once: the longest buffer that Netty pools. */
+  private static final int RECEIVE_BYTES = 1 << 20;
 
   /** The longest data segment before anything else is agreed on (RFC 7143 clause 13.12). */
   private static final int LOGIN_SEGMENT_BYTES = 8192;

@@ -103,9 +103,7 @@ class PeerFrameTest {
     assertThat(Frames.roomToReceive(channel)).as("nothing is known").isEqualTo(64 * 1024);
     byte[] frame = frame(300_000);
     channel.writeInbound(Unpooled.copiedBuffer(frame, 0, 100_000));
-    assertThat(Frames.roomToReceive(channel))
-        .as("the rest, and the next header")
-        .isEqualTo(frame.length - 100_000 + FrameHeader.BYTES);
+    assertThat(Frames.roomToReceive(channel)).as("the rest").isEqualTo(frame.length - 100_000);
     channel.writeInbound(Unpooled.copiedBuffer(frame, 100_000, frame.length - 100_000));
     channel.<PeerFrame>readInbound().release();
     channel.writeInbound(Unpooled.copiedBuffer(frame(8 << 20), 0, 1000));

@@ -175,6 +175,16 @@ class SessionTest extends SessionOnAWire {
             pdu -> assertThat(((ScsiResponse) pdu).initiatorTaskTag()).isEqualTo(2));
   }
 
+  @Test
+  void readsThatWaitForTheChannelGoOnOldestFirst() {
+    device.script = command -> pattern(512);
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    receive(read(3, 512), read(1, 512), read(2, 512));
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+    session.writable();
+    assertThat(sent()).map(pdu -> ((DataIn) pdu).initiatorTaskTag()).containsExactly(3, 1, 2);
+  }
+
   // ---- Writing.
 
   @Test
