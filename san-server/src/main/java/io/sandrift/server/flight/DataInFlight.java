@@ -7,22 +7,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What all connections together have in flight: data that are being read for somebody, that he
- * hasn't taken yet, or that wait for the store or for another server. Safe for all threads.
+ * The memory budget for all connections' data in flight: data being read, unsent, or waiting for
+ * the store or another server. Safe for all threads.
  *
- * <p>Each connection may have as much as is left for all others, see {@link DataShare}. So one that
- * takes what it gets has half of the budget, two have a third each, and some is always left for who
- * comes next; nobody needs to know how many they are.
+ * <p>A connection may hold as much as is still free, see {@link DataShare}. So one greedy
+ * connection gets half of the budget, two get a third each, and some always stays free.
  *
- * <p>Data that are there when they are asked for, and that are sent at once, are never counted:
- * their memory comes and goes within one turn of an event loop. For that, for what sockets read
- * into and for what the pools of buffers keep, the limit leaves a part of Java's direct memory.
+ * <p>Data that are read and sent within one turn of an event loop aren't counted. The limit leaves
+ * part of Java's direct memory for them, for receive buffers and for the pools.
  */
 public final class DataInFlight {
 
   private static final Logger LOG = LoggerFactory.getLogger(DataInFlight.class);
 
-  /** Less would be a few requests. */
+  /** Minimum limit, enough for a few requests. */
   private static final long LEAST_LIMIT = 1 << 20;
 
   private final long limit;
@@ -58,7 +56,7 @@ public final class DataInFlight {
     return Math.max(LEAST_LIMIT, Math.min(wanted, most));
   }
 
-  /** A further connection's part; its owner gives back all that it takes. */
+  /** A share for a new connection, which must give back all that it takes. */
   public DataShare share() {
     return new DataShare(this);
   }

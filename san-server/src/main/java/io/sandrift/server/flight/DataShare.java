@@ -4,9 +4,8 @@ package io.sandrift.server.flight;
  * One connection's part in the {@linkplain DataInFlight data in flight}. Confined to the
  * connection's event loop.
  *
- * <p>Who may have no more waits until some of his own has ended; as that frees room for him alone,
- * he looks again now and then. While nothing of his is under way he may always have something: so
- * whatever has begun can end, however little is left.
+ * <p>A connection over its share waits. One with nothing under way always gets a minimum, so that
+ * every command can finish.
  */
 public final class DataShare {
 
@@ -36,12 +35,12 @@ public final class DataShare {
     return isIdle() && uncounted == 0 ? Math.min(wanted, LEAST_BYTES) : 0;
   }
 
-  /** Whether data that can't be parted may be in flight now. */
+  /** Whether there is room for data that can't be split. */
   public boolean hasRoom(int wanted) {
     return held + wanted <= all.left() || isIdle();
   }
 
-  /** Whether the connection has more than it should, as it was given data without being asked. */
+  /** Whether unsolicited data have pushed the connection over its share. */
   public boolean isOver() {
     return held > LEAST_BYTES && held > all.left();
   }
@@ -51,7 +50,7 @@ public final class DataShare {
     return Math.max(0, all.left() - held);
   }
 
-  /** Counts data in, whether there is room or not. */
+  /** Charges data, even without room. */
   public void take(long bytes) {
     held += bytes;
     all.add(bytes);
@@ -63,13 +62,13 @@ public final class DataShare {
     all.add(-bytes);
   }
 
-  /** Counts data in with which nothing can be done before something else has ended. */
+  /** Charges data that wait for another task to end. */
   public void park(long bytes) {
     parked += bytes;
     take(bytes);
   }
 
-  /** Counts them out; to be taken again if they aren't gone. */
+  /** Refunds parked data. The caller charges them again if it still holds them. */
   public void unpark(long bytes) {
     parked -= bytes;
     giveBack(bytes);

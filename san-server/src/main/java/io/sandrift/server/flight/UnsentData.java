@@ -9,8 +9,8 @@ import io.netty.channel.ChannelOutboundBuffer;
  * Counts what a channel was given to send and its socket hasn't taken. Confined to the channel's
  * event loop.
  *
- * <p>Mostly a flush leaves nothing behind, and then this costs a look. When it does, an empty
- * buffer goes behind it, whose turn comes when all before it is gone.
+ * <p>Usually a flush sends everything. If not, an empty buffer is queued, whose completion signals
+ * that the rest was sent.
  */
 public final class UnsentData {
 

@@ -27,7 +27,7 @@ final class Pace {
     double slowdown();
   }
 
-  /** Slower than this nobody waits for the end of. */
+  /** Minimum rate, so that a throttled move still finishes. */
   static final double LEAST_RATE = 4e6;
 
   /** The same while a copy is missing. */

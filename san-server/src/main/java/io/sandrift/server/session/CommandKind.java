@@ -1,6 +1,6 @@
 package io.sandrift.server.session;
 
-/** What a SCSI command does, as far as counting goes: by its operation code (SBC-3, SPC-4). */
+/** The kind of a SCSI command for statistics, by its operation code (SBC-3, SPC-4). */
 public enum CommandKind {
   /** READ. */
   READ,

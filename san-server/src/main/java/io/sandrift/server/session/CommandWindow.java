@@ -21,7 +21,7 @@ final class CommandWindow {
     DELIVER,
     /** An earlier one is missing; this one was kept for {@link #next}. */
     HELD,
-    /** Outside of the window, or seen before: to be ignored without a word. */
+    /** Outside the window, or a duplicate: ignored silently. */
     IGNORE
   }
 

@@ -12,26 +12,26 @@ import java.util.concurrent.TimeUnit;
  * of the server's memory. Confined to the session's event loop.
  *
  * <ul>
- *   <li>What the session asks for itself, a disk's data or an initiator's by R2T, it asks for when
- *       there is room. Until then the task waits here.
- *   <li>What initiators send unasked is held back by the command window, which opens as far as
- *       there is room for what its commands usually bring.
- *   <li>What comes nevertheless stops the reading of the connection for a moment, as mostly the
- *       store catches up. If it doesn't, reading goes on, as a ping may come next, and the commands
- *       whose data have no place are told that the task set is full.
+ *   <li>Reads and R2Ts start only when there is room. Until then the task waits here.
+ *   <li>Unsolicited data are limited by the command window, which is sized by the mean amount per
+ *       command.
+ *   <li>If too much arrives anyway, reading pauses briefly so that the store can catch up. Then it
+ *       resumes, since pings must be answered, and commands without room get TASK SET FULL.
  * </ul>
  */
 final class DataFlow {
 
-  /** Room that others have given back is found after so long. */
+  /** Interval of checks for room that other sessions have freed. */
   private static final long LOOK_MILLIS = 50;
 
-  /** Of each {@link #PAUSES_NANOS} reading may stop for so long; pings are answered within both. */
+  /**
+   * Longest pause of reading within each {@link #PAUSES_NANOS}, so that pings are still answered.
+   */
   private static final long MOST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long PAUSES_NANOS = TimeUnit.MILLISECONDS.toNanos(1200);
 
-  /** The mean of what commands bring unasked follows by one part in so many. */
+  /** Divisor of the moving average of unsolicited bytes per command. */
   private static final int SMOOTHING = 8;
 
   private final Channel channel;
@@ -39,7 +39,7 @@ final class DataFlow {
   private final Transmitter transmitter;
   private final int depth;
 
-  /** Tasks that wait for room, in the order in which they are helped. */
+  /** Tasks that wait for room, oldest first. */
   private final Set<Task> waiting = new LinkedHashSet<>();
 
   /** Tasks that wait for the channel, the oldest first: one read ends before the next goes on. */
@@ -67,10 +67,7 @@ final class DataFlow {
 
   // ---- What is asked for.
 
-  /**
-   * How many of the bytes that a task wants to ask for it may ask for now. With 0 it is told to
-   * {@link Task#goOn go on} later.
-   */
+  /** How many bytes the task may request now. After 0, {@link Task#goOn} is called later. */
   int room(Task task, int wanted) {
     int room = share.room(wanted, transmitter.uncounted());
     if (room == 0 && waiting.add(task) && !isLooking) {
@@ -110,7 +107,7 @@ final class DataFlow {
     transmitter.flush();
   }
 
-  /** Counts data in that were asked for. */
+  /** Charges requested data to the share. */
   void take(long bytes) {
     share.take(bytes);
   }
@@ -143,7 +140,7 @@ final class DataFlow {
     }
   }
 
-  /** What the session has under way may be stuck, while others have given room back. */
+  /** Polls, because other sessions free room without telling this one. */
   private void lookLater() {
     if (!isLookScheduled) {
       isLookScheduled = true;
@@ -178,7 +175,7 @@ final class DataFlow {
 
   // ---- What comes unasked.
 
-  /** A command has come, with so much data. */
+  /** Records a command's unsolicited bytes. */
   void arrived(int unasked) {
     usualUnasked += (unasked - usualUnasked) / SMOOTHING;
   }
@@ -197,13 +194,13 @@ final class DataFlow {
     return (int) Math.max(spare / usualUnasked, underWay == 0 ? 1 : 0);
   }
 
-  /** Counts data in that came unasked and that the store has not taken yet. */
+  /** Charges unsolicited data that the store has not taken yet. */
   void hold(long bytes) {
     share.take(bytes);
     pauseIfOver();
   }
 
-  /** Counts data in that wait until another task has ended. */
+  /** Charges the data of a blocked task. */
   void park(long bytes) {
     share.park(bytes);
     pauseIfOver();
@@ -215,7 +212,7 @@ final class DataFlow {
     lookSoon();
   }
 
-  /** Whether data that come unasked now have no place, and reading can't wait any longer. */
+  /** Whether the share is exceeded and reading can't pause any longer. */
   boolean isFull() {
     return !isPaused && share.isOver();
   }

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * takes them; the last one carries the status (RFC 7143 clause 11.7.3). Confined to the session's
  * event loop.
  *
- * <p>Data that have to be waited for, at a disk or another server, are asked for ahead: what comes
- * before its turn waits for it, as the PDUs are to be in order (DataPDUInOrder).
+ * <p>Data from a slow disk or another server are read ahead, and sent in order (DataPDUInOrder).
  *
  * <pre>
  *   0 ............ sent ............ asked ............ toSend
@@ -27,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataInTransfer {
 
-  /** While a session waits for so much, its tasks ask for one piece after the other. */
+  /** Most bytes that a session reads ahead. */
   private static final int AHEAD_BYTES = 1 << 20;
 
-  /** Pieces may be as short as 512 bytes; each is a request of its own to a disk or a server. */
+  /** Most pieces that a task reads ahead. Each is a request, and may be only 512 bytes long. */
   private static final int MOST_AHEAD = 16;
 
   private final Task task;
@@ -133,7 +132,7 @@ final class DataInTransfer {
     }
   }
 
-  /** Sends what has come, up to what has not, and goes on. */
+  /** Sends the reads that have arrived in order, and starts more. */
   private void sendArrived() {
     while (!task.isOver() && !ahead.isEmpty() && ahead.element().hasArrived()) {
       Read read = ahead.remove();

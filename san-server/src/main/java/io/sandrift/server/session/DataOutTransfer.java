@@ -19,9 +19,8 @@ import java.util.Queue;
  *                     ≤ FirstBurst  │ ≤ MaxBurstLength each, MaxOutstandingR2T at a time
  * </pre>
  *
- * DataPDUInOrder and DataSequenceInOrder are both Yes, so every byte has its one place in time, and
- * data anywhere else is a protocol error of the initiator that ends the command (clause 11.4.7.2),
- * not the session.
+ * DataPDUInOrder and DataSequenceInOrder are both Yes. Data out of order end the command (clause
+ * 11.4.7.2), not the session.
  *
  * <p>Data are asked for when there is room for them in the session's {@link DataFlow}, where they
  * count from then until the store has taken them.
@@ -117,7 +116,7 @@ final class DataOutTransfer {
     goOn();
   }
 
-  /** The task is over; if the sink has not said so itself, it learns it now. */
+  /** Frees the room of open R2Ts, and discards the sink unless it has answered. */
   void close() {
     session.flow().giveBack(awaited);
     awaited = 0;
@@ -136,7 +135,7 @@ final class DataOutTransfer {
   }
 
   /**
-   * @param isAskedFor whether an R2T has, so that the data are counted already
+   * @param isAskedFor whether an R2T asked for the data; those are charged already
    */
   private void accept(ByteBuf data, boolean isAskedFor) {
     int length = data.readableBytes();

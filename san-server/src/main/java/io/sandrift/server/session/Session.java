@@ -60,15 +60,10 @@ public final class Session {
 
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
-  /**
-   * With so much of our answers unread, nothing more is read. Data-In alone never comes near it.
-   */
+  /** Unsent bytes at which reading stops. Data-In alone stays far below. */
   private static final long LARGE_BACKLOG_BYTES = 4L * 1024 * 1024;
 
-  /**
-   * An initiator that lets this much of our answers lie is dropped; one read can't bring so much
-   * about.
-   */
+  /** Unsent bytes at which the session is dropped. One receive can't cause that much. */
   private static final long MAX_BACKLOG_BYTES = 64L * 1024 * 1024;
 
   private enum State {
@@ -183,8 +178,8 @@ public final class Session {
   }
 
   /**
-   * The initiator is told of each task, or it would wait for them until its patience ends. It may
-   * send them again at once, so it is told when nothing of them can reach the volume any more.
+   * Sends TASK ABORTED for each task, so that the initiator needn't wait for a timeout. It may
+   * retry at once, so the status waits for the task's I/O to end.
    */
   private void abortForAnother(Runnable rest) {
     List<Task> all = tasks.all();
@@ -294,7 +289,7 @@ public final class Session {
     }
   }
 
-  /** The batch is over: sends what it gave rise to. */
+  /** Ends a batch of received PDUs, and sends the answers. */
   public void endTurn() {
     transmitter.endTurn();
     long backlog = transmitter.backlog();

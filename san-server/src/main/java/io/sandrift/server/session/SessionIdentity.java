@@ -80,9 +80,8 @@ public record SessionIdentity(
   }
 
   /**
-   * Whether somebody else is behind {@code other}, though it has this session's names. Names can be
-   * had by anybody; a CHAP name was proven. Where nobody had to prove anything, whoever comes with
-   * the names is taken for the same, as one is who has a secret since then.
+   * Whether {@code other} has another CHAP user than this session. Always false if this session has
+   * none.
    */
   public boolean isOfAnotherUserThan(SessionIdentity other) {
     return user != null && !user.equals(other.user);

@@ -8,8 +8,8 @@ import java.time.Duration;
  * @param commands how many commands may be under way at once, 1 to 65535
  * @param immediateCommands how many more when they are immediate, which the command window doesn't
  *     hold back
- * @param nopInterval after how long a silence the initiator is asked for a sign of life
- * @param nopTimeout how long it may take to give one
+ * @param nopInterval idle time before a NOP-In is sent
+ * @param nopTimeout time allowed for the answer
  */
 public record SessionLimits(
     int commands, int immediateCommands, Duration nopInterval, Duration nopTimeout) {

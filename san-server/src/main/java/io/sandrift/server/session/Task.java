@@ -178,10 +178,7 @@ final class Task {
     }
   }
 
-  /**
-   * What was left over of the transfer that the initiator expected, when {@code actual} bytes was
-   * what it was about.
-   */
+  /** The residual of a command whose transfer is {@code actual} bytes long. */
   Residual residual(long actual) {
     return Residual.of(
         command.dataOutLength() > 0 ? command.dataOutLength() : command.dataInLength(), actual);

@@ -96,7 +96,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void whatIsMissingOfAFrameIsReceivedWithOneSystemCallUpToABound() {
+  void theRestOfAFrameIsReceivedWithOneSystemCall() {
     PeerFrameDecoder decoder = new PeerFrameDecoder((kind, header, at, length) -> null, 8 << 20);
     EmbeddedChannel channel = new EmbeddedChannel(decoder);
     decoder.sizeReceives(channel);
@@ -107,7 +107,9 @@ class PeerFrameTest {
     channel.writeInbound(Unpooled.copiedBuffer(frame, 100_000, frame.length - 100_000));
     channel.<PeerFrame>readInbound().release();
     channel.writeInbound(Unpooled.copiedBuffer(frame(8 << 20), 0, 1000));
-    assertThat(Frames.roomToReceive(channel)).as("the most").isEqualTo(1 << 20);
+    assertThat(Frames.roomToReceive(channel))
+        .as("the rest, in place")
+        .isEqualTo((8 << 20) + FrameHeader.BYTES - 1000);
     channel.finishAndReleaseAll();
   }
 
