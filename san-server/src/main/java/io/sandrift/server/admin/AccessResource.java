@@ -10,6 +10,7 @@ import io.sandrift.server.access.AccessRule;
 import io.sandrift.server.access.CopyPass;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.distribution.SessionSurvey;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -201,13 +202,14 @@ public final class AccessResource implements AdminResource, VolumeAccess {
   private void answer(
       Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {
     AccessList list = apply(exchange, volume, change);
-    SessionSurvey survey = Settled.within(distribution.survey(), QUESTION_LIMIT);
+    SessionSurvey survey =
+        Settled.within(
+            distribution.lists().survey(SessionQuery.ofVolume(volume.name().value())),
+            QUESTION_LIMIT);
     List<SessionInfo> remaining =
         new ArrayList<>(
-            survey.sessions().stream()
-                .filter(session -> SessionsResource.isOf(session, volume.name().value()))
-                .filter(session -> !isAdmitted(volume, session))
-                .toList());
+            survey.sessions().stream().filter(session -> !isAdmitted(volume, session)).toList());
+
     ObjectNode view = view(volume, list);
     if (disconnects) {
       List<SessionInfo> ended =
@@ -218,7 +220,7 @@ public final class AccessResource implements AdminResource, VolumeAccess {
       view.set("disconnected", sessions(ended));
     }
     view.set("sessions", sessions(remaining));
-    SessionsResource.tellSilent(view, survey);
+    SessionsResource.tellSilent(view, survey.silent());
     exchange.answer(view);
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Collects the routes of all resources. A path's variables stand in braces: {@code
@@ -98,6 +99,12 @@ public final class AdminRoutes {
    * @param onOpen called when somebody listens
    */
   public AdminRoutes events(String path, Role role, Consumer<EventStream> onOpen) {
+    return eventsFor(path, role, exchange -> onOpen);
+  }
+
+  /** The same where the request says which events it wants. */
+  AdminRoutes eventsFor(
+      String path, Role role, Function<Exchange, Consumer<EventStream>> subscription) {
     return get(
         path,
         role,
@@ -106,6 +113,7 @@ public final class AdminRoutes {
             exchange.context().contentType("text/event-stream");
             return;
           }
+          Consumer<EventStream> onOpen = subscription.apply(exchange);
           exchange.requireRoomForStream();
           EventStream.open(
               exchange.context(),

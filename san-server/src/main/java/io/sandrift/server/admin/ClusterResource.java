@@ -28,7 +28,7 @@ public final class ClusterResource implements AdminResource {
   /** A store that is fuller than this is a problem, in hundredths. */
   private static final int FULL = 90;
 
-  /** So many volumes are told of one by one, the worst first. */
+  /** How many volumes get a line of their own among the problems, the worst first. */
   private static final int VOLUMES_TOLD = 10;
 
   private final ServerStatus status;
@@ -64,7 +64,8 @@ public final class ClusterResource implements AdminResource {
 
   private void show(Exchange exchange) {
     List<String> problems = new ArrayList<>();
-    coordination.trouble().ifPresent(problems::add);
+    int mostNames = ListRequest.mostNames(exchange);
+    coordination.trouble().ifPresentOrElse(problems::add, redundancies::catchUp);
     List<Member> members = status.members();
     Redundancies.Survey survey = redundancies.survey();
     Map<ServerId, PeerQuestions.Reply> stores = shares.stores();
@@ -93,16 +94,33 @@ public final class ClusterResource implements AdminResource {
     List<Redundancy> volumes = survey.all();
     gone(members, volumes, servers, problems);
     incomplete(volumes, problems);
+    unreadable(problems);
     answer.set("notes", Views.names(notes(volumes)));
-    ObjectNode byState = answer.putObject("volumes");
-    for (Redundancy.State state : Redundancy.State.values()) {
-      byState.set(
-          state.toString(), Views.names(Redundancy.names(volumes, each -> each.state() == state)));
-    }
+    byState(volumes, mostNames, answer);
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
     problems.forEach(words::add);
     answer.put("health", isFailing ? "failing" : problems.isEmpty() ? "ok" : "degraded");
     exchange.answer(answer);
+  }
+
+  private static void byState(List<Redundancy> volumes, int mostNames, ObjectNode answer) {
+    ObjectNode names = answer.putObject("volumes");
+    ObjectNode counts = answer.put("volumeTotal", volumes.size()).putObject("volumeCounts");
+    for (Redundancy.State state : Redundancy.State.values()) {
+      List<VolumeName> found = Redundancy.names(volumes, each -> each.state() == state);
+      names.set(state.toString(), Views.names(found, mostNames));
+      counts.put(state.toString(), found.size());
+    }
+  }
+
+  private void unreadable(List<String> problems) {
+    Set<VolumeName> names = redundancies.unreadable();
+    if (!names.isEmpty()) {
+      problems.add(
+          "the records of "
+              + Words.listed(names)
+              + " in ZooKeeper can't be read; 'sandrift volume show NAME' says why");
+    }
   }
 
   private static final PeerQuestions.Reply NOT_ASKED =

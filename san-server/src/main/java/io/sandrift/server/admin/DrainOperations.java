@@ -3,7 +3,6 @@ package io.sandrift.server.admin;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.Drain;
-import io.sandrift.server.distribution.SessionInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +56,13 @@ final class DrainOperations implements OperationSource {
     if (draining.isEmpty()) {
       return List.of();
     }
-    List<SessionInfo> sessions = Settled.within(distribution.sessions(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions = Settled.within(distribution.lists().counts(), QUESTION_LIMIT);
     return draining.entrySet().stream()
-        .map(each -> new Drained(each.getKey(), each.getValue(), count(sessions, each.getKey())))
+        .map(
+            each ->
+                new Drained(
+                    each.getKey(), each.getValue(), sessions.getOrDefault(each.getKey(), 0)))
         .toList();
-  }
-
-  static long count(List<SessionInfo> sessions, ServerId server) {
-    return sessions.stream().filter(each -> each.server().equals(server.value())).count();
   }
 
   /**

@@ -7,16 +7,18 @@ import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One viewer's stream of server-sent events. It holds no thread: writing never waits, and a viewer
  * that is slower than the events misses those that a newer one has overtaken. Safe for all threads.
  *
  * <pre>
- *   send ──▶ the next event, one at most ──ready──▶ the connection
+ *   send ──▶ one event of each name only ──ready──▶ the connection
  *                    ▲ replaced by a newer one, while the connection isn't
  * </pre>
  */
@@ -25,8 +27,8 @@ public final class EventStream {
   private final ServletOutputStream out;
   private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-  /** What goes out next. Guarded by this, as the two below. */
-  private byte @Nullable [] next;
+  /** The events that wait, by name. Guarded by this, as the two below. */
+  private final Map<String, byte[]> waiting = new LinkedHashMap<>();
 
   private boolean isUnflushed;
 
@@ -62,9 +64,10 @@ public final class EventStream {
         });
   }
 
-  /** Sends an event, unless a newer one overtakes it. */
+  /** Sends an event, unless a newer one of that name overtakes it. */
   public synchronized void send(String name, String data) {
-    next = ("event: " + name + "\ndata: " + data + "\n\n").getBytes(StandardCharsets.UTF_8);
+    waiting.put(
+        name, ("event: " + name + "\ndata: " + data + "\n\n").getBytes(StandardCharsets.UTF_8));
     if (!isBlocked) {
       write();
     }
@@ -83,9 +86,10 @@ public final class EventStream {
   private synchronized void write() {
     try {
       while (!end.isDone() && out.isReady()) {
-        byte[] bytes = next;
-        if (bytes != null) {
-          next = null;
+        Iterator<byte[]> events = waiting.values().iterator();
+        if (events.hasNext()) {
+          byte[] bytes = events.next();
+          events.remove();
           isUnflushed = true;
           out.write(bytes);
         } else if (isUnflushed) {

@@ -3,13 +3,12 @@ package io.sandrift.server.admin;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -19,7 +18,22 @@ public final class Families {
 
   private final VolumeCatalog catalog;
   private final Function<VolumeId, Lineage> one;
-  private final Supplier<List<Lineage>> all;
+  private final Function<VolumeId, List<Volume>> membersOf;
+
+  /** Given the catalog's list, which was just read. */
+  private final Function<List<Volume>, Function<Volume, Family>> ofListed;
+
+  /** Finds them in memory, with one request to catch up. */
+  public Families(VolumeCatalog catalog, CatalogMirror mirror) {
+    this.catalog = catalog;
+    this.one =
+        id -> {
+          mirror.catchUp();
+          return mirror.lineage(id);
+        };
+    this.membersOf = mirror::volumesOf;
+    this.ofListed = listed -> volume -> family(volume, mirror.lineage(volume.lineage()));
+  }
 
   /**
    * @param one reads a lineage
@@ -29,25 +43,29 @@ public final class Families {
       VolumeCatalog catalog, Function<VolumeId, Lineage> one, Supplier<List<Lineage>> all) {
     this.catalog = catalog;
     this.one = one;
-    this.all = all;
+    this.membersOf =
+        id -> catalog.list().stream().filter(other -> other.lineage().equals(id)).toList();
+    this.ofListed = listed -> grouped(listed, all.get());
   }
 
   Family of(Volume volume) {
-    Lineage lineage = one.apply(volume.lineage());
-    Map<VolumeName, Volume> members = new TreeMap<>();
-    if (lineage.branches().stream().filter(branch -> branch.volume() != null).count() > 1) {
-      catalog.list().stream()
-          .filter(other -> other.lineage().equals(lineage.id()))
-          .forEach(other -> members.put(other.name(), other));
-    }
-    members.put(volume.name(), volume);
-    return new Family(lineage, List.copyOf(members.values()));
+    return family(volume, one.apply(volume.lineage()));
   }
 
-  /** The family of each of the catalog's volumes, in a few requests. */
+  /** The family of each volume that the catalog has just listed. */
   Function<Volume, Family> ofAll(List<Volume> volumes) {
+    return ofListed.apply(volumes);
+  }
+
+  /** It has a member even if the last was deleted just now. */
+  private Family family(Volume volume, Lineage lineage) {
+    List<Volume> members = membersOf.apply(lineage.id());
+    return new Family(lineage, members.isEmpty() ? List.of(volume) : members);
+  }
+
+  private static Function<Volume, Family> grouped(List<Volume> volumes, List<Lineage> all) {
     Map<VolumeId, Lineage> lineages =
-        all.get().stream().collect(Collectors.toMap(Lineage::id, lineage -> lineage));
+        all.stream().collect(Collectors.toMap(Lineage::id, lineage -> lineage));
     Map<VolumeId, List<Volume>> members =
         volumes.stream().collect(Collectors.groupingBy(Volume::lineage));
     return volume ->

@@ -37,7 +37,7 @@ record Family(Lineage lineage, List<Volume> volumes) {
   }
 
   VolumeName oldest() {
-    return Carriers.of(volumes).get(0).name();
+    return Carriers.oldest(volumes).name();
   }
 
   /** The point that a volume was cloned from, however often it was rolled back since. */

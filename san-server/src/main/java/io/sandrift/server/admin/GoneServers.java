@@ -49,6 +49,7 @@ public final class GoneServers {
 
   /** Why its copies can't be made anew from others, and what to do; empty if they can. */
   Optional<String> obstacle(ServerId server) {
+    redundancies.catchUp();
     List<Redundancy> volumes =
         redundancies.all().stream().filter(each -> each.away().contains(server)).toList();
     List<VolumeName> lost =

@@ -1,6 +1,8 @@
 package io.sandrift.server.admin;
 
 import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.server.distribution.SessionLists;
+import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.distribution.SessionSurvey;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Who has a target mounted, at any server. Safe for all threads that may wait. */
@@ -16,15 +19,19 @@ public final class Mounts {
 
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
-  private final Supplier<CompletableFuture<SessionSurvey>> surveys;
+  private final Function<SessionQuery, CompletableFuture<SessionSurvey>> surveys;
+
+  public Mounts(SessionLists lists) {
+    this.surveys = lists::survey;
+  }
 
   public Mounts(Supplier<CompletableFuture<SessionSurvey>> surveys) {
-    this.surveys = surveys;
+    this.surveys = query -> surveys.get();
   }
 
   /** As far as servers answer. */
   int count(String target) {
-    return clients(Settled.within(surveys.get(), QUESTION_LIMIT), target).size();
+    return clients(survey(target), target).size();
   }
 
   /**
@@ -40,7 +47,7 @@ public final class Mounts {
   }
 
   private void requireNone(String target, String what, String type) {
-    SessionSurvey survey = Settled.within(surveys.get(), QUESTION_LIMIT);
+    SessionSurvey survey = survey(target);
     List<String> clients = clients(survey, target);
     String force = "repeat with --force (force=true in a request)";
     if (!clients.isEmpty()) {
@@ -61,6 +68,11 @@ public final class Mounts {
           "who has %s mounted isn't known: no answer from %s; wait, or %s"
               .formatted(what, Words.listed(survey.silent()), force));
     }
+  }
+
+  private SessionSurvey survey(String target) {
+    String name = target.substring(VolumeName.TARGET_PREFIX.length());
+    return Settled.within(surveys.apply(SessionQuery.ofVolume(name)), QUESTION_LIMIT);
   }
 
   private static List<String> clients(SessionSurvey survey, String target) {

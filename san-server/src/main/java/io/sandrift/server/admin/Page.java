@@ -1,9 +1,8 @@
 package io.sandrift.server.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.listing.Order;
 import java.util.List;
 import java.util.function.Function;
 
@@ -23,28 +22,14 @@ public record Page(String after, int limit) {
   public static final int MOST = 5000;
 
   /**
-   * The answer {@code {"<name>": [...], "next": "..."}}.
+   * The answer {@code {"<name>": [...], "total": 12, "next": "..."}}.
    *
    * @param sorted all elements in the order of their keys
    * @param key unique
    */
   public <T> ObjectNode of(
       String name, List<T> sorted, Function<T, String> key, Function<T, JsonNode> view) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ArrayNode elements = answer.putArray(name);
-    String last = "";
-    for (T element : sorted) {
-      String current = key.apply(element);
-      if (!after.isEmpty() && current.compareTo(after) <= 0) {
-        continue;
-      }
-      if (elements.size() == limit) {
-        answer.put("next", last);
-        break;
-      }
-      elements.add(view.apply(element));
-      last = current;
-    }
-    return answer;
+    return ListRequest.answer(
+        name, Order.byKey(key, false).slice(sorted, after, 0, limit), sorted.size(), view);
   }
 }

@@ -104,7 +104,7 @@ public final class RecoveryResource implements AdminResource {
 
   private Recovery plan(Volume volume, ServerId from) {
     PartitionMap map = VolumeMapResource.find(volume, maps);
-    Redundancies.Survey survey = redundancies.survey();
+    Redundancies.Survey survey = redundancies.survey(List.of(volume));
     if (!survey.answering().contains(from)) {
       throw refused(
           "no server '"

@@ -2,21 +2,31 @@ package io.sandrift.server.admin;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosted.HostedVolumes;
 import io.sandrift.server.peer.PeerVersions;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.Assessments;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +34,9 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out how safe volumes are: from the maps in memory, and one question to each server, however
@@ -34,24 +47,42 @@ public final class Redundancies {
   private static final String TOPIC = "admin.replicas";
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(1);
+
+  /** An answer that would name more replicas is abridged; one volume's never is. */
+  private static final int MOST_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
+
+  private static final Logger log = LoggerFactory.getLogger(Redundancies.class);
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
   private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
 
   private final ServerStatus status;
   private final HostedVolumes volumes;
-  private final Supplier<List<Volume>> online;
+  private final Supplier<List<Volume>> listed;
   private final Supplier<Map<String, Report>> own;
   private final PeerQuestions peers;
   private final Duration rebuildAfter;
+  private final Optional<CatalogMirror> mirror;
+  private final Assessments assessments = new Assessments();
 
   /**
    * Answers the others from now on.
    *
-   * @param online the volumes of those lineages
    * @param own see {@link OwnReports}
    * @param rebuildAfter how long a replica may be away before it is replaced
    */
+  public Redundancies(
+      ServerStatus status,
+      CatalogMirror mirror,
+      HostedVolumes volumes,
+      Supplier<Map<String, Report>> own,
+      PeerQuestions peers,
+      Duration rebuildAfter) {
+    this(status, Optional.of(mirror), volumes, mirror::volumes, own, peers, rebuildAfter);
+  }
+
+  /** The same for the volumes that are open here, and no others. */
   public Redundancies(
       ServerStatus status,
       HostedVolumes volumes,
@@ -59,22 +90,55 @@ public final class Redundancies {
       Supplier<Map<String, Report>> own,
       PeerQuestions peers,
       Duration rebuildAfter) {
+    this(status, Optional.empty(), volumes, online, own, peers, rebuildAfter);
+  }
+
+  private Redundancies(
+      ServerStatus status,
+      Optional<CatalogMirror> mirror,
+      HostedVolumes volumes,
+      Supplier<List<Volume>> listed,
+      Supplier<Map<String, Report>> own,
+      PeerQuestions peers,
+      Duration rebuildAfter) {
+    this.mirror = mirror;
     this.status = status;
     this.volumes = volumes;
-    this.online = online;
+    this.listed = listed;
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
-    peers.serve(TOPIC, (from, question) -> JSON.valueToTree(own.get()));
+    peers.serve(TOPIC, (from, question) -> JSON.valueToTree(reports(question)));
   }
 
   Duration rebuildAfter() {
     return rebuildAfter;
   }
 
+  /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */
+  void catchUp() {
+    try {
+      mirror.ifPresent(copy -> copy.catchUp(CATCH_UP_LIMIT));
+    } catch (CatalogException e) {
+      log.debug("Using the volumes as last read: {}", e.getMessage());
+    }
+  }
+
+  /** The volumes whose records can't be read. */
+  Set<VolumeName> unreadable() {
+    return mirror.map(copy -> copy.unreadable().keySet()).orElse(Set.of());
+  }
+
   /** Asks the servers; the caller may ask them other things before it looks at the result. */
   Survey survey() {
-    return new Survey(status.members(), status.self().id());
+    return new Survey(JSON.createObjectNode());
+  }
+
+  /** The same about these volumes only. An older server tells of all. */
+  Survey survey(List<Volume> some) {
+    ObjectNode question = JSON.createObjectNode();
+    question.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
+    return new Survey(question);
   }
 
   /** Of all volumes, the worst first; of none while this server is starting. */
@@ -89,7 +153,8 @@ public final class Redundancies {
   /** Returns when the volume is so, or the time is over. */
   void await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
-    while (survey().of(volume).filter(condition.negate()).isPresent()
+    catchUp();
+    while (survey(List.of(volume)).of(volume).filter(condition.negate()).isPresent()
         && System.nanoTime() - end < 0
         && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(LOOK_EVERY.toNanos());
@@ -98,10 +163,34 @@ public final class Redundancies {
 
   /** How many replicas of partitions the maps have at a server. */
   long replicasAt(ServerId server) {
-    return volumes.allHosted().stream()
-        .flatMap(volume -> volume.map().entries().stream())
-        .filter(entry -> entry.replicas().contains(server))
-        .count();
+    return mirror
+        .map(copy -> copy.replicasAt(server))
+        .orElseGet(
+            () ->
+                volumes.allHosted().stream()
+                    .mapToLong(volume -> PackedMap.of(volume.map()).replicasAt(server))
+                    .sum());
+  }
+
+  private Map<String, Report> reports(JsonNode question) {
+    Map<String, Report> reports = new HashMap<>(own.get());
+    if (question.has("lineages")) {
+      Set<String> asked = new HashSet<>();
+      question.path("lineages").forEach(id -> asked.add(id.asText()));
+      reports.keySet().retainAll(asked);
+    }
+    // An older server uses the answer for recovery too, and needs all of it.
+    if (question.has("abridge")
+        && reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
+            > MOST_REPLICAS) {
+      reports.replaceAll(
+          (id, report) ->
+              volumes
+                  .hosted(VolumeId.parse(id))
+                  .map(open -> report.abridged(open.map(), status.self().id()))
+                  .orElse(report));
+    }
+    return reports;
   }
 
   /** One round of answers. Used by one thread. */
@@ -110,9 +199,13 @@ public final class Redundancies {
     private final Map<ServerId, Map<String, Report>> answers = new HashMap<>();
     private Supplier<Map<ServerId, PeerQuestions.Reply>> outstanding;
 
-    private Survey(List<Member> members, ServerId self) {
+    private Assessments.@Nullable Round round;
+
+    private Survey(ObjectNode question) {
+      question.put("abridge", true);
+      ServerId self = status.self().id();
       List<ServerId> asked = new ArrayList<>();
-      for (Member member : members) {
+      for (Member member : status.members()) {
         if (!member.zone().isEmpty()) {
           zones.put(member.id(), member.zone());
         }
@@ -123,30 +216,38 @@ public final class Redundancies {
           asked.add(member.id());
         }
       }
-      outstanding = peers.beginAll(asked, TOPIC, JSON.createObjectNode(), PATIENCE);
-      answers.put(self, own.get());
+      outstanding = peers.beginAll(asked, TOPIC, question, PATIENCE);
+      answers.put(self, reports(question));
     }
 
-    /** Of all volumes that are open here, the worst first. */
+    /** Of all volumes that are placed, the worst first, then by name. */
     List<Redundancy> all() {
-      return online.get().stream()
-          .flatMap(volume -> of(volume).stream())
-          .sorted(
-              Comparator.comparing(Redundancy::state).thenComparing(each -> each.volume().name()))
-          .toList();
+      List<Redundancy> all = new ArrayList<>();
+      listed.get().forEach(volume -> of(volume).ifPresent(all::add));
+      assessments.keep(all);
+      all.sort(Comparator.comparing(Redundancy::state).thenComparing(each -> each.volume().name()));
+      return all;
     }
 
-    /** Empty until the volume is open here. */
+    /** Empty until the volume is placed. An open volume may know a newer map than the mirror. */
     Optional<Redundancy> of(Volume volume) {
-      return volumes.hosted(volume.lineage()).map(hosted -> of(volume, hosted.map()));
+      Optional<PackedMap> mirrored = mirror.flatMap(copy -> copy.map(volume.lineage()));
+      Optional<PartitionMap> open = volumes.hosted(volume.lineage()).map(HostedVolume::map);
+      return open.filter(map -> map.version() > mirrored.map(PackedMap::version).orElse(-1))
+          .map(PackedMap::of)
+          .or(() -> mirrored)
+          .map(map -> round().of(volume, map, open.isEmpty()));
     }
 
     Redundancy of(Volume volume, PartitionMap map) {
-      String id = volume.lineage().toString();
-      Map<ServerId, Report> reports = new HashMap<>();
-      answers()
-          .forEach((server, said) -> reports.put(server, said.getOrDefault(id, Report.NOTHING)));
-      return new Redundancy(volume, map, reports, zones);
+      return round().of(volume, PackedMap.of(map), volumes.hosted(volume.lineage()).isEmpty());
+    }
+
+    private Assessments.Round round() {
+      if (round == null) {
+        round = assessments.round(answers(), zones);
+      }
+      return round;
     }
 
     /** How many lineages a server can't serve for that reason. */

@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Decides how many replicas a new volume gets, and refuses what the cluster can't give. */
 public final class ReplicaAdmission {
 
   private final ServerStatus status;
-  private final HostedVolumes volumes;
+  private final Supplier<Set<ServerId>> holders;
   private final Predicate<ServerId> isDraining;
   private final Supplier<List<ServerId>> absentAndOlder;
   private final String setting;
@@ -36,9 +37,29 @@ public final class ReplicaAdmission {
       Predicate<ServerId> isDraining,
       Supplier<List<ServerId>> absentAndOlder,
       String setting) {
+    this(
+        status,
+        () ->
+            volumes.allHosted().stream()
+                .flatMap(volume -> volume.map().servers().stream())
+                .collect(Collectors.toSet()),
+        isDraining,
+        absentAndOlder,
+        setting);
+  }
+
+  /**
+   * @param holders the servers that hold any partition
+   */
+  public ReplicaAdmission(
+      ServerStatus status,
+      Supplier<Set<ServerId>> holders,
+      Predicate<ServerId> isDraining,
+      Supplier<List<ServerId>> absentAndOlder,
+      String setting) {
     this.absentAndOlder = absentAndOlder;
     this.status = status;
-    this.volumes = volumes;
+    this.holders = holders;
     this.isDraining = isDraining;
     this.setting = setting;
   }
@@ -87,7 +108,7 @@ public final class ReplicaAdmission {
     List<Member> members = status.members();
     Set<ServerId> servers = new HashSet<>();
     members.stream().map(Member::id).filter(isDraining.negate()).forEach(servers::add);
-    volumes.allHosted().forEach(volume -> servers.addAll(volume.map().servers()));
+    servers.addAll(holders.get());
     List<ServerId> older = new ArrayList<>(absentAndOlder.get());
     members.stream()
         .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))

@@ -7,13 +7,15 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
-import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** {@code /v1/servers}: the servers of the cluster, and emptying one of its sessions. */
 public final class ServersResource implements AdminResource {
@@ -51,7 +53,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    List<SessionInfo> sessions = Settled.within(distribution.sessions(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions = Settled.within(distribution.lists().counts(), QUESTION_LIMIT);
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     var servers = view.putArray("servers");
     status.members().forEach(member -> servers.add(view(member, sessions)));
@@ -59,7 +61,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void show(Exchange exchange) {
-    exchange.answer(view(member(exchange).id()));
+    exchange.answer(view(member(exchange).id(), ListRequest.mostNames(exchange)));
   }
 
   private void drain(Exchange exchange, boolean drains) {
@@ -73,7 +75,7 @@ public final class ServersResource implements AdminResource {
     } catch (DistributionException e) {
       throw new Problem(503, String.valueOf(e.getMessage()));
     }
-    ObjectNode view = view(server);
+    ObjectNode view = view(server, Integer.MAX_VALUE);
     if (drains) {
       exchange.accepted(DrainOperations.id(server), view);
     } else {
@@ -85,7 +87,7 @@ public final class ServersResource implements AdminResource {
     ServerId server = known(exchange);
     long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond", 0);
     String operation = removal.begin(server, rate, exchange.caller().name());
-    exchange.accepted(operation, view(server));
+    exchange.accepted(operation, view(server, Integer.MAX_VALUE));
   }
 
   static String path(ServerId server) {
@@ -119,7 +121,7 @@ public final class ServersResource implements AdminResource {
   }
 
   /** One server, with the volumes that would suffer from its stop. */
-  private ObjectNode view(ServerId server) {
+  private ObjectNode view(ServerId server, int mostNames) {
     Optional<Member> member =
         status.members().stream().filter(each -> each.id().equals(server)).findFirst();
     if (member.isEmpty()) {
@@ -130,22 +132,25 @@ public final class ServersResource implements AdminResource {
           .put("draining", distribution.isDraining(server))
           .put("sessions", 0);
     }
+    redundancies.catchUp();
     Redundancies.Survey survey = redundancies.survey();
-    ObjectNode view = view(member.get(), Settled.within(distribution.sessions(), QUESTION_LIMIT));
-    List<Redundancy> volumes = survey.all();
-    view.set(
-        "onlyCopyOf",
-        Views.names(
-            Redundancy.names(
-                volumes, each -> each.lossOf(server) == Redundancy.Loss.DATA_UNREACHABLE)));
-    view.set(
-        "neededForWritesOf",
-        Views.names(
-            Redundancy.names(volumes, each -> each.lossOf(server) == Redundancy.Loss.WRITES_WAIT)));
+    ObjectNode view =
+        view(member.get(), Settled.within(distribution.lists().counts(), QUESTION_LIMIT));
+    Map<Redundancy.Loss, List<VolumeName>> losses =
+        survey.all().stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> each.lossOf(server),
+                    Collectors.mapping(each -> each.volume().name(), Collectors.toList())));
+    List<VolumeName> lost = losses.getOrDefault(Redundancy.Loss.DATA_UNREACHABLE, List.of());
+    List<VolumeName> waiting = losses.getOrDefault(Redundancy.Loss.WRITES_WAIT, List.of());
+    view.put("onlyCopyOfCount", lost.size()).set("onlyCopyOf", Views.names(lost, mostNames));
+    view.put("neededForWritesOfCount", waiting.size())
+        .set("neededForWritesOf", Views.names(waiting, mostNames));
     return view;
   }
 
-  private ObjectNode view(Member member, List<SessionInfo> sessions) {
+  private ObjectNode view(Member member, Map<ServerId, Integer> sessions) {
     ServerId id = member.id();
     ServerLoad load = distribution.load().find(id);
     ObjectNode view = JsonNodeFactory.instance.objectNode().put("id", id.value());
@@ -153,7 +158,7 @@ public final class ServersResource implements AdminResource {
     view.put("admin", member.admin())
         .put("state", load == null ? "starting" : load.liveness().name().toLowerCase(Locale.ROOT))
         .put("draining", distribution.isDraining(id))
-        .put("sessions", DrainOperations.count(sessions, id))
+        .put("sessions", sessions.getOrDefault(id, 0))
         .put("pressure", load == null ? 0 : load.pressure().value())
         .put(
             "master",

@@ -6,14 +6,14 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Assignment;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
-import io.sandrift.server.distribution.SessionSurvey;
+import io.sandrift.server.distribution.SessionPage;
+import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -62,32 +62,29 @@ public final class SessionsResource implements AdminResource {
     String volume = exchange.parameter("volume").orElse("");
     String server = exchange.parameter("server").orElse("");
     String client = exchange.parameter("client").orElse("");
-    SessionSurvey survey = Settled.within(distribution.survey(), QUESTION_LIMIT);
-    List<SessionInfo> sessions =
-        survey.sessions().stream()
-            .filter(each -> volume.isEmpty() || isOf(each, volume))
-            .filter(each -> server.isEmpty() || each.server().equals(server))
-            .filter(each -> client.isEmpty() || each.client().equals(client))
-            .sorted(Comparator.comparing(SessionInfo::id))
-            .toList();
-    if (sessions.isEmpty()) {
+    ListRequest request = ListRequest.of(exchange);
+    SessionQuery query = new SessionQuery(volume, server, client, request.search(), request.sort());
+    SessionPage page =
+        Settled.within(
+            ListRequest.checked(
+                () ->
+                    distribution
+                        .lists()
+                        .page(query, request.after(), request.offset(), request.limit())),
+            QUESTION_LIMIT);
+    if (page.total() == 0) {
       requireVolume(volume);
       requireServer(server);
     }
     ObjectNode view =
-        exchange.page().of("sessions", sessions, SessionInfo::id, SessionsResource::view);
-    tellSilent(view, survey);
+        ListRequest.answer("sessions", page.slice(), page.total(), SessionsResource::view);
+    tellSilent(view, page.silent());
     exchange.answer(view);
   }
 
-  /** Whether it is logged in to this volume, or to a published snapshot of it. */
-  static boolean isOf(SessionInfo session, String volume) {
-    return (session.target() + ":").startsWith(VolumeName.TARGET_PREFIX + volume + ":");
-  }
-
   /** Names the servers whose sessions a view lacks, if there are any. */
-  static void tellSilent(ObjectNode view, SessionSurvey survey) {
-    for (ServerId server : survey.silent()) {
+  static void tellSilent(ObjectNode view, List<ServerId> silent) {
+    for (ServerId server : silent) {
       view.withArray("missing")
           .addObject()
           .put("server", server.value())

@@ -1,19 +1,23 @@
 package io.sandrift.server.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * What each server has of volumes and in its store, asked of that server. A server that doesn't
@@ -25,6 +29,7 @@ public final class Shares {
   static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final String VOLUMES = "admin.volumes";
+  private static final String USE = "admin.use";
   private static final String STORE = "admin.store";
 
   private final ServerStatus status;
@@ -38,6 +43,11 @@ public final class Shares {
    */
   record Share(long allocatedBytes, int sessions, boolean isOnline, String missing) {}
 
+  enum Figure {
+    ALLOCATED_BYTES,
+    SESSIONS
+  }
+
   /** Answers the others from now on. */
   public Shares(ServerStatus status, ServedVolumes served, PeerQuestions peers) {
     this.status = Objects.requireNonNull(status);
@@ -45,6 +55,39 @@ public final class Shares {
     this.peers = Objects.requireNonNull(peers);
     peers.serve(VOLUMES, (from, question) -> volumes(question));
     peers.serve(STORE, (from, question) -> store());
+  }
+
+  /** Answers the others' {@link #ofAll} from now on. */
+  public void tellOfAll(Supplier<List<Volume>> volumes) {
+    peers.serve(
+        USE,
+        (from, question) -> {
+          ArrayNode pairs = JsonNodeFactory.instance.arrayNode();
+          Figure figure = Figure.valueOf(question.path("figure").asText());
+          for (Volume volume : volumes.get()) {
+            ServedVolumes.Served here = served.served(volume.id());
+            long value = figure == Figure.SESSIONS ? here.sessions() : here.allocatedBytes();
+            if (value > 0) {
+              pairs.add(volume.id().toString()).add(value);
+            }
+          }
+          return pairs;
+        });
+  }
+
+  /**
+   * One figure of all volumes, to sort by. Leaves out zeros, and servers that are silent or too old
+   * for the question.
+   */
+  Map<VolumeId, Long> ofAll(Figure figure) {
+    Map<VolumeId, Long> sums = new HashMap<>();
+    JsonNode question = JsonNodeFactory.instance.objectNode().put("figure", figure.name());
+    for (JsonNode pairs : Gathered.ask(status, peers, USE, question).views()) {
+      for (int i = 0; i < pairs.size(); i += 2) {
+        sums.merge(VolumeId.parse(pairs.path(i).asText()), pairs.path(i + 1).asLong(), Long::sum);
+      }
+    }
+    return sums;
   }
 
   /** Every member's share of one volume, by server. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
@@ -13,6 +14,8 @@ import io.sandrift.volume.redundancy.RedundancyWords;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** What the API's resources look like as JSON; the OpenAPI parts describe the same. */
 final class Views {
@@ -96,6 +99,15 @@ final class Views {
     return view;
   }
 
+  /** How many partitions each server leads. */
+  static ObjectNode primaries(Redundancy volume) {
+    Map<ServerId, Integer> counts = new TreeMap<>();
+    volume.partitions().forEach(each -> counts.merge(each.entry().primary(), 1, Integer::sum));
+    ObjectNode view = JSON.objectNode();
+    counts.forEach((server, count) -> view.put(server.value(), count));
+    return view;
+  }
+
   private static ObjectNode rebuild(Redundancy.Rebuild rebuild) {
     ObjectNode view =
         JSON.objectNode()
@@ -103,6 +115,10 @@ final class Views {
             .put("bytesPerSecond", rebuild.bytesPerSecond());
     rebuild.timeLeft().ifPresent(time -> view.put("secondsLeft", time.toSeconds()));
     return view.set("servers", names(rebuild.servers()));
+  }
+
+  static ArrayNode names(List<?> named, int most) {
+    return names(named.subList(0, Math.min(most, named.size())));
   }
 
   static ArrayNode names(Collection<?> named) {

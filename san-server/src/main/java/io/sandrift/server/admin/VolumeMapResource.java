@@ -11,6 +11,7 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.redundancy.Redundancy;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -47,7 +48,7 @@ public final class VolumeMapResource implements AdminResource {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
     PartitionMap map = find(volume, maps);
-    Redundancies.Survey survey = redundancies.survey();
+    Redundancies.Survey survey = redundancies.survey(List.of(volume));
     Map<ServerId, Shares.Share> held = shares.of(volume.id());
     exchange.answer(view(survey.of(volume, map), map, held));
   }

@@ -3,6 +3,7 @@ package io.sandrift.server.admin;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.listing.Slice;
 import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -102,23 +103,26 @@ public final class VolumesResource implements AdminResource {
 
   private void list(Exchange exchange) {
     coordination.require();
+    VolumeSelection selection =
+        ListRequest.checked(() -> new VolumeSelection(exchange, shares, redundancies));
     List<Volume> volumes = catalog.list();
     Function<Volume, Family> familyOf = families.ofAll(volumes);
-    Redundancies.Survey survey = redundancies.survey();
-    Map<VolumeId, Shares.Share> totals = shares.totals(volumes.stream().map(Volume::id).toList());
+    List<Volume> matching = selection.matching(volumes);
+    Slice<Volume> page = selection.page(matching, familyOf);
+    Redundancies.Survey survey = redundancies.survey(page.elements());
+    Map<VolumeId, Shares.Share> totals =
+        shares.totals(page.elements().stream().map(Volume::id).toList());
     exchange.answer(
-        exchange
-            .page()
-            .of(
-                "volumes",
-                volumes,
-                volume -> volume.name().value(),
-                volume ->
-                    view(
-                        volume,
-                        familyOf.apply(volume),
-                        survey,
-                        Objects.requireNonNull(totals.get(volume.id())))));
+        ListRequest.answer(
+            "volumes",
+            page,
+            matching.size(),
+            volume ->
+                view(
+                    volume,
+                    familyOf.apply(volume),
+                    survey,
+                    Objects.requireNonNull(totals.get(volume.id())))));
   }
 
   private void create(Exchange exchange) {
@@ -263,7 +267,7 @@ public final class VolumesResource implements AdminResource {
     return view(
         volume,
         families.of(volume),
-        redundancies.survey(),
+        redundancies.survey(List.of(volume)),
         Shares.total(shares.of(volume.id()).values()));
   }
 
@@ -278,6 +282,7 @@ public final class VolumesResource implements AdminResource {
             redundancy ->
                 view.put("online", here.online() && redundancy.isServed())
                     .put("dataBytes", Math.min(most, redundancy.dataBytes(total.allocatedBytes())))
+                    .<ObjectNode>set("servers", Views.primaries(redundancy))
                     .set("redundancy", Views.redundancy(redundancy, redundancies.rebuildAfter())));
     return Views.withFamily(view, volume, family);
   }

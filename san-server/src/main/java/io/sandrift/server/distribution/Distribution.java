@@ -104,6 +104,7 @@ public final class Distribution
   private final Balancer balancer;
   private final Draining draining;
   private final SessionDirectory directory;
+  private final SessionLists lists;
   private volatile boolean isLeaving;
 
   /**
@@ -164,6 +165,7 @@ public final class Distribution
             waiting,
             clock);
     this.directory = new SessionDirectory(surroundings, mesh);
+    this.lists = new SessionLists(surroundings::members, mesh);
     mesh.serve(Wire.RESERVE, Wire.Reservation.class, (from, asked) -> now(() -> reserve(asked)));
     mesh.serve(Wire.MOVING, Wire.Moving.class, (from, news) -> now(() -> moving(news)));
     mesh.serve(Wire.ARRIVED, Wire.Arrived.class, (from, news) -> now(() -> arrived(news)));
@@ -174,10 +176,7 @@ public final class Distribution
         Wire.Which.class,
         (from, which) -> now(() -> moves.logInAgain(which.session())));
     mesh.serve(Wire.END, Wire.End.class, (from, which) -> end(which));
-    mesh.serve(
-        Wire.SESSIONS,
-        Wire.Which.class,
-        (from, which) -> now(() -> new Wire.Sessions(own(which.session()))));
+    lists.serve(id -> now(() -> own(id)));
     mesh.serve(
         Wire.ASSIGNMENTS,
         Wire.Which.class,
@@ -557,6 +556,7 @@ public final class Distribution
           }
           @Nullable Assignment why = whereabouts.take(identity.id());
           served.add(new ServedSessions.Served(session, target, why));
+          lists.changed();
           Wire.Arrived news =
               new Wire.Arrived(
                   new Wire.Who(
@@ -576,6 +576,7 @@ public final class Distribution
     tasks.execute(
         () -> {
           if (served.remove(session)) {
+            lists.changed();
             whereabouts.left(session.identity().id(), surroundings.self());
           }
         });
@@ -595,7 +596,12 @@ public final class Distribution
 
   /** The same, with who doesn't answer. */
   public CompletableFuture<SessionSurvey> survey() {
-    return directory.survey("");
+    return lists.survey(SessionQuery.ALL);
+  }
+
+  /** Searches, pages and counts of them. */
+  public SessionLists lists() {
+    return lists;
   }
 
   /**

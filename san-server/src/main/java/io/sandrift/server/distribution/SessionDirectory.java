@@ -21,7 +21,7 @@ final class SessionDirectory {
     this.mesh = mesh;
   }
 
-  /** The sessions of one id; empty for all. */
+  /** The sessions of one id. */
   CompletableFuture<SessionSurvey> survey(String id) {
     List<ServerId> asked = surroundings.members();
     return mesh.askAll(

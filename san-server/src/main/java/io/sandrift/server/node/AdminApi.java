@@ -39,6 +39,7 @@ import io.sandrift.server.admin.ZooKeeperUsers;
 import io.sandrift.server.alert.AlertsResource;
 import io.sandrift.server.alert.VolumeFindings;
 import io.sandrift.server.capacity.CapacityResource;
+import io.sandrift.server.changes.ChangeStamps;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.measure.PrometheusPage;
 import io.sandrift.server.measure.RedundancyGauges;
@@ -50,7 +51,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.snapshot.Snapshots;
 import io.sandrift.server.trend.TrendsResource;
 import io.sandrift.volume.catalog.VolumeCatalog;
-import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -86,6 +87,8 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
         parts.add(new ZooKeeperLink(ground.zookeeper(), ground.ensemble().connectString(), clock));
     PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
     Shares shares = new Shares(status, volumes.hosting(), questions);
+    CatalogMirror mirror = volumes.mirror();
+    shares.tellOfAll(mirror::volumes);
     VolumeCatalog catalog = volumes.catalog();
     PartitionMaps maps = new PartitionMaps(ground.zookeeper());
     Repartitioner repartitioner = balance.repartitioner();
@@ -95,15 +98,15 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,
-            volumes.online(),
+            mirror::holders,
             distribution::isDraining,
             balance.view()::absentAndOlder,
             settings.get(ServerSettings.VOLUME_REPLICAS));
     Redundancies redundancies =
         new Redundancies(
             status,
+            mirror,
             volumes.online(),
-            volumes.online()::all,
             new OwnReports(
                 ground.self(),
                 volumes.online(),
@@ -134,8 +137,8 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     users.start();
     Snapshots snapshots = volumes.snapshots();
     snapshots.requireRoomBy(new SnapshotRoom(volumes.online(), shares)::require);
-    Lineages lineages = snapshots.lineages();
-    Families families = new Families(catalog, lineages::read, lineages::all);
+
+    Families families = new Families(catalog, mirror);
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, shares, link, redundancies),
@@ -159,7 +162,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
                 families,
                 parts.add(new SnapshotSizes(snapshots::usage)),
                 volumes.hosting(),
-                new Mounts(distribution::survey),
+                new Mounts(distribution.lists()),
                 link),
             new SchedulesResource(catalog, volumes.schedules(), link, clock),
             new SessionsResource(distribution, moves, catalog, status),
@@ -172,7 +175,10 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             new ServersResource(distribution, status, removal, gone, redundancies),
             new RepartitionResource(repartitioner, catalog),
             new LoadResource(load, load::trend, load::nodeReports),
-            parts.add(new EventsResource(() -> LoadResource.view(load.get(), false))),
+            parts.add(
+                new EventsResource(
+                    () -> LoadResource.view(load.get(), false),
+                    new ChangeStamps(ground.zookeeper(), distribution.lists()::stamp)::now)),
             new DashboardResource(),
             new MetricsResource(
                 new PrometheusPage(

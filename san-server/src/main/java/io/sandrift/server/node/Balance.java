@@ -60,6 +60,7 @@ record Balance(
                 load::isDraining,
                 load::slowdown,
                 clock));
+    repartitioner.findMapsIn(volumes.mirror());
     volumes.replication().paceBy(repartitioner.joinPace());
 
     Reconciler reconciler =

@@ -11,6 +11,8 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Carriers;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -83,6 +85,7 @@ public final class Repartitioner implements AutoCloseable {
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
+  private volatile Optional<CatalogMirror> mirror = Optional.empty();
   private final PlanRecords records;
   private final InstantSource clock;
   private final RepartitionAgent agent;
@@ -242,6 +245,11 @@ public final class Repartitioner implements AutoCloseable {
     return records.list();
   }
 
+  /** Has the maps of a plan looked up in the mirror, instead of with a request for each. */
+  public void findMapsIn(CatalogMirror copy) {
+    mirror = Optional.of(copy);
+  }
+
   public Optional<Progress> progress(long id) {
     return records.find(id).map(this::progressOf);
   }
@@ -265,17 +273,23 @@ public final class Repartitioner implements AutoCloseable {
   }
 
   private List<Move> moves(Plan plan, BiPredicate<Move, PartitionEntry> counts) {
+    mirror.ifPresent(CatalogMirror::catchUp);
     Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
     List<Move> made = new ArrayList<>();
     for (Move move : plan.moves()) {
-      Optional<PartitionMap> map =
-          known.computeIfAbsent(move.volumeId(), id -> maps.find(move.volume(), id));
+      Optional<PartitionMap> map = known.computeIfAbsent(move.volumeId(), id -> mapOf(move));
       if (map.isPresent() && counts.test(move, map.get().entry(move.partition()))) {
 
         made.add(move);
       }
     }
     return made;
+  }
+
+  private Optional<PartitionMap> mapOf(Move move) {
+    return mirror
+        .map(copy -> copy.map(move.volumeId()).map(PackedMap::unpack))
+        .orElseGet(() -> maps.find(move.volume(), move.volumeId()));
   }
 
   /** Breaks off what is under way, and begins nothing more until the plan is resumed. */

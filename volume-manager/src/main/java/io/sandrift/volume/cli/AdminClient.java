@@ -36,7 +36,7 @@ final class AdminClient {
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
   /** Elements of a long list that are asked for at once; the most that a server gives. */
-  private static final int PART = 5000;
+  static final int PART = 5000;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 

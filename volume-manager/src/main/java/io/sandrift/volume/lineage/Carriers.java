@@ -33,8 +33,13 @@ public final class Carriers {
         .toList();
   }
 
+  /** The volume of a lineage that gives the carrier its name. */
+  public static Volume oldest(List<Volume> members) {
+    return Collections.min(members, OLDEST_FIRST);
+  }
+
   private static Volume carrier(List<Volume> members) {
-    Volume oldest = Collections.min(members, OLDEST_FIRST);
+    Volume oldest = oldest(members);
     LiveProperties live =
         members.stream().map(Volume::live).reduce(oldest.live(), Carriers::raised);
     return new Volume(

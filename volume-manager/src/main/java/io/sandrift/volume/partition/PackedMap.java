@@ -44,16 +44,16 @@ public final class PackedMap {
     isMigrated = stored.isById();
     Map<PartitionEntry, Integer> distinct = new LinkedHashMap<>();
     entryIndexes = new char[map.size()];
-    int[] uses = new int[map.size()];
+
     for (int partition = 0; partition < map.size(); partition++) {
       entryIndexes[partition] = indexIn(distinct, map.entry(partition));
-      uses[entryIndexes[partition]]++;
     }
     Map<ServerId, Integer> named = new LinkedHashMap<>();
     lists = pack(distinct.keySet(), named);
     servers = named.keySet().stream().map(shared).toList();
     epochs = new long[distinct.size()];
     replicaCounts = new char[servers.size()];
+    int[] uses = uses();
     distinct.forEach(
         (entry, index) -> {
           epochs[index] = entry.epoch();
@@ -122,6 +122,20 @@ public final class PackedMap {
       entries.add(new PartitionEntry(epoch, nextList(packed), nextList(packed)));
     }
     return entries;
+  }
+
+  /** How many partitions have each of the {@link #distinctEntries}. */
+  public int[] uses() {
+    int[] uses = new int[epochs.length];
+    for (char index : entryIndexes) {
+      uses[index]++;
+    }
+    return uses;
+  }
+
+  /** How many partitions there are. */
+  public int size() {
+    return entryIndexes.length;
   }
 
   private List<ServerId> nextList(CharBuffer packed) {

@@ -30,7 +30,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
    */
   public boolean canBeLed() {
     return isLed()
-        || !having(CopyState.IN_SYNC).isEmpty()
+        || copies() > 0
         || (!having(CopyState.UNSURE).isEmpty() && absentMembers().isEmpty());
   }
 
@@ -69,7 +69,15 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
 
   /** How many are in sync, and answer. */
   int copies() {
-    return having(CopyState.IN_SYNC).size();
+    return count(CopyState.IN_SYNC);
+  }
+
+  int count(CopyState state) {
+    int count = 0;
+    for (ServerId server : entry.replicas()) {
+      count += at(server) == state ? 1 : 0;
+    }
+    return count;
   }
 
   /** The members of the set that don't answer, or have failed. */

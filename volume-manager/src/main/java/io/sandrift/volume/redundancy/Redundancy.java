@@ -3,6 +3,8 @@ package io.sandrift.volume.redundancy;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.Comparator;
@@ -15,10 +17,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** How safe one volume's data are at one moment. A volume is as safe as its weakest partition. */
+/**
+ * How safe one volume's data are at one moment. A volume is as safe as its weakest partition.
+ * Immutable, and small enough to be kept for every volume.
+ */
 public final class Redundancy {
 
   /** The worst first. */
@@ -76,10 +83,17 @@ public final class Redundancy {
   private final Volume volume;
   private final Map<ServerId, Report> reports;
   private final Map<ServerId, String> zones;
-  private final List<PartitionCopies> partitions;
+  private final PackedMap map;
+  private final boolean isClosed;
 
-  /** Those with fewer copies than they should have. */
-  private final List<PartitionCopies> lacking;
+  /** Whether some server reports on single partitions. If none does, equal entries fare alike. */
+  private final boolean hasDetails;
+
+  private final List<ServerId> away;
+  private final long sharingAZone;
+
+  /** How many copies of partitions take space at the servers that answer. */
+  private final long held;
 
   private final int copies;
   private final State state;
@@ -90,30 +104,91 @@ public final class Redundancy {
    */
   public Redundancy(
       Volume volume, PartitionMap map, Map<ServerId, Report> reports, Map<ServerId, String> zones) {
-    this.volume = volume;
-    this.reports = reports;
-    this.zones = zones;
-    this.partitions =
-        IntStream.range(0, map.size())
-            .mapToObj(number -> new PartitionCopies(number, map.entry(number), reports))
-            .toList();
-    this.lacking = partitions.stream().filter(each -> each.copies() < wanted()).toList();
-    this.copies = partitions.stream().mapToInt(PartitionCopies::copies).min().orElseThrow();
-    this.state = judge();
+    this(volume, PackedMap.of(map), reports, zones, false);
   }
 
-  private State judge() {
-    if (!unreachable().isEmpty()) {
+  /**
+   * @param isClosed whether it is unused, so that no copy takes over before the next login
+   */
+  Redundancy(
+      Volume volume,
+      PackedMap map,
+      Map<ServerId, Report> reports,
+      Map<ServerId, String> zones,
+      boolean isClosed) {
+    this.volume = volume;
+    this.map = map;
+    this.reports = reports;
+    this.zones = zones;
+    this.isClosed = isClosed;
+    this.hasDetails = reports.values().stream().anyMatch(report -> !report.replicas().isEmpty());
+    this.away =
+        List.copyOf(map.servers().stream().filter(server -> !reports.containsKey(server)).toList());
+    List<PartitionCopies> cases = cases();
+    this.sharingAZone = zones.isEmpty() ? 0 : sum(cases, each -> sharesAZone(each) ? 1 : 0);
+    this.held = sum(cases, each -> Math.max(1, each.copies() + each.count(CopyState.STALE)));
+    this.copies = cases.stream().mapToInt(PartitionCopies::copies).min().orElseThrow();
+    this.state = judge(cases);
+  }
+
+  /** Whether it was worked out from the same facts. */
+  boolean isFrom(
+      Volume volume,
+      PackedMap map,
+      Map<ServerId, Report> reports,
+      Map<ServerId, String> zones,
+      boolean isClosed) {
+    return this.map == map
+        && this.isClosed == isClosed
+        && this.volume.equals(volume)
+        && this.reports.equals(reports)
+        && this.zones.equals(zones);
+  }
+
+  /** One for each group of partitions that fare alike. Their numbers aren't the partitions'. */
+  private List<PartitionCopies> cases() {
+    return hasDetails ? partitions() : numbered(map.distinctEntries());
+  }
+
+  /** Over all partitions. */
+  private long sum(List<PartitionCopies> cases, ToLongFunction<PartitionCopies> value) {
+    int[] uses = map.uses();
+    long sum = 0;
+    for (PartitionCopies each : cases) {
+      sum += value.applyAsLong(each) * (hasDetails ? 1 : uses[each.number()]);
+    }
+    return sum;
+  }
+
+  private List<PartitionCopies> numbered(List<PartitionEntry> entries) {
+    return IntStream.range(0, entries.size())
+        .mapToObj(number -> new PartitionCopies(number, entries.get(number), reports))
+        .toList();
+  }
+
+  private List<PartitionCopies> lackingAmong(Supplier<List<PartitionCopies>> partitions) {
+    return copies >= wanted()
+        ? List.of()
+        : partitions.get().stream().filter(each -> each.copies() < wanted()).toList();
+  }
+
+  private State judge(List<PartitionCopies> cases) {
+    List<PartitionCopies> lacking = lackingAmong(() -> cases);
+    if (!lacking.stream().allMatch(PartitionCopies::canBeLed)) {
       return State.UNREACHABLE;
     }
-    if (!partitions.stream().allMatch(each -> each.isLed() || each.isChangingHands(wanted()))) {
+    boolean needsPrimaries = hasDetails || !isClosed;
+    if (needsPrimaries
+        && !cases.stream().allMatch(each -> each.isLed() || each.isChangingHands(wanted()))) {
       return State.FAILING_OVER;
     }
     if (copies < volume.live().minInSync()) {
       return State.WRITES_WAITING;
     }
     if (!lacking.isEmpty()) {
-      return rebuild().isPresent() ? State.REBUILDING : State.DEGRADED;
+      return servers(lacking, PartitionCopies::joining).isEmpty()
+          ? State.DEGRADED
+          : State.REBUILDING;
     }
     return wanted() == 1 ? State.SINGLE_COPY : State.WHOLE;
   }
@@ -147,46 +222,52 @@ public final class Redundancy {
   }
 
   public List<PartitionCopies> partitions() {
-    return partitions;
+    return numbered(map.unpack().entries());
+  }
+
+  /** Whether a server has, or is to have, a copy of some partition. */
+  public boolean isAt(ServerId server) {
+    return map.replicasAt(server) > 0;
   }
 
   /** The partitions with fewer copies than they should have. */
   public List<PartitionCopies> lacking() {
-    return lacking;
+    return lackingAmong(this::partitions);
   }
 
   /** The partitions that nobody can lead. */
   public List<PartitionCopies> unreachable() {
-    return lacking.stream().filter(each -> !each.canBeLed()).toList();
+    return lacking().stream().filter(each -> !each.canBeLed()).toList();
   }
 
   /** How many partitions have a replica that is yet to be dropped. */
   public long surplus() {
-    return partitions.stream().filter(each -> each.entry().replicas().size() > wanted()).count();
+    return sum(cases(), each -> each.entry().replicas().size() > wanted() ? 1 : 0);
   }
 
   /** How many partitions have two copies in one zone, surplus ones aside. */
   public long sharingAZone() {
-    return partitions.stream()
-        .map(
-            each ->
-                each.entry().replicas().stream()
-                    .limit(wanted())
-                    .map(zones::get)
-                    .filter(Objects::nonNull)
-                    .toList())
-        .filter(used -> Set.copyOf(used).size() < used.size())
-        .count();
+    return sharingAZone;
+  }
+
+  private boolean sharesAZone(PartitionCopies partition) {
+    List<String> used =
+        partition.entry().replicas().stream()
+            .limit(wanted())
+            .map(zones::get)
+            .filter(Objects::nonNull)
+            .toList();
+    return Set.copyOf(used).size() < used.size();
   }
 
   /** The servers that should have a copy, and don't answer. */
   public Set<ServerId> away() {
-    return servers(partitions, each -> each.having(CopyState.AWAY));
+    return new TreeSet<>(away);
   }
 
   /** The servers that should have a copy, and answer that they can't serve it. */
   Set<ServerId> failed() {
-    return servers(partitions, each -> each.having(CopyState.FAILED));
+    return servers(cases(), each -> each.having(CopyState.FAILED));
   }
 
   /** Null of a server that is well, or doesn't answer. */
@@ -206,14 +287,14 @@ public final class Redundancy {
 
   /** Empty unless missing copies are being made. */
   public Optional<Rebuild> rebuild() {
-    Set<ServerId> joining = servers(lacking, PartitionCopies::joining);
+    Set<ServerId> joining = servers(lackingAmong(this::cases), PartitionCopies::joining);
     if (joining.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         new Rebuild(
             joining,
-            lacking.stream().mapToLong(each -> each.bytesToCopy(wanted())).sum(),
+            sum(cases(), each -> each.copies() < wanted() ? each.bytesToCopy(wanted()) : 0),
             reports.values().stream().mapToLong(Report::bytesPerSecond).sum()));
   }
 
@@ -225,13 +306,16 @@ public final class Redundancy {
   /** The servers whose loss would mean that. */
   Set<ServerId> whoseLossMeans(Loss loss) {
     return servers(
-        partitions,
+        cases(),
         each -> lossOfOneOf(each.copies()) == loss ? each.having(CopyState.IN_SYNC) : List.of());
   }
 
   /** What the loss of this server would mean, even if it is too busy to answer just now. */
   public Loss lossOf(ServerId server) {
-    return partitions.stream()
+    if (!isAt(server) || nextLoss() == Loss.TOLERATED) {
+      return Loss.TOLERATED;
+    }
+    return cases().stream()
         .filter(each -> each.entry().inSync().contains(server))
         .map(each -> lossOfOneOf(each.copies() + (each.at(server) == CopyState.IN_SYNC ? 0 : 1)))
         .min(Comparator.naturalOrder())
@@ -244,11 +328,7 @@ public final class Redundancy {
    * @param allocatedBytes what the servers that answer have of it
    */
   public long dataBytes(long allocatedBytes) {
-    long held =
-        partitions.stream()
-            .mapToLong(each -> Math.max(1, each.copies() + each.having(CopyState.STALE).size()))
-            .sum();
-    return allocatedBytes * partitions.size() / held;
+    return allocatedBytes * map.size() / held;
   }
 
   /** The names of those of the volumes that are so. */

@@ -1,5 +1,9 @@
 package io.sandrift.volume.redundancy;
 
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,22 @@ public record Report(
 
   public Report(Map<Integer, Replica> replicas, long partitionBytes, long bytesPerSecond) {
     this(replicas, partitionBytes, bytesPerSecond, null);
+  }
+
+  /** The same without the replicas whose absence doesn't change the volume's state. */
+  public Report abridged(PartitionMap map, ServerId server) {
+    Map<Integer, Replica> telling = new HashMap<>();
+    replicas.forEach(
+        (partition, replica) -> {
+          PartitionEntry entry = map.entry(partition);
+          boolean isDoubtful = replica.unsure() || replica.lastInSync() == 0;
+          if (replica.leading() != entry.primary().equals(server)
+              || replica.bytesToCopy() > 0
+              || (isDoubtful && entry.inSync().contains(server))) {
+            telling.put(partition, replica);
+          }
+        });
+    return new Report(telling, partitionBytes, bytesPerSecond, fault);
   }
 
   /** The same, of a server with that fault. */

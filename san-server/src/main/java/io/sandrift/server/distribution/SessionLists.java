@@ -1,0 +1,171 @@
+package io.sandrift.server.distribution;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.listing.Order;
+import io.sandrift.server.listing.Slice;
+import io.sandrift.server.peer.Mesh;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the sessions of all servers. Each server searches and sorts its own, and sends no more than
+ * the page can need. Safe for all threads.
+ */
+public final class SessionLists {
+  /** Sessions in one answer; a call carries 4 MiB. */
+  static final int PER_ANSWER = 2000;
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Duration STAMP_LIMIT = Duration.ofMillis(500);
+
+  /** An id that no session has. */
+  private static final String NOBODY = "-";
+
+  /** Extends {@link Wire.Which}. An older server ignores the query, and sends all sessions. */
+  record Question(String session, int most, @Nullable SessionQuery query, String after) {}
+
+  /**
+   * Extends {@link Wire.Sessions}.
+   *
+   * @param next see {@link Slice}; null if no query was applied
+   * @param changes how many sessions have begun and ended at that server
+   */
+  record Answer(List<SessionInfo> sessions, @Nullable String next, int total, long changes) {}
+
+  private final Supplier<List<ServerId>> members;
+  private final Mesh mesh;
+  private final AtomicLong changes = new AtomicLong();
+
+  SessionLists(Supplier<List<ServerId>> members, Mesh mesh) {
+    this.members = members;
+    this.mesh = mesh;
+  }
+
+  /**
+   * Answers the other servers from now on.
+   *
+   * @param own this server's sessions of an id, or all for the empty one
+   */
+  void serve(Function<String, CompletableFuture<List<SessionInfo>>> own) {
+    mesh.serve(
+        Wire.SESSIONS,
+        Question.class,
+        (from, question) ->
+            own.apply(question.session()).thenApply(sessions -> answer(question, sessions)));
+  }
+
+  /** A session has begun or ended here. */
+  void changed() {
+    changes.incrementAndGet();
+  }
+
+  /**
+   * One page; see {@link Order#slice}. With a cursor it costs as much as the first page, whereas
+   * the sessions that an offset skips are fetched too.
+   *
+   * @throws IllegalArgumentException if the query's sort or the cursor is invalid
+   */
+  public CompletableFuture<SessionPage> page(
+      SessionQuery query, String after, int offset, int limit) {
+    Order<SessionInfo> order = query.order();
+    order.check(after);
+    // One more shows whether there is a next page.
+    int needed = (int) Math.min(Integer.MAX_VALUE, 1L + offset + limit);
+    List<ServerId> asked = members.get();
+    Map<ServerId, Answer> answers = new ConcurrentHashMap<>();
+    CompletableFuture<?>[] calls =
+        asked.stream()
+            .map(
+                server ->
+                    fetch(server, query, after, needed)
+                        .thenAccept(answer -> answers.put(server, answer))
+                        .exceptionally(silent -> null))
+            .toArray(CompletableFuture[]::new);
+    return CompletableFuture.allOf(calls)
+        .thenApply(
+            done -> {
+              List<SessionInfo> sessions = new ArrayList<>();
+              Map<ServerId, Integer> counts = new HashMap<>();
+              answers.forEach(
+                  (server, answer) -> {
+                    sessions.addAll(answer.sessions());
+                    counts.put(server, answer.total());
+                  });
+              return new SessionPage(
+                  order.slice(sessions, after, offset, limit),
+                  counts,
+                  asked.stream().filter(server -> !counts.containsKey(server)).toList());
+            });
+  }
+
+  /** All that match, by server and volume. */
+  public CompletableFuture<SessionSurvey> survey(SessionQuery query) {
+    Comparator<SessionInfo> order =
+        Comparator.comparing(SessionInfo::server).thenComparing(SessionInfo::volume);
+    return page(query, "", 0, Integer.MAX_VALUE)
+        .thenApply(
+            page ->
+                new SessionSurvey(
+                    page.slice().elements().stream().sorted(order).toList(), page.silent()));
+  }
+
+  /** How many sessions each server has that answers. */
+  public CompletableFuture<Map<ServerId, Integer>> counts() {
+    return page(SessionQuery.ALL, "", 0, 0).thenApply(SessionPage::counts);
+  }
+
+  /** A number that changes when a session begins or ends anywhere. Looks at no session. */
+  public CompletableFuture<Long> stamp() {
+    return mesh.askAll(
+            members.get(), Wire.SESSIONS, new Wire.Which(NOBODY, 0), Answer.class, STAMP_LIMIT)
+        .thenApply(answers -> answers.values().stream().mapToLong(Answer::changes).sum());
+  }
+
+  private CompletableFuture<Answer> fetch(
+      ServerId server, SessionQuery query, String after, int most) {
+    Question question = new Question("", Math.min(most, PER_ANSWER), query, after);
+    return mesh.ask(server, Wire.SESSIONS, question, Answer.class, ANSWER_LIMIT)
+        .thenCompose(
+            first -> {
+              String next = first.next();
+              if (next == null) {
+                return CompletableFuture.completedFuture(
+                    answer(new Question("", most, query, after), first.sessions()));
+              }
+              return next.isEmpty() || most <= PER_ANSWER
+                  ? CompletableFuture.completedFuture(first)
+                  : fetch(server, query, next, most - PER_ANSWER)
+                      .thenApply(rest -> joined(first, rest));
+            });
+  }
+
+  /** A session whose counters have grown between the two answers may be in both. */
+  private static Answer joined(Answer first, Answer rest) {
+    Map<String, SessionInfo> byId = new LinkedHashMap<>();
+    Stream.concat(first.sessions().stream(), rest.sessions().stream())
+        .forEach(each -> byId.put(each.id(), each));
+    return new Answer(List.copyOf(byId.values()), rest.next(), rest.total(), rest.changes());
+  }
+
+  private Answer answer(Question question, List<SessionInfo> sessions) {
+    SessionQuery query = question.query();
+    if (query == null) {
+      return new Answer(sessions, null, sessions.size(), changes.get());
+    }
+    List<SessionInfo> matching = query.matching(sessions);
+    Slice<SessionInfo> slice = query.order().slice(matching, question.after(), 0, question.most());
+    return new Answer(slice.elements(), slice.next(), matching.size(), changes.get());
+  }
+}

@@ -1,0 +1,100 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Search and pages, for the commands that print long lists. */
+final class ListOptions {
+  private static final int USUAL_PAGE = 100;
+
+  @Option(names = "--reverse", description = "Reverse the order.")
+  private boolean isReversed;
+
+  @Option(
+      names = "--search",
+      paramLabel = "WORDS",
+      description = "Only those in which all these words occur, in any case.")
+  private String search = "";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Show at most N, 1 to 5000. Default: all, or 100 with --page.")
+  private @Nullable Integer limit;
+
+  @Option(names = "--page", paramLabel = "N", description = "Show this page, counted from 1.")
+  private @Nullable Integer page;
+
+  /**
+   * Fetches the page, or the whole list.
+   *
+   * @param filters further parameters; empty ones aren't sent, since an older server refuses those
+   *     it doesn't know
+   */
+  JsonNode fetch(
+      AdminClient client, String path, String field, String sort, Map<String, String> filters) {
+    Map<String, String> parameters = new TreeMap<>(filters);
+    parameters.put("search", search);
+    parameters.put(
+        "sort", (isReversed != sort.startsWith("-") ? "-" : "") + sort.replaceFirst("^-", ""));
+    if (isPaged()) {
+      if (size() < 1 || size() > AdminClient.PART || number() < 1) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--limit must be 1 to " + AdminClient.PART + ", and --page 1 or more");
+      }
+      parameters.put("limit", Integer.toString(size()));
+      parameters.put("offset", offset() == 0 ? "" : Long.toString(offset()));
+    }
+    parameters.values().removeIf(String::isEmpty);
+    StringJoiner request = new StringJoiner("&", path + "?", "").setEmptyValue(path);
+    parameters.forEach(
+        (name, value) ->
+            request.add(name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+    return isPaged() ? client.get(request.toString()) : client.list(request.toString(), field);
+  }
+
+  boolean isSearch() {
+    return !search.isBlank();
+  }
+
+  /** Says beneath a table which part of the list it shows, unless that is all. */
+  void tellPosition(JsonNode answer, String field, AdminMixin shared) {
+    int shown = answer.path(field).size();
+    int total = answer.path("total").asInt();
+    if (shared.format() != OutputFormat.table || !isPaged() || shown >= total) {
+      return;
+    }
+    String more = answer.has("next") ? "; --page " + (number() + 1) + " shows more" : "";
+    shared
+        .err()
+        .println(
+            shown == 0
+                ? "There is no page %d; the last is %d."
+                    .formatted(number(), (total - 1) / size() + 1)
+                : "%d to %d of %d %s%s."
+                    .formatted(offset() + 1, offset() + shown, total, field, more));
+    shared.err().flush();
+  }
+
+  private boolean isPaged() {
+    return limit != null || page != null;
+  }
+
+  private int size() {
+    return limit == null ? USUAL_PAGE : limit;
+  }
+
+  private int number() {
+    return page == null ? 1 : page;
+  }
+
+  private long offset() {
+    return (number() - 1L) * size();
+  }
+}

@@ -1,0 +1,78 @@
+package io.sandrift.volume.redundancy;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PackedMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Works out volumes' redundancy, and keeps each result for as long as its facts hold. So a look at
+ * all volumes goes through the partitions of only those that have changed. Safe for all threads.
+ */
+public final class Assessments {
+  /** What holds for all volumes: who answers, with nothing to report, and the zones. */
+  private record Servers(Map<ServerId, Report> quiet, Map<ServerId, String> zones) {}
+
+  private volatile Map<VolumeId, Redundancy> known = Map.of();
+
+  /** Kept while it is equal, so that results share it and compare it by identity. */
+  private Servers servers = new Servers(Map.of(), Map.of());
+
+  /**
+   * @param answers of the servers that answer: their reports by lineage
+   * @param zones of the servers whose zone is known
+   */
+  public synchronized Round round(
+      Map<ServerId, Map<String, Report>> answers, Map<ServerId, String> zones) {
+    Servers now =
+        new Servers(
+            answers.keySet().stream()
+                .collect(Collectors.toMap(server -> server, server -> Report.NOTHING)),
+            zones);
+    if (!now.equals(servers)) {
+      servers = now;
+    }
+    return new Round(servers, answers);
+  }
+
+  /** Keeps the results of a look at all volumes, in place of the last. */
+  public void keep(List<Redundancy> results) {
+    Map<VolumeId, Redundancy> byVolume = new HashMap<>(2 * results.size());
+    results.forEach(each -> byVolume.put(each.volume().id(), each));
+    known = byVolume;
+  }
+
+  /** The assessments by one round of answers. */
+  public final class Round {
+    private final Servers common;
+    private final Map<VolumeId, Map<ServerId, Report>> reported = new HashMap<>();
+
+    private Round(Servers common, Map<ServerId, Map<String, Report>> answers) {
+      this.common = common;
+      answers.forEach(
+          (server, reports) ->
+              reports.forEach(
+                  (lineage, report) ->
+                      reported
+                          .computeIfAbsent(
+                              VolumeId.parse(lineage), first -> new HashMap<>(common.quiet()))
+                          .put(server, report)));
+    }
+
+    /**
+     * @param isClosed whether it is unused, so that no copy takes over before the next login
+     */
+    public Redundancy of(Volume volume, PackedMap map, boolean isClosed) {
+      Map<ServerId, Report> reports = reported.getOrDefault(volume.lineage(), common.quiet());
+      Redundancy result = known.get(volume.id());
+      if (result == null || !result.isFrom(volume, map, reports, common.zones(), isClosed)) {
+        result = new Redundancy(volume, map, reports, common.zones(), isClosed);
+      }
+      return result;
+    }
+  }
+}
