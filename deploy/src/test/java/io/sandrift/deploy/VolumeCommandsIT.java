@@ -120,6 +120,19 @@ class VolumeCommandsIT {
   }
 
   @Test
+  @Tag("S11")
+  void aPageOfASearchSaysWhereItIs() {
+    for (String name : List.of("db1", "db2", "db3", "db4", "web")) {
+      volume("create", name, "--size", "1MiB");
+    }
+
+    Outcome outcome = volume("list", "--search", "DB", "--reverse", "--limit", "1", "--page", "2");
+
+    assertThat(outcome.out().lines().skip(1)).singleElement().asString().startsWith("db3 ");
+    assertThat(outcome.err()).contains("2 to 2 of 4 volumes; --page 3 shows more");
+  }
+
+  @Test
   void volumesAreListedAsJson() throws Exception {
     volume("create", "a", "--size", "1MiB");
     JsonNode list = new ObjectMapper().readTree(volume("list", "-o", "json").out());

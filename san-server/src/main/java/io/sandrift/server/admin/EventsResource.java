@@ -3,6 +3,7 @@ package io.sandrift.server.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +124,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     now.forEach((subject, stamp) -> view.put(subject, stamp.toString()));
     String text = view.toString();
-    for (EventStream stream : sent.keySet()) {
+    for (EventStream stream : List.copyOf(sent.keySet())) {
       if (!text.equals(sent.replace(stream, text))) {
         stream.send("changes", text);
       }

@@ -1,0 +1,160 @@
+package io.sandrift.server.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.peer.PeerCalls;
+import io.sandrift.server.peer.PeerException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Servers a and b have sessions, in turn; c is silent. */
+@Tag("S11")
+class SessionListsTest {
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+  private static final ServerId C = new ServerId("c");
+  private static final int SESSIONS = 2 * SessionLists.PER_ANSWER + 100;
+
+  private final Map<ServerId, PeerCalls.Handler> handlers = new HashMap<>();
+  private final List<Integer> answerSizes = new ArrayList<>();
+  private SessionLists lists;
+
+  @BeforeEach
+  void start() {
+    for (ServerId server : List.of(B, A)) {
+      lists = new SessionLists(() -> List.of(A, B, C), mesh(server));
+      List<SessionInfo> own = sessionsAt(server);
+      lists.serve(id -> CompletableFuture.completedFuture(own));
+    }
+  }
+
+  @Test
+  void eachServerSendsOnlyWhatThePageCanNeed() {
+    SessionPage page = lists.page(query("", "-since"), "", 1, 2).join();
+
+    assertThat(ids(page)).containsExactly("s4098", "s4097");
+    assertThat(page.total()).isEqualTo(SESSIONS);
+    assertThat(page.silent()).containsExactly(C);
+    assertThat(answerSizes).containsExactly(4, 4);
+  }
+
+  @Test
+  void moreThanFitIntoOneAnswerAreFetchedInSeveral() {
+    assertThat(lists.survey(SessionQuery.ALL).join().sessions()).hasSize(SESSIONS);
+    assertThat(answerSizes).allMatch(size -> size <= SessionLists.PER_ANSWER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "-id", "client", "-server", "since", "-commands"})
+  void cursorsLeadThroughAllOnce(String sort) {
+    SessionQuery query = query("S10", sort);
+    List<String> seen = new ArrayList<>();
+    String after = "";
+    do {
+      SessionPage page = lists.page(query, after, 0, 25).join();
+      seen.addAll(ids(page));
+      after = page.slice().next();
+    } while (!after.isEmpty());
+
+    assertThat(seen).hasSize(100).isEqualTo(ids(lists.page(query, "", 0, 100).join()));
+  }
+
+  @Test
+  void theAnswerOfAnOlderServerIsSearchedHere() {
+    mesh(B)
+        .serve(
+            Wire.SESSIONS,
+            Wire.Which.class,
+            (from, which) -> CompletableFuture.completedFuture(new Wire.Sessions(sessionsAt(B))));
+
+    SessionPage page = lists.page(query("s007", "-id"), "", 0, 2).join();
+
+    assertThat(ids(page)).containsExactly("s0079", "s0078");
+    assertThat(page.counts()).isEqualTo(Map.of(A, 5, B, 5));
+  }
+
+  @Test
+  void anOlderServerIsToldOfAll() {
+    Wire.Sessions answer =
+        mesh(B)
+            .ask(
+                A,
+                Wire.SESSIONS,
+                new Wire.Which("", Integer.MAX_VALUE),
+                Wire.Sessions.class,
+                Duration.ZERO)
+            .join();
+
+    assertThat(answer.sessions()).isEqualTo(sessionsAt(A));
+  }
+
+  private static SessionQuery query(String search, String sort) {
+    return new SessionQuery("", "", "", search, sort);
+  }
+
+  private static List<String> ids(SessionPage page) {
+    return page.slice().elements().stream().map(SessionInfo::id).toList();
+  }
+
+  private static List<SessionInfo> sessionsAt(ServerId server) {
+    return IntStream.range(0, SESSIONS)
+        .filter(i -> i % 2 == (server.equals(A) ? 0 : 1))
+        .mapToObj(
+            i ->
+                new SessionInfo(
+                    "s%04d".formatted(i),
+                    "host," + i % 7,
+                    "",
+                    "",
+                    "",
+                    "db",
+                    "",
+                    server.value(),
+                    i,
+                    i % 3,
+                    0,
+                    0,
+                    null,
+                    null,
+                    null))
+        .toList();
+  }
+
+  private Mesh mesh(ServerId self) {
+    PeerCalls calls =
+        new PeerCalls() {
+          @Override
+          public CompletableFuture<byte[]> call(
+              ServerId server, String topic, byte[] request, Duration deadline) {
+            if (server.equals(C)) {
+              return CompletableFuture.failedFuture(
+                  new PeerException(PeerException.Reason.NO_ANSWER, ""));
+            }
+            return handlers
+                .get(server)
+                .handle(self, request)
+                .whenComplete(
+                    (answer, failure) ->
+                        answerSizes.add(Mesh.read(answer, Wire.Sessions.class).sessions().size()));
+          }
+
+          @Override
+          public void serve(String topic, PeerCalls.Handler handler) {
+            handlers.put(self, handler);
+          }
+        };
+    return new Mesh(calls, Runnable::run);
+  }
+}

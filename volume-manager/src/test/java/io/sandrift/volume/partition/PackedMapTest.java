@@ -1,0 +1,47 @@
+package io.sandrift.volume.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.FixedProperties;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("S11")
+class PackedMapTest {
+  @ParameterizedTest
+  @ValueSource(ints = {3, 300})
+  void theLargestMapUnpacksAsItWas(int serverCount) {
+    Random random = new Random(serverCount);
+    List<PartitionEntry> entries = new ArrayList<>();
+    while (entries.size() < FixedProperties.MAX_PARTITIONS) {
+      List<ServerId> replicas =
+          random
+              .ints(3, 0, serverCount)
+              .distinct()
+              .mapToObj(number -> new ServerId("s" + number))
+              .toList();
+      entries.add(
+          new PartitionEntry(
+              Long.MAX_VALUE - random.nextInt(2),
+              replicas,
+              replicas.subList(random.nextInt(replicas.size()), replicas.size())));
+    }
+    PartitionMap map = new PartitionMap(VolumeId.random(), 7, entries);
+
+    PackedMap packed = PackedMap.of(map);
+
+    assertThat(packed.unpack()).isEqualTo(map);
+    assertThat(packed.servers())
+        .containsExactlyInAnyOrderElementsOf(map.servers())
+        .allMatch(
+            server ->
+                packed.replicasAt(server)
+                    == entries.stream().filter(entry -> entry.replicas().contains(server)).count());
+  }
+}
