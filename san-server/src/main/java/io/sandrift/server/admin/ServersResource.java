@@ -65,6 +65,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void drain(Exchange exchange, boolean drains) {
+    int mostNames = ListRequest.mostNames(exchange);
     ServerId server = drains ? member(exchange).id() : known(exchange);
     try {
       if (drains) {
@@ -75,7 +76,7 @@ public final class ServersResource implements AdminResource {
     } catch (DistributionException e) {
       throw new Problem(503, String.valueOf(e.getMessage()));
     }
-    ObjectNode view = view(server, Integer.MAX_VALUE);
+    ObjectNode view = view(server, mostNames);
     if (drains) {
       exchange.accepted(DrainOperations.id(server), view);
     } else {
@@ -84,10 +85,11 @@ public final class ServersResource implements AdminResource {
   }
 
   private void remove(Exchange exchange) {
+    int mostNames = ListRequest.mostNames(exchange);
     ServerId server = known(exchange);
     long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond", 0);
     String operation = removal.begin(server, rate, exchange.caller().name());
-    exchange.accepted(operation, view(server, Integer.MAX_VALUE));
+    exchange.accepted(operation, view(server, mostNames));
   }
 
   static String path(ServerId server) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts changes in ZooKeeper, by subject. It reads nothing, and the server watches these trees
- * anyway, so ZooKeeper sends no more for it. Safe for all threads; doesn't block.
+ * Counts changes in ZooKeeper, by subject. It reads nothing, and the server watches the busy trees
+ * anyway, so it adds next to no traffic. Safe for all threads; doesn't block.
  */
 public final class ChangeStamps {
   private static final Logger log = LoggerFactory.getLogger(ChangeStamps.class);
@@ -35,7 +35,9 @@ public final class ChangeStamps {
           Map.entry("draining", "servers"),
           Map.entry("policies", "policies"),
           Map.entry("intakes", "policies"),
-          Map.entry("repartition", "plans"));
+          Map.entry("repartition", "plans"),
+          Map.entry("limits", "limits"),
+          Map.entry("alerts", "alerts"));
 
   private final CuratorFramework zookeeper;
   private final Supplier<CompletableFuture<Long>> sessions;
