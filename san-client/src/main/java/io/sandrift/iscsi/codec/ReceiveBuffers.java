@@ -33,7 +33,9 @@ public final class ReceiveBuffers {
   /** After so many receives that fill a quarter at most, buffers become shorter. */
   private static final int SHORT_RECEIVES = 16;
 
-  /** How many bytes of a buffer each byte of data may keep alive. */
+  /**
+   * How many bytes of a buffer each byte of data may keep alive, at least while memory is scarce.
+   */
   private static final int MOST_HELD_RATIO = 16;
 
   private final int leastBytes;
@@ -42,9 +44,6 @@ public final class ReceiveBuffers {
 
   /** What the socket was given last; only compared. */
   private @Nullable ByteBuf offered;
-
-  /** The length of the buffer that it is a part of. */
-  private int offeredWhole;
 
   // Of the last message that had data.
   private int headerLength;
@@ -55,9 +54,6 @@ public final class ReceiveBuffers {
 
   /** What has come of them, from index 0; behind them there may be room for more messages. */
   private @Nullable ByteBuf partial;
-
-  /** The length of the buffer that this is a part of. */
-  private int partialWhole;
 
   /**
    * @param leastBytes the length of buffers on a quiet connection
@@ -90,10 +86,9 @@ public final class ReceiveBuffers {
   public ByteBuf next(ByteBufAllocator allocator, int freshBytes) {
     if (partial != null && partial.writableBytes() >= LEAST_ROOM && partial.hasMemoryAddress()) {
       offered = partial.retainedSlice(partial.writerIndex(), partial.writableBytes()).clear();
-      offeredWhole = partialWhole;
+
     } else {
       offered = allocator.directBuffer(freshBytes, freshBytes);
-      offeredWhole = freshBytes;
     }
     return offered;
   }
@@ -168,16 +163,16 @@ public final class ReceiveBuffers {
         && received.hasMemoryAddress()
         && room >= dataLength
         && mayKeep(received)) {
-      partialWhole = offeredWhole;
+
       return received.retainedSlice(received.readerIndex(), room).clear();
     }
-    partialWhole = dataLength;
+
     return allocator.directBuffer(dataLength, dataLength);
   }
 
   private boolean mayKeep(ByteBuf received) {
-    int whole = isOffered(received) ? offeredWhole : received.capacity();
-    return (long) dataLength * MOST_HELD_RATIO >= whole;
+    return (long) dataLength * MOST_HELD_RATIO
+        >= Math.min(received.capacity(), MOST_BYTES_WHEN_SCARCE);
   }
 
   /** Others, such as what TLS has decrypted, may have somebody's bytes behind their end. */

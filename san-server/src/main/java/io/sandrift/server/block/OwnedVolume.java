@@ -85,7 +85,7 @@ public final class OwnedVolume {
     behindNexuses = stage.apply(behindNexuses);
   }
 
-  /** Where requests learn what they show, right behind the gates of their nexuses. */
+  /** The stage that gives requests their view, right behind the nexus gates. */
   public LineageGate lineageGate() {
     return lineage;
   }
@@ -184,10 +184,7 @@ public final class OwnedVolume {
     return partitions.get(partition);
   }
 
-  /**
-   * Whether a request of another server lies within what {@link BlockRequest} allows; who sends one
-   * that doesn't is broken.
-   */
+  /** Whether a peer's request is within the limits of {@link BlockRequest}. */
   public boolean allows(BlockRequest.Operation operation, int offset, int length) {
     if (!operation.concernsBytes()) {
       return true;

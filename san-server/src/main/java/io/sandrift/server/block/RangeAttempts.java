@@ -107,7 +107,7 @@ final class RangeAttempts extends Attempts {
       return known == null || mayBeTriedAgain(known.status, known.wasHere) ? another : known;
     }
 
-    /** An owner may have leftovers of partitions that are others'. */
+    /** Ignores an owner's leftovers of partitions that have moved away. */
     private void collect(ServerId owner, BitSet its) {
       synchronized (found) {
         for (int i = its.nextSetBit(0); i >= 0; i = its.nextSetBit(i + 1)) {

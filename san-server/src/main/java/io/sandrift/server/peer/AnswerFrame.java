@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param handle of the nexus that was opened; else 0
  * @param mismatchOffset where a COMPARE AND WRITE found other bytes; else 0
- * @param data that were read, or the answer to the call; released by who receives the frame
+ * @param data the bytes read, or the call's answer; the receiver releases them
  */
 record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, ByteBuf data)
     implements PeerFrame {

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  *   36  length of the topic's name
  * </pre>
  *
- * @param request released by who receives the frame
+ * @param request the receiver releases it
  */
 record CallFrame(int id, String topic, ByteBuf request) implements PeerFrame {
 

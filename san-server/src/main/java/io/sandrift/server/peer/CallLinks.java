@@ -124,7 +124,7 @@ public final class CallLinks implements PeerCalls {
         });
   }
 
-  /** Hands on what came of a call, unless its time was up before. */
+  /** Passes on a call's result, unless it has timed out. */
   private record Outcome(ServerId to, String topic, CompletableFuture<byte[]> answer)
       implements PendingCall.Listener {
 

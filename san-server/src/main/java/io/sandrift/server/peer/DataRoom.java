@@ -8,19 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Room for the data of one peer's requests at the store. Writes bring theirs along, so that only
- * the reading of the socket can be stopped; reads wait here, while what comes behind them is
- * served. Confined to the channel's event loop.
+ * Limits the memory of one peer's requests. Writes bring their data, so reading the socket is
+ * paused. Reads wait here, and later requests pass them. Confined to the channel's event loop.
  */
 final class DataRoom {
 
   /** With more data at the store, reads wait, and more writes aren't received. */
   private static final long MAX_HELD_BYTES = 32L << 20;
 
-  /** Reads that wait, which have no data yet; a peer has fewer requests under way. */
+  /** Most waiting reads; more than a peer may have under way. */
   private static final int MAX_WAITING = 1 << 16;
 
-  /** Room that other connections have given back is found after so long. */
+  /** Interval of checks for room that other connections have freed. */
   private static final long LOOK_MILLIS = 50;
 
   private final Channel channel;

@@ -3,7 +3,7 @@ package io.sandrift.server.peer;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/** What a frame is, how it is read, and since which version of the protocol there is such a one. */
+/** The kinds of frames, each with its reader and the protocol version that introduced it. */
 enum FrameKind {
   HELLO(0, 1, HelloFrame::read),
   WELCOME(1, 1, WelcomeFrame::read),

@@ -9,18 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frames to bytes, on one channel. What is sent within one turn of the event loop goes out in one
- * system call, or in several when it is long, and headers and short data that follow each other in
- * one buffer. Confined to the channel's event loop, but for {@link #onLoop}.
+ * Encodes frames onto one channel. The frames of one turn of the event loop share a system call;
+ * headers and short data share a buffer. Confined to the channel's event loop, except {@link
+ * #onLoop}.
  */
 final class FrameSender {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameSender.class);
 
-  /**
-   * So much goes out at once: the other side takes it while the next is being read, and from the
-   * processor's cache.
-   */
+  /** Unflushed bytes that trigger an early flush, so that the peer works in parallel. */
   private static final int EAGER_BYTES = 256 * 1024;
 
   /** The headers of as many requests as an initiator usually has under way. */
@@ -119,7 +116,7 @@ final class FrameSender {
     return headers;
   }
 
-  /** Everything before goes first. */
+  /** Writes the buffered headers to the channel, to keep frames in order. */
   private void shipHeaders() {
     ByteBuf all = headers;
     if (all != null) {

@@ -24,15 +24,14 @@ import org.jspecify.annotations.Nullable;
  *                                        ◀──   READY
  * </pre>
  *
- * <p>The lane and the newest version of a HELLO aren't covered, as servers of version 1 wouldn't
- * know them there. One decides nothing but which thread serves; and who could change the other
- * could change all that follows, too, which is what TLS is for.
+ * <p>The HMAC leaves out a HELLO's lane and newest version, which version 1 doesn't know. The lane
+ * only picks a thread. Protection against changes on the wire needs TLS anyway.
  */
 final class Handshake {
 
   static final int NONCE_BYTES = 16;
 
-  /** The most data of a frame before the end of it. */
+  /** Largest frame data during the handshake. */
   static final int MAX_BYTES = 4096;
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -123,7 +122,7 @@ final class Handshake {
     return HexFormat.of().formatHex(nonce);
   }
 
-  /** Takes as long whatever differs. */
+  /** Compares in constant time. */
   private static boolean isSame(String expected, String given) {
     return MessageDigest.isEqual(
         expected.getBytes(StandardCharsets.US_ASCII), given.getBytes(StandardCharsets.US_ASCII));

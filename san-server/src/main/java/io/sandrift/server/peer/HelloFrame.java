@@ -5,8 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * First of all, by the side that connected. Its data say the oldest version that it speaks, and the
- * newest if that is another one.
+ * The first frame, from the side that connects. It carries the range of versions spoken.
  *
  * @param nonce in hexadecimal
  * @param lane of {@link Lanes}, where the connection's requests come from; empty for none

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param handle of the open nexus that asks
- * @param data that are to be written or compared; released by who receives the frame
+ * @param data the bytes to write or compare; the receiver releases them
  */
 record IoFrame(
     int id,

@@ -139,7 +139,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     underWay.takeAll().forEach(Pending::cutOff);
   }
 
-  /** Others have given the peer up: what waits for it isn't kept from going elsewhere for long. */
+  /** Shortens the silence limit, because other servers have given the peer up. */
   void suspect() {
     if (state == State.OPEN) {
       suspectedUntil = System.nanoTime() + limits.silence().toNanos();

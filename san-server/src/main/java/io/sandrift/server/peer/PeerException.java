@@ -13,7 +13,7 @@ public final class PeerException extends RuntimeException {
     REFUSED,
     /** The peer has no handler for the topic: another version, or it is still starting. */
     UNKNOWN_TOPIC,
-    /** The peer's handler has failed for a reason that should not be; it may have acted. */
+    /** The peer's handler failed unexpectedly; it may have acted. */
     FAILED,
     /** One of the two servers is too old for the topic; the peer has not acted. */
     OLDER_VERSION

@@ -41,12 +41,12 @@ sealed interface PeerFrame
     return EmptyArrays.EMPTY_BYTES;
   }
 
-  /** The data behind the header; asked for once, by who releases them. */
+  /** The data behind the header. Called once; the caller releases them. */
   default ByteBuf takeData() {
     return Unpooled.EMPTY_BUFFER;
   }
 
-  /** Lets the data of a frame go that nobody takes. */
+  /** Releases the data of a frame that is dropped. */
   default void release() {
     takeData().release();
   }

@@ -47,7 +47,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     BROKEN
   }
 
-  /** What is received at a time when nothing is known of what is to come. */
+  /** Minimum size of a receive buffer. */
   private static final int LEAST_RECEIVE_BYTES = 64 * 1024;
 
   /** The longest buffer that Netty pools, with a heap of more than 512 MiB. */

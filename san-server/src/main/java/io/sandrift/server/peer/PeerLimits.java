@@ -3,7 +3,7 @@ package io.sandrift.server.peer;
 import java.time.Duration;
 
 /**
- * What connections between servers are held to.
+ * The limits of connections between servers.
  *
  * @param connectTimeout for a connection and its handshake
  * @param silence how long a peer that owes an answer may say nothing, PINGs included, before its

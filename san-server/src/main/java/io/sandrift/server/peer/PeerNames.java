@@ -23,7 +23,7 @@ final class PeerNames extends AddressResolverGroup<InetSocketAddress> {
 
   private static final int THREADS = 2;
 
-  /** More at once fail, and are tried again like any connection. */
+  /** Most queued lookups. Further ones fail, and the connection is retried. */
   private static final int MAX_WAITING = 1024;
 
   private final Executor resolving;

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerOwner implements PartitionOwner {
 
-  /** More are told to come again. */
+  /** Most requests that wait for the opening; further ones are refused and retried. */
   private static final int MAX_WAITING = 4096;
 
-  /** Without ZooKeeper for that long, those who wait are told, and may ask again. */
+  /** Timeout for reading the epoch from ZooKeeper. */
   private static final Duration LOOK_UP_LIMIT = Duration.ofSeconds(2);
 
   private final PeerLinks links;

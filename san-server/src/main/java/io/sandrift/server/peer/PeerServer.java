@@ -83,7 +83,7 @@ public final class PeerServer implements AutoCloseable {
     this.channelType = channelType;
   }
 
-  /** Has what other servers read and write here counted with what else there is; at first. */
+  /** Sets the memory budget for peers' requests. Called before listening. */
   public void countIn(DataInFlight all) {
     dataInFlight = all;
   }

@@ -18,7 +18,7 @@ public record PeerVersions(int oldest, int newest) {
   /** What this server speaks: all that servers of the neighbouring versions do. */
   public static final PeerVersions OURS = new PeerVersions(1, 2);
 
-  /** What the frames of the {@link Handshake} are of, whatever is agreed on. */
+  /** The version of the {@link Handshake}'s own frames. */
   static final int BEFORE_AGREEMENT = 1;
 
   private static final String ABILITY = "peer-";
@@ -40,7 +40,7 @@ public record PeerVersions(int oldest, int newest) {
   }
 
   /**
-   * The words by which a {@link Member} says so; version 1 goes without saying.
+   * The abilities that a {@link Member} announces; version 1 is implied.
    *
    * @param more what else it is able to do
    */

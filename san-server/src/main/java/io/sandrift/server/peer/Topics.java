@@ -71,8 +71,8 @@ final class Topics {
   }
 
   /**
-   * A handler's {@link PeerException} is a refusal, whatever its reason: what the handler has met
-   * with at other servers is no news of this one.
+   * A handler's {@link PeerException} is reported as a refusal, since its reason concerns a third
+   * server.
    */
   private static void failed(Throwable failure, PendingCall.Listener listener) {
     Throwable cause =
