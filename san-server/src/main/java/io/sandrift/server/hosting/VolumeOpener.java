@@ -12,6 +12,7 @@ import io.sandrift.server.store.LocalVolume;
 import io.sandrift.server.store.StoreException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -25,6 +26,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -42,6 +44,7 @@ public final class VolumeOpener {
   private final EventLoop loop;
   private final Supplier<Map<ServerId, Double>> weights;
   private final Duration patience;
+  private volatile Consumer<Lineage> guard = lineage -> {};
 
   /**
    * Kept when the opening of a volume fails and is tried again: its gates know who has been let in
@@ -93,7 +96,9 @@ public final class VolumeOpener {
     } else {
       share.follow(map);
     }
-    share.lineageGate().begin(lineages.read(volume.id()), () -> lineages.fresh(volume.id()));
+    Lineage lineage = lineages.read(volume.id());
+    guard.accept(lineage);
+    share.lineageGate().begin(lineage, () -> lineages.fresh(volume.id()));
     ReplicatedVolume replicas = replication.open(volume, map, replica, share, epochs);
     PartitionMapFollower follower = maps.follower(volume.name(), map, replicas::follow);
     replicas.use(follower);
@@ -109,6 +114,13 @@ public final class VolumeOpener {
   /** Opens a volume or a snapshot. Blocks on ZooKeeper. */
   OpenDisk open(OpenLineage lineage, Disk disk) {
     return OpenDisk.of(lineage, disk, loop);
+  }
+
+  /**
+   * @param check throws if a lineage may not be opened as ZooKeeper has it
+   */
+  public void guardBy(Consumer<Lineage> check) {
+    guard = check;
   }
 
   Lineages lineages() {

@@ -136,6 +136,11 @@ final class DataDirectory implements AutoCloseable {
     return path.resolve("audit");
   }
 
+  /** Inside the store's directory, like the ledger. */
+  Path lineages() {
+    return store().resolve("lineages");
+  }
+
   Path trends() {
     return path.resolve("trends");
   }

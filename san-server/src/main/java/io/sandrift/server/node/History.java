@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.alert.Alert;
 import io.sandrift.server.alert.AlertType;
 import io.sandrift.server.alert.Alerts;
 import io.sandrift.server.audit.AuditTrail;
@@ -18,6 +19,7 @@ import io.sandrift.server.trend.Trends;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
 record History(
@@ -87,7 +89,16 @@ record History(
         .toList();
   }
 
+  /** Of space, and of a restored ZooKeeper. */
   List<String> warnings() {
-    return capacity.warnings(0);
+    return Stream.concat(
+            alerts.open().stream()
+                .filter(
+                    alert ->
+                        alert.is(AlertType.CATALOG_OUTDATED)
+                            || alert.is(AlertType.CATALOG_RESTORED))
+                .map(Alert::summary),
+            capacity.warnings(0).stream())
+        .toList();
   }
 }

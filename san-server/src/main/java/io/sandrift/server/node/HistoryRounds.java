@@ -97,7 +97,10 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     history.membership().addListener(this);
     membersChanged();
     thread.scheduleWithFixedDelay(
-        guarded(this::round), PAUSE.toSeconds(), PAUSE.toSeconds(), TimeUnit.SECONDS);
+        guarded(this::round),
+        volumes.rewind().findings(ground.self()).isEmpty() ? PAUSE.toSeconds() : 0,
+        PAUSE.toSeconds(),
+        TimeUnit.SECONDS);
   }
 
   /**
@@ -169,6 +172,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     Optional.ofNullable(volumes.load().get().find(self))
         .map(LoadFindings::of)
         .ifPresent(findings::addAll);
+    findings.addAll(volumes.rewind().findings(self));
     status
         .damage()
         .ifPresent(

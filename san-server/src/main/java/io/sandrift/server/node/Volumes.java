@@ -18,6 +18,7 @@ import io.sandrift.server.mending.Mender;
 import io.sandrift.server.portal.PortalGroup;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.rewind.RewindGuard;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.snapshot.Snapshots;
@@ -55,6 +56,7 @@ record Volumes(
     Hosting hosting,
     Replication replication,
     Snapshots snapshots,
+    RewindGuard rewind,
     Mender mender) {
 
   static Volumes open(
@@ -114,6 +116,11 @@ record Volumes(
             portals.server().eventLoops().next(),
             () -> weights(settings, ground.self(), cluster, load),
             settings.get(ServerSettings.PEER_PATIENCE));
+    RewindGuard rewind =
+        parts.add(
+            new RewindGuard(
+                ground.directory().lineages(), ground.zookeeper(), catalog, mirror, clock));
+    opener.guardBy(rewind::beforeOpening);
     Hosting hosting =
         parts.add(new Hosting(opener, ground.store(), catalog, targets, online, onOnline));
     AccessLists access =
@@ -125,6 +132,7 @@ record Volumes(
     try {
       mirror.start();
       access.start();
+      rewind.start(clone -> access.change(clone.id(), list -> list.opened(false)));
       portals.server().guardBy(new VolumeGuard(access, targets::idOf, authentication));
       hosting.start();
       lost.start();
@@ -143,6 +151,7 @@ record Volumes(
                 ground.store(),
                 online::flush,
                 cluster.peers().calls()));
+    snapshots.guardBy(rewind::beforeCollecting);
     snapshots.start();
     Mender mender = parts.add(new Mender(ground.store(), online, replication, catalog));
     portals.server().inPortalGroup(PortalGroup.of(ground.self()));
@@ -162,6 +171,7 @@ record Volumes(
         hosting,
         replication,
         snapshots,
+        rewind,
         mender);
   }
 

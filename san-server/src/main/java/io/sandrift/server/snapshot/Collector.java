@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +19,12 @@ final class Collector implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
 
   private final HostedLineages lineages;
+  private final Consumer<Lineage> guard;
   private final BooleanSupplier goOn;
   private Map<VolumeId, PassTimes> times = Map.of();
 
-  Collector(HostedLineages lineages, BooleanSupplier goOn) {
+  Collector(HostedLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
+    this.guard = guard;
     this.lineages = lineages;
     this.goOn = goOn;
   }
@@ -44,6 +47,7 @@ final class Collector implements Runnable {
 
   private boolean pass(HostedVolume volume, Lineage lineage) {
     try {
+      guard.accept(lineage);
       return lineages
           .extents(lineage.id())
           .collect(lineage.views().values(), lineage.number(), goOn);

@@ -81,6 +81,7 @@ public final class Snapshots implements AutoCloseable {
   private final ScheduledExecutorService surveying = threads("index-survey", 2);
   private final ScheduledExecutorService housekeeping = threads("snapshots", 2);
   private volatile Consumer<Volume> roomCheck = volume -> {};
+  private volatile Consumer<Lineage> guard = lineage -> {};
 
   /**
    * @param flush makes a lineage durable at all its servers
@@ -111,7 +112,7 @@ public final class Snapshots implements AutoCloseable {
     new Holds(hosted, timer).serve(mesh);
     new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
     for (Runnable round :
-        List.of(orphans, new Collector(hosted, () -> !housekeeping.isShutdown()))) {
+        List.of(orphans, new Collector(hosted, guard, () -> !housekeeping.isShutdown()))) {
       housekeeping.scheduleWithFixedDelay(
           round, ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -122,6 +123,15 @@ public final class Snapshots implements AutoCloseable {
    */
   public void requireRoomBy(Consumer<Volume> check) {
     roomCheck = check;
+  }
+
+  /**
+   * Called before {@link #start}.
+   *
+   * @param check throws if nothing may be freed by that state of a lineage
+   */
+  public void guardBy(Consumer<Lineage> check) {
+    guard = check;
   }
 
   public Lineages lineages() {
