@@ -70,14 +70,14 @@ public final class LoginBench {
     volumes = Integer.parseInt(arguments[2]);
     servers =
         Arrays.stream(arguments)
-            .skip(3)
+            .skip(4)
             .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
             .toList();
   }
 
-  /** PORTAL HOSTS VOLUMES SERVERS_PID... */
+  /** PORTAL HOSTS VOLUMES all|return SERVERS_PID... */
   public static void main(String[] arguments) throws IOException {
-    System.exit(new LoginBench(arguments).run(Integer.parseInt(arguments[1])) ? 0 : 1);
+    LoginBench bench = new LoginBench(arguments); int count = Integer.parseInt(arguments[1]); boolean isInTime = arguments[3].equals("all") ? bench.run(count) : bench.returnAfterCrash(count); System.exit(isInTime ? 0 : 1);
   }
 
   private boolean run(int count) throws IOException {
@@ -102,11 +102,14 @@ public final class LoginBench {
           hosts(count / 2, false),
           VISITORS_AT_ONCE);
     }
-    System.out.println("\nLast failure: " + lastFailure);
+    // Leaves all hosts' logins behind in ZooKeeper.
+serve(staying.stream().filter(host -> !host.socket.isOpen()).toList(), VISITORS_AT_ONCE); servers.forEach(ProcessHandle::destroyForcibly);
     return Math.max(first, second) <= GOAL_SECONDS;
   }
 
-  private List<Host> hosts(int count, boolean stays) {
+  private boolean returnAfterCrash(int count) throws IOException { return row("all return after the servers were killed", hosts(count, true), count) <= GOAL_SECONDS; }
+
+private List<Host> hosts(int count, boolean stays) {
     return Stream.generate(() -> new Host(hostsMade++, stays)).limit(count).toList();
   }
 
@@ -117,13 +120,12 @@ public final class LoginBench {
     serve(hosts, atOnce);
     double seconds = (System.nanoTime() - began) / 1e9;
     System.out.printf(
-        "| %s | %d | %.1f s | %.0f | %d us | %d |%n",
+        "| %s | %d | %.1f s | %.0f | %d us | %s |%n",
         what,
         hosts.size(),
         seconds,
         hosts.size() / seconds,
-        (processorMicros() - usedBefore) / hosts.size(),
-        failures);
+        (processorMicros() - usedBefore) / hosts.size(), failures == 0 ? "0" : failures + " (" + lastFailure + ")");
     return seconds;
   }
 

@@ -1,5 +1,6 @@
 package io.sandrift.load.gossip;
 
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SampleFormatException;
@@ -90,11 +91,12 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private final LongAdder notifications = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
-  private volatile boolean isListDue = true;
+  private final Rounds reading;
+
+private volatile boolean isListDue = true;
   private volatile boolean closed;
 
-  /** Confined to {@code load-gossip}. */
-  private long listedNanos;
+  
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -109,7 +111,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     this.zookeeper = zookeeper;
     this.self = self;
     this.pace = pace;
-    this.listener = listener;
+    this.listener = listener; this.reading = new Rounds(thread, () -> pace.get().shortest(), this::round);
     this.watcher = new PersistentWatcher(zookeeper, LOADS, true);
   }
 
@@ -117,7 +119,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   public void start() {
     zookeeper.getConnectionStateListenable().addListener(onConnectionState);
     watcher.getListenable().addListener(this::notified);
-    watcher.getResetListenable().addListener(() -> isListDue = true);
+    watcher.getResetListenable().addListener(this::listAgain);
     thread.execute(
         () -> {
           try {
@@ -126,9 +128,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
           } catch (Exception e) {
             failed("could not make " + LOADS, e);
           }
-          watcher.start();
-          round();
-        });
+          watcher.start(); if (round()) { reading.wake(); } }); thread.scheduleWithFixedDelay(this::listAgain, RELIST_SECONDS, RELIST_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Writes a sample as soon as may be; if an earlier one still waits, it is dropped. */
@@ -210,29 +210,20 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private void notified(WatchedEvent event) {
     notifications.increment();
     String path = event.getPath();
-    if (path == null || !path.startsWith(LOADS + "/")) {
+    if (path == null || !path.startsWith(LOADS + "/") || path.equals(path(self))) {
       return;
     }
     if (event.getType() == EventType.NodeDataChanged || event.getType() == EventType.NodeCreated) {
-      changed.add(path);
+      changed.add(path); reading.wake();
     } else if (event.getType() == EventType.NodeDeleted) {
       changed.remove(path);
     }
   }
 
-  private void round() {
-    try {
-      if (isListDue || System.nanoTime() - listedNanos > TimeUnit.SECONDS.toNanos(RELIST_SECONDS)) {
-        list();
-      }
-      read();
-    } catch (Exception e) {
-      isListDue = true;
-      failed("could not read the others' load", e);
-    } finally {
-      schedule(this::round, pace.get().shortest().toMillis());
-    }
-  }
+  private void listAgain() { isListDue = true; reading.wake(); }
+
+/** Returns whether it has to be repeated. */
+private boolean round() { try { if (isListDue) { list(); } read(); return false; } catch (Exception e) { isListDue = true; failed("could not read the others' load", e); return true; } }
 
   private void list() throws Exception {
     // Before the list is read: what changes after that is noted.
@@ -242,7 +233,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
       for (String child : zookeeper.getChildren().forPath(LOADS)) {
         changed.add(LOADS + "/" + child);
       }
-      listedNanos = System.nanoTime();
+      
     } catch (KeeperException.NoNodeException e) {
       LOG.debug("nobody has said anything yet");
     }
@@ -284,8 +275,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   // ---- Connection.
 
   private void connectionChanged(CuratorFramework client, ConnectionState state) {
-    if (state == ConnectionState.RECONNECTED) {
-      isListDue = true;
+    if (state == ConnectionState.RECONNECTED) { listAgain();
     }
   }
 
@@ -308,13 +298,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     }
   }
 
-  private void schedule(Runnable task, long delayMillis) {
-    try {
-      thread.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("closed; nothing is read any more");
-    }
-  }
+  
 
   private static String path(ServerId id) {
     return LOADS + "/" + id;

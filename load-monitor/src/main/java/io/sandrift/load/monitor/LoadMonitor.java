@@ -1,5 +1,7 @@
 package io.sandrift.load.monitor;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.sandrift.load.gossip.GossipPace;
 import io.sandrift.load.gossip.GossipTraffic;
 import io.sandrift.load.gossip.WritingRule;
@@ -167,10 +169,9 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
       if (!sample.server().equals(self)) {
         throw new IllegalStateException("a sample of " + sample.server() + " at " + self);
       }
-      tracker.members(
-          membership.members().stream().map(Member::id).collect(Collectors.toUnmodifiableSet()));
-      tracker.heard(sample);
-      if (rule.isDue(sample, formula.of(sample), pace(), clock.instant())) {
+      Set<ServerId> members = new HashSet<>(); membership.members().forEach(member -> members.add(member.id())); tracker.members(members);
+      tracker.heard(sample); boolean isAlone = members.equals(Set.of(self));
+      if (rule.isDue(sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
         gossip.say(sample);
       }
       trend.add(tracker.get());

@@ -42,17 +42,11 @@ public final class LoadTrend {
     }
     List<ServerLoad> alive = load.alive();
     SortedMap<ServerId, ServerPoint> servers = new TreeMap<>();
-    if (alive.size() <= MAX_SERVERS) {
-      alive.forEach(server -> servers.put(server.server(), ServerPoint.of(server)));
-    }
-    points.addLast(
-        new TrendPoint(
-            load.at(),
-            load.mean(),
-            load.max(),
-            load.imbalance(),
-            alive.stream().mapToInt(ServerLoad::sessions).sum(),
-            servers));
+    double sum = 0; double max = 0; int sessions = 0;
+for (ServerLoad server : alive) { sum += server.pressure().value(); max = Math.max(max, server.pressure().value()); sessions += server.sessions();
+ if (alive.size() <= MAX_SERVERS) { servers.put(server.server(), ServerPoint.of(server)); } }
+double mean = sum / Math.max(1, alive.size());
+points.addLast(new TrendPoint(load.at(), mean, max, SystemLoad.imbalance(max, mean), sessions, servers));
   }
 
   /** The points, oldest first. */

@@ -146,12 +146,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** These are registered, and no others: mends what a lost call has left behind. */
   public synchronized void members(Set<ServerId> ids) {
     ids.forEach(this::registered);
-    List<ServerId> left =
-        known.entrySet().stream()
-            .filter(server -> server.getValue().isRegistered && !ids.contains(server.getKey()))
-            .map(Map.Entry::getKey)
-            .toList();
-    left.forEach(this::gone);
+    for (ServerId id : known.keySet()) { if (!ids.contains(id)) { gone(id); } }
   }
 
   /** A session was sent to a server; replaces what was expected of it before. */

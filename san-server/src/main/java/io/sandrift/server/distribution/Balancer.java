@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -48,7 +49,7 @@ final class Balancer {
   }
 
   void start() {
-    new GuardedThread(thread).every(WINDOW, this::window);
+    Rounds windows = new Rounds(thread, WINDOW, () -> { window(); return surroundings.members().size() > 1; }); surroundings.onNewMember(windows::wake); windows.wake();
   }
 
   private void window() {

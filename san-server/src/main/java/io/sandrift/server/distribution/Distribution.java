@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.NodeIntake;
@@ -188,12 +189,12 @@ public final class Distribution
   /** Takes part from now on. ZooKeeper need not answer yet. */
   public void start() throws Exception {
     policies.start();
-    drains.start();
+    drains.onSet(new Rounds(thread, Duration.ofSeconds(1), draining::goOn)::wake); drains.start();
     designations.start();
     intakes.start();
     mastership.start();
     balancer.start();
-    tasks.every(Duration.ofSeconds(1), draining::goOn);
+    
   }
 
   /**

@@ -37,7 +37,7 @@ final class DrainFlags implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
-  private final Map<ServerId, Drain> draining = new ConcurrentHashMap<>();
+  private final Map<ServerId, Drain> draining = new ConcurrentHashMap<>(); private volatile Runnable onSet = () -> {};
 
   DrainFlags(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
@@ -49,7 +49,7 @@ final class DrainFlags implements AutoCloseable {
                 .forCreatesAndChanges(
                     (before, node) -> {
                       if (!node.getPath().equals(DRAINING)) {
-                        draining.put(server(node), drain(node));
+                        draining.put(server(node), drain(node)); onSet.run();
                       }
                     })
                 .forDeletes(
@@ -61,7 +61,10 @@ final class DrainFlags implements AutoCloseable {
                 .build());
   }
 
-  void start() {
+  /** Tells a listener of each flag that is set or changed, once {@link #find} has it. */
+void onSet(Runnable listener) { onSet = listener; }
+
+void start() {
     cache.start();
   }
 

@@ -66,22 +66,20 @@ final class Draining {
     this.clock = clock;
   }
 
-  /** Goes on with it; called again and again. */
-  void goOn() {
+  /** Takes the next steps; returns whether this server is being drained. */
+boolean goOn() {
     Drain drain = flags.find(self);
-    if (drain == null) {
-      return;
+    if (drain == null) { return false;
     }
     tellWhetherEmpty(drain);
     links.end(this::askToLogInAgain);
     for (ServedSessions.Served each : served.all()) {
-      if (!handover.hasRoom()) {
-        return;
+      if (!handover.hasRoom()) { break;
       }
       if (handover.mayTry(each.id())) {
         moveAway(each);
       }
-    }
+    } return true;
   }
 
   private void tellWhetherEmpty(Drain drain) {

@@ -24,11 +24,7 @@ record GuardedThread(ScheduledExecutorService thread) {
     }
   }
 
-  /** Runs it again and again, so long after the end of the time before. */
-  void every(Duration pause, Runnable task) {
-    thread.scheduleWithFixedDelay(
-        guarded(task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
-  }
+  
 
   private static Runnable guarded(Runnable task) {
     return () -> {

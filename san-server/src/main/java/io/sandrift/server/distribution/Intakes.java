@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
@@ -65,7 +66,7 @@ final class Intakes implements AutoCloseable {
   private final ExecutorService waiting;
   private final Designations history;
   private final Clock clock;
-  private final Hearing hearing;
+  private final Hearing hearing; private final Rounds looks;
   private final IntakeBoard board;
   private final IntakeList list = new IntakeList();
   private final Set<String> known = new TreeSet<>();
@@ -84,6 +85,8 @@ final class Intakes implements AutoCloseable {
 
   /** Services whose intake is being asked to confirm. */
   private final Set<String> asking = new HashSet<>();
+
+private volatile boolean isStarted;
 
   /**
    * @param waiting for requests to ZooKeeper that wait
@@ -104,7 +107,7 @@ final class Intakes implements AutoCloseable {
     this.waiting = waiting;
     this.history = history;
     this.clock = clock;
-    this.hearing = new Hearing(zookeeper, clock);
+    this.hearing = new Hearing(zookeeper, clock); this.looks = new Rounds(thread, LOOK, this::look);
     this.board = new IntakeBoard(zookeeper, state -> this.thread.execute(() -> heard(state)));
     mesh.serve(
         Wire.INTAKE,
@@ -128,7 +131,7 @@ final class Intakes implements AutoCloseable {
   void start() {
     hearing.start();
     board.start();
-    thread.every(LOOK, this::look);
+    isStarted = true; looks.wake();
   }
 
   @Override
@@ -191,15 +194,18 @@ final class Intakes implements AutoCloseable {
     return all;
   }
 
-  private void look() {
+  /** Returns whether any service has an intake by its policy. */
+private boolean look() {
     hearing.look();
     services().forEach(this::review);
     for (String service : known) {
       list.find(service).filter(entry -> !entry.isConfirmed()).ifPresent(this::askToConfirm);
-    }
+    } return services().stream().anyMatch(service -> allocator.intake(service) != null);
   }
 
-  private Set<String> services() {
+  private void lookSoon() { if (isStarted) { looks.wake(); } }
+
+private Set<String> services() {
     Set<String> services = new TreeSet<>(allocator.services());
     services.addAll(known);
     return services;
@@ -236,7 +242,7 @@ final class Intakes implements AutoCloseable {
    * @return completes when what was to be done is done; never fails
    */
   CompletableFuture<Void> review(String service) {
-    IntakePolicy policy = allocator.intake(service);
+    IntakePolicy policy = allocator.intake(service); if (policy != null) { lookSoon(); }
     if (policy == null || changing.contains(service)) {
       return DONE;
     }
@@ -405,7 +411,7 @@ final class Intakes implements AutoCloseable {
     if (!list.announce(state)) {
       return;
     }
-    known.add(state.service());
+    known.add(state.service()); lookSoon();
     signs.put(state.service(), now);
     announced =
         known.stream()

@@ -175,7 +175,7 @@ public final class AbandonedLogins {
    */
   private CompletableFuture<Void> readAndEnd(
       HostedVolume volume, NexusScope scope, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
-    return LoginZnodes.ofTarget(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope)
+    return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope::contains)
         .thenCompose(
             logins ->
                 CompletableFuture.allOf(
@@ -207,16 +207,13 @@ public final class AbandonedLogins {
     if (NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
       return completedFuture(null);
     }
-    Instant changed = Instant.ofEpochMilli(login.getStat().getMtime());
-    if (place.isLost() && changed.plus(NexusEpochZnodes.LOST_KEPT).isBefore(Instant.now())) {
+    if (place.isLost() && NexusEpochZnodes.isOverdue(login, Instant.now())) {
       // Nobody came back for it; each later login would pay for it.
-      return LoginZnodes.ask(
-              zookeeper.delete().withVersion(login.getStat().getVersion()), login.getPath())
-          .handle((deleted, failure) -> null);
+      return LoginZnodes.delete(zookeeper, login);
     }
     return isLost(place, areLost)
         .thenCompose(
-            isLost -> isLost && !place.isLost() ? lost.revoke(login) : completedFuture(null));
+            isLost -> isLost && !place.isLost() ? LoginZnodes.markLost(zookeeper, login) : completedFuture(null));
   }
 
   /** A server that doesn't answer loses the lead, and who takes that over reads the logins. */

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import java.util.function.Predicate;
 import io.sandrift.server.block.Logins;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,9 +62,9 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
             });
   }
 
-  /** Reads the znodes of one target's nexuses. */
-  static CompletableFuture<List<ChildData>> ofTarget(
-      CuratorFramework zookeeper, String parent, NexusScope scope) {
+  /** Reads the znodes of the wanted names, many in one request. */
+  static CompletableFuture<List<ChildData>> all(
+      CuratorFramework zookeeper, String parent, Predicate<String> isWanted) {
     return ask(zookeeper.getChildren(), parent)
         .thenCompose(
             list ->
@@ -72,10 +73,19 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
                     parent,
                     list.getStat() == null
                         ? List.of()
-                        : list.getChildren().stream().filter(scope::contains).toList()));
+                        : list.getChildren().stream().filter(isWanted).toList()));
   }
 
-  /** Leaves out those that are gone. */
+  /** Ends a login's epoch. A login or a logout that came first has ended it as well. */
+static CompletableFuture<Void> markLost(CuratorFramework zookeeper, ChildData login) {
+CompletableFuture<Void> marked = new CompletableFuture<>();
+try { zookeeper.setData().withVersion(login.getStat().getVersion()).inBackground((client, event) -> { KeeperException.Code code = KeeperException.Code.get(event.getResultCode()); switch (code) {
+case OK, BADVERSION, NONODE -> marked.complete(null); default -> marked.completeExceptionally(KeeperException.create(code, login.getPath())); } }).forPath(login.getPath(), LoginPlace.decode(login.getData()).encodeAsLost()); } catch (Exception e) { marked.completeExceptionally(e); } return marked; }
+
+/** Deletes a znode unless it has changed; never fails. */
+static CompletableFuture<Void> delete(CuratorFramework zookeeper, ChildData login) { return ask(zookeeper.delete().withVersion(login.getStat().getVersion()), login.getPath()).handle((deleted, failure) -> null); }
+
+/** Leaves out those that are gone. */
   private static CompletableFuture<List<ChildData>> readAll(
       CuratorFramework zookeeper, String parent, List<String> names) {
     List<String> paths = names.stream().map(name -> parent + "/" + name).toList();

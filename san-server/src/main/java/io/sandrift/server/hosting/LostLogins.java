@@ -92,7 +92,7 @@ public final class LostLogins {
       @Override
       public CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers) {
         return LoginZnodes.ask(zookeeper.sync(), parent)
-            .thenCompose(synced -> LoginZnodes.ofTarget(zookeeper, parent, scope))
+            .thenCompose(synced -> LoginZnodes.all(zookeeper, parent, scope::contains))
             .thenCompose(logins -> revokeAll(logins, servers));
       }
 
@@ -113,7 +113,7 @@ public final class LostLogins {
     return CompletableFuture.allOf(
         logins.stream()
             .filter(login -> !stays(login, spared))
-            .map(this::revoke)
+            .map(login -> LoginZnodes.markLost(zookeeper, login))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -125,26 +125,5 @@ public final class LostLogins {
         || NexusEpochZnodes.isOwnWay(login.getPath(), place.server());
   }
 
-  CompletableFuture<Void> revoke(ChildData login) {
-    CompletableFuture<Void> revoked = new CompletableFuture<>();
-    try {
-      zookeeper
-          .setData()
-          .withVersion(login.getStat().getVersion())
-          .inBackground(
-              (client, event) -> {
-                Code code = Code.get(event.getResultCode());
-                switch (code) {
-                  // A login or a logout that came first has ended the epoch as well.
-                  case OK, BADVERSION, NONODE -> revoked.complete(null);
-                  default ->
-                      revoked.completeExceptionally(KeeperException.create(code, login.getPath()));
-                }
-              })
-          .forPath(login.getPath(), LoginPlace.decode(login.getData()).encodeAsLost());
-    } catch (Exception e) {
-      revoked.completeExceptionally(e);
-    }
-    return revoked;
-  }
+  
 }

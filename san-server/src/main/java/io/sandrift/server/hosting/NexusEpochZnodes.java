@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting;
 
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.recipes.cache.ChildData;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.Logins;
 import io.sandrift.server.block.NexusEpochs;
@@ -37,6 +39,8 @@ final class NexusEpochZnodes implements NexusEpochs {
 
   /** How long the nexus of a lost login is expected back, at least. */
   static final Duration LOST_KEPT = Duration.ofHours(1);
+
+private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
 
   private final CuratorFramework zookeeper;
   private final byte[] server;
@@ -137,14 +141,7 @@ final class NexusEpochZnodes implements NexusEpochs {
    * Blocks.
    */
   void forgetEarlier(VolumeId volume, Instant now) {
-    String above = NEXUSES + "/" + volume;
-    try {
-      for (String nexus : zookeeper.getChildren().forPath(above)) {
-        forgetOurs(above + "/" + nexus, now);
-      }
-    } catch (KeeperException.NoNodeException e) {
-      log.debug("nobody has ever logged in to volume {}", volume);
-    } catch (Exception e) {
+    try { LoginZnodes.all(zookeeper, path(volume), name -> true).thenCompose(logins -> CompletableFuture.allOf(logins.stream().map(login -> forgetOurs(login, now)).toArray(CompletableFuture<?>[]::new))).get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS); } catch (Exception e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
@@ -152,22 +149,15 @@ final class NexusEpochZnodes implements NexusEpochs {
     }
   }
 
-  private void forgetOurs(String path, Instant now) throws Exception {
-    Stat stat = new Stat();
-    try {
-      LoginPlace place = LoginPlace.decode(zookeeper.getData().storingStatIn(stat).forPath(path));
-      if (!Arrays.equals(place.server().value().getBytes(StandardCharsets.UTF_8), server)) {
-        return;
-      }
-      if (!place.isLost()) {
-        zookeeper.setData().withVersion(stat.getVersion()).forPath(path, place.encodeAsLost());
-      } else if (Instant.ofEpochMilli(stat.getMtime()).plus(LOST_KEPT).isBefore(now)) {
-        zookeeper.delete().withVersion(stat.getVersion()).forPath(path);
-      }
-    } catch (KeeperException.NoNodeException | KeeperException.BadVersionException e) {
-      log.debug("{} has logged in elsewhere, or has left", path);
-    }
-  }
+  private CompletableFuture<Void> forgetOurs(ChildData login, Instant now) {
+LoginPlace place = LoginPlace.decode(login.getData());
+if (Arrays.equals(place.server().value().getBytes(StandardCharsets.UTF_8), server)) {
+ if (!place.isLost()) { return LoginZnodes.markLost(zookeeper, login); }
+ if (isOverdue(login, now)) { return LoginZnodes.delete(zookeeper, login); } }
+return CompletableFuture.completedFuture(null); }
+
+/** Whether the nexus of a lost login is no longer expected back. */
+static boolean isOverdue(ChildData lost, Instant now) { return Instant.ofEpochMilli(lost.getStat().getMtime()).plus(LOST_KEPT).isBefore(now); }
 
   /** Forgets the nexuses of a deleted volume whose lineage lives on. Blocks. */
   void forget(VolumeId lineage, NexusScope scope) {

@@ -1,8 +1,10 @@
 package io.sandrift.server.measure;
 
+import java.util.List;
 import com.sun.management.OperatingSystemMXBean;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
+import java.lang.management.PlatformManagedObject;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -16,9 +18,14 @@ final class Machine {
   private static final long BITS_PER_MEGABIT = 1_000_000;
   private static final Path INTERFACES = Path.of("/sys/class/net");
 
+private final PlatformManagedObject operatingSystem = ManagementFactory.getOperatingSystemMXBean(); private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+
+/** Asked once: in a container, each question reads files. */
+private final int processors = Runtime.getRuntime().availableProcessors();
+
   /** Processor time that the process has used, in nanoseconds; 0 where that isn't known. */
   long cpuNanos() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+    return operatingSystem instanceof OperatingSystemMXBean system
         ? Math.max(0, system.getProcessCpuTime())
         : 0;
   }
@@ -28,19 +35,19 @@ final class Machine {
    * 1; 0 where that isn't known.
    */
   double cpuInUse() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+    return operatingSystem instanceof OperatingSystemMXBean system
         ? Math.max(0, system.getCpuLoad())
         : 0;
   }
 
   int processors() {
-    return Runtime.getRuntime().availableProcessors();
+    return processors;
   }
 
   /** Time that garbage collections have taken, in milliseconds. */
   long gcMillis() {
     long millis = 0;
-    for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+    for (GarbageCollectorMXBean collector : collectors) {
       millis += Math.max(0, collector.getCollectionTime());
     }
     return millis;

@@ -38,7 +38,10 @@ public final class ServerSampler implements Sampler {
   /** Values that a sample shows follow the windows' by this much: what decides must not jump. */
   private static final double SMOOTHING = 0.4;
 
-  private static final double NANOS_PER_SECOND = 1e9;
+  /** After so many windows without a command, all smoothed figures of sessions have faded. */
+static final int QUIET_WINDOWS = 30;
+
+private static final double NANOS_PER_SECOND = 1e9;
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_MILLI = 1e6;
 
@@ -59,7 +62,7 @@ public final class ServerSampler implements Sampler {
   private Map<String, ResourceLoad> resourceLoads = new HashMap<>();
   private final Deque<Growth> dirtyGrowth = new ArrayDeque<>();
   private final Deque<Double> tails = new ArrayDeque<>();
-  private double inFlight;
+  private double inFlight; private long sessionsVersion; private long quietWindows; private Commands lastCommands = new Commands(0, 0, 0, List.of());
   private volatile @Nullable Sample last;
 
   /** Everything counted, at the end of a window. */
@@ -74,7 +77,10 @@ public final class ServerSampler implements Sampler {
       long gcMillis,
       StoreActivity store) {}
 
-  /** Bytes that became dirty in a window. */
+  /** What the sessions did in a window. */
+private record Commands(int sessions, double p50Micros, double p99Micros, List<SessionLoad> clients) {}
+
+/** Bytes that became dirty in a window. */
   private record Growth(long nanos, long bytes) {}
 
   public ServerSampler(
@@ -106,16 +112,11 @@ public final class ServerSampler implements Sampler {
     Totals now = totals(Math.max(System.nanoTime(), before.nanos() + 1));
     totals = now;
     double seconds = (now.nanos() - before.nanos()) / NANOS_PER_SECOND;
-    List<MeasuredSession> present = server.sessions();
-    int underWay = present.stream().mapToInt(MeasuredSession::underWay).sum();
-    long operations = now.reads() - before.reads() + now.writes() - before.writes();
-    double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds);
-    inFlight += SMOOTHING * (depth - inFlight);
-    Histogram times = commands.turn();
-    double p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
-    double p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
     double cpu = share(now.cpuNanos() - before.cpuNanos(), seconds * machine.processors());
-    learned = learned.after(depth, operations, p50, p99, machine.cpuInUse() - cpu);
+long version = server.sessionsVersion();
+quietWindows = version == sessionsVersion && now.busyNanos() == before.busyNanos() ? quietWindows + 1 : 0;
+sessionsVersion = version;
+if (quietWindows <= QUIET_WINDOWS) { lastCommands = measureCommands(before, now, seconds, cpu); }
     long flushes = now.store().flushes() - before.store().flushes();
     double read = (now.bytesRead() - before.bytesRead()) / seconds;
     double written = (now.bytesWritten() - before.bytesWritten()) / seconds;
@@ -126,15 +127,14 @@ public final class ServerSampler implements Sampler {
             ++sequence,
             clock.instant(),
             Duration.ofNanos(now.nanos() - before.nanos()),
-            present.size(),
+            lastCommands.sessions(),
             inFlight,
             options.knee() > 0 ? options.knee() : learned.knee(),
             (now.reads() - before.reads()) / seconds,
             (now.writes() - before.writes()) / seconds,
             read,
             written,
-            operations == 0 ? 0 : p50,
-            tail(operations == 0 ? 0 : p99),
+            lastCommands.p50Micros(), lastCommands.p99Micros(),
             options.unloadedP99Micros() > 0
                 ? options.unloadedP99Micros()
                 : learned.unloadedP99Micros(),
@@ -151,13 +151,21 @@ public final class ServerSampler implements Sampler {
             usage.allocated(),
             usage.capacity(),
             resourceLoads(seconds),
-            sessionLoads(present, seconds),
+            lastCommands.clients(),
             server.guaranteedIops());
     last = sample;
     return sample;
   }
 
-  /** By Little's law; what is stuck and hasn't ended counts by its number. */
+  private Commands measureCommands(Totals before, Totals now, double seconds, double cpu) {
+List<MeasuredSession> present = server.sessions(); int underWay = present.stream().mapToInt(MeasuredSession::underWay).sum();
+long operations = now.reads() - before.reads() + now.writes() - before.writes(); double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds); inFlight += SMOOTHING * (depth - inFlight);
+if (underWay > 0) { quietWindows = 0; }
+Histogram times = commands.turn(); double p50 = 0; double p99 = 0;
+if (operations > 0) { p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO; p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO; learned = learned.after(depth, operations, p50, p99, machine.cpuInUse() - cpu); }
+return new Commands(present.size(), p50, tail(p99), sessionLoads(present, seconds)); }
+
+/** By Little's law; what is stuck and hasn't ended counts by its number. */
   private static double depth(long busyNanos, long operations, int underWay, double seconds) {
     double mean = busyNanos / NANOS_PER_SECOND / seconds;
     return operations == 0 ? Math.max(mean, underWay) : mean;
@@ -176,11 +184,11 @@ public final class ServerSampler implements Sampler {
   /** Dirty bytes, but no more than came within the time after which the system writes back. */
   private long dirty(Totals before, Totals now) {
     long grown = Math.max(0, now.store().dirtyBytes() - before.store().dirtyBytes());
-    dirtyGrowth.addLast(new Growth(now.nanos(), grown));
-    while (now.nanos() - dirtyGrowth.getFirst().nanos() > WRITE_BACK.toNanos()) {
+    if (grown > 0) { dirtyGrowth.addLast(new Growth(now.nanos(), grown)); }
+    while (!dirtyGrowth.isEmpty() && now.nanos() - dirtyGrowth.getFirst().nanos() > WRITE_BACK.toNanos()) {
       dirtyGrowth.removeFirst();
     }
-    long lately = dirtyGrowth.stream().mapToLong(Growth::bytes).sum();
+    long lately = 0; for (Growth growth : dirtyGrowth) { lately += growth.bytes(); }
     return Math.min(now.store().dirtyBytes(), lately);
   }
 
@@ -207,7 +215,7 @@ public final class ServerSampler implements Sampler {
       }
     }
     resources = seen;
-    resourceLoads = loads;
+    resourceLoads = loads; if (loads.isEmpty()) { return List.of(); }
     return loads.values().stream()
         .sorted(
             Comparator.comparingDouble(ResourceLoad::operationsPerSecond)

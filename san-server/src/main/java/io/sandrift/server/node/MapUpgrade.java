@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.idle.Rounds;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -35,25 +36,24 @@ final class MapUpgrade implements AutoCloseable {
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
-          1, new DefaultThreadFactory("maps", true), new DiscardPolicy());
+          1, new DefaultThreadFactory("maps", true), new DiscardPolicy()); private final Rounds retries;
 
   MapUpgrade(Ground ground, Cluster cluster, Volumes volumes, KnownVersions versions) {
     this.self = ground.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(ground.zookeeper(), volumes.catalog());
     this.mirror = volumes.mirror();
-    this.versions = versions;
+    this.versions = versions; this.retries = new Rounds(thread, PAUSE, () -> { round(); return !mirror.unmigrated().isEmpty(); });
   }
 
   void start() {
     mirror.watchMaps(
         map -> {
           if (!map.isMigrated()) {
-            askForRound();
+            askForRound(); retries.wake();
           }
         });
-    thread.scheduleWithFixedDelay(
-        this::round, PAUSE.toMillis(), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    retries.wake();
   }
 
   @Override
@@ -76,8 +76,7 @@ final class MapUpgrade implements AutoCloseable {
       }
     } catch (CatalogException e) {
       log.debug("Partition maps are migrated later: {}", e.getMessage());
-    } catch (Throwable e) {
-      // Whatever escaped would end the rounds for good.
+    } catch (RuntimeException e) {
       log.warn("Partition maps can't be migrated", e);
     }
   }

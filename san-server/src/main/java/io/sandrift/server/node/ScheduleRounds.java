@@ -1,5 +1,7 @@
 package io.sandrift.server.node;
 
+import io.sandrift.volume.schedule.Schedules;
+import io.sandrift.load.idle.Rounds;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -26,22 +28,21 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final ServerId self;
   private final Membership membership;
   private final Snapshots snapshots;
-  private final ScheduleRunner runner;
+  private final ScheduleRunner runner; private final Schedules schedules;
   private final ScheduledThreadPoolExecutor threads =
       new ScheduledThreadPoolExecutor(THREADS, new DefaultThreadFactory("schedules", true));
 
   ScheduleRounds(Ground ground, Cluster cluster, Volumes volumes, Clock clock) {
     this.self = ground.self();
     this.membership = cluster.membership();
-    this.snapshots = volumes.snapshots();
+    this.snapshots = volumes.snapshots(); this.schedules = volumes.schedules();
     this.runner =
         new ScheduleRunner(
             volumes.schedules(), volumes.catalog(), snapshots.lineages(), this, clock);
   }
 
   void start() {
-    threads.scheduleWithFixedDelay(
-        this::round, PAUSE.toMillis(), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    Rounds rounds = new Rounds(threads, PAUSE, this::round); schedules.onKnown(rounds::wake); rounds.wake();
   }
 
   @Override
@@ -61,9 +62,9 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
     threads.getQueue().clear();
   }
 
-  private void round() {
+  private boolean round() {
     if (membership.isFirst(self)) {
       runner.dispatch(threads);
-    }
+    } return !schedules.known().isEmpty();
   }
 }

@@ -1,5 +1,7 @@
 package io.sandrift.server.peer;
 
+import org.eclipse.jetty.server.Handler;
+import java.util.concurrent.Future;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -70,7 +72,7 @@ public final class CallLinks implements PeerCalls {
     ByteBuf request = Unpooled.wrappedBuffer(bytes);
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     try {
-      loop.schedule(
+      Future<?> timer = loop.schedule(
           () ->
               answer.completeExceptionally(
                   new PeerException(
@@ -84,7 +86,7 @@ public final class CallLinks implements PeerCalls {
                           + " ms")),
           deadline.toMillis(),
           TimeUnit.MILLISECONDS);
-      loop.execute(() -> begin(to, topic, request, answer));
+      answer.whenComplete((answered, failure) -> timer.cancel(false)); loop.execute(() -> begin(to, topic, request, answer));
     } catch (RejectedExecutionException e) {
       request.release();
       answer.completeExceptionally(

@@ -1,5 +1,7 @@
 package io.sandrift.server.peer;
 
+import java.time.Duration;
+import io.sandrift.load.idle.Rounds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
-  private static final long TICK_MILLIS = 250;
+  private static final Duration TICK = Duration.ofMillis(250);
 
   /** How long a peer that is {@linkplain #suspect suspected} may be silent. */
   private static final long SUSPECT_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -57,13 +59,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final UnderWay underWay;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
-  private final HelloFrame hello;
+  private final HelloFrame hello; private final ScheduledFuture<?> handshakeTimer; private final Rounds ticks;
   private State state = State.CONNECTING;
   private int version;
   private long lastHeardNanos = System.nanoTime();
   private long suspectedUntil = lastHeardNanos;
   private boolean isPingUnderWay;
-  private @Nullable ScheduledFuture<?> ticks;
+  
   private String reason = "";
 
   /**
@@ -79,11 +81,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.underWay = new UnderWay(limits);
     this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
     this.sender = new FrameSender(channel);
-    ticks =
-        channel
-            .eventLoop()
-            .schedule(
-                this::handshakeTooLong, limits.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    this.ticks = new Rounds(channel.eventLoop(), TICK, this::tick); this.handshakeTimer = channel.eventLoop().schedule(this::handshakeTooLong, limits.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** To be in the channel's pipeline before this. */
@@ -120,10 +118,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
     boolean wasOpen = state == State.OPEN;
     state = State.CLOSED;
-    reason = why;
-    if (ticks != null) {
-      ticks.cancel(false);
-    }
+    reason = why; handshakeTimer.cancel(false);
     // TLS says goodbye first, and what comes meanwhile would go into buffers that are others' by
     // then: whoever is cut off asks again for the same ones.
     decoder.stop();
@@ -203,9 +198,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private int enter(Pending request) {
     if (underWay.isEmpty()) {
-      lastHeardNanos = System.nanoTime();
-    }
-    return underWay.add(request);
+      lastHeardNanos = System.nanoTime(); ticks.wake(); } return underWay.add(request);
   }
 
   // ---- What comes in.
@@ -254,13 +247,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     state = State.OPEN;
     decoder.use(version);
     sender.use(version);
-    if (ticks != null) {
-      ticks.cancel(false);
-    }
-    ticks =
-        channel
-            .eventLoop()
-            .scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    handshakeTimer.cancel(false);
     LOG.debug("connected to {} by version {} of the protocol", peer, version);
     List<Consumer<Boolean>> told = List.copyOf(waiting);
     waiting.clear();
@@ -284,11 +271,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void tick() {
+  /** Returns whether the peer still owes answers. */
+private boolean tick() {
     long silence = System.nanoTime() - lastHeardNanos;
     if (underWay.isEmpty()) {
-      isPingUnderWay = false;
-      return;
+      isPingUnderWay = false; return false;
     }
     boolean isSuspected = suspectedUntil - System.nanoTime() > 0;
     if (silence > limits.silence().toNanos()
@@ -299,7 +286,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         isPingUnderWay = true;
         sender.send(new PingFrame(0));
       }
-    }
+    } return true;
   }
 
   @Override

@@ -34,7 +34,7 @@ public final class Schedules implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
-  private final Map<String, Timetable> knownByPath = new ConcurrentHashMap<>();
+  private final Map<String, Timetable> knownByPath = new ConcurrentHashMap<>(); private volatile Runnable onKnown = () -> {};
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -61,7 +61,10 @@ public final class Schedules implements AutoCloseable {
     return List.copyOf(knownByPath.values());
   }
 
-  /** How many of the {@link #known} schedules are in trouble. Doesn't block. */
+  /** Tells one listener whenever the copy in memory gets a new or changed timetable. */
+public void onKnown(Runnable listener) { onKnown = listener; }
+
+/** How many of the {@link #known} schedules are in trouble. Doesn't block. */
   public long failing(Instant now) {
     return known().stream()
         .flatMap(timetable -> timetable.schedules().stream())
@@ -142,7 +145,7 @@ public final class Schedules implements AutoCloseable {
   private void take(ChildData znode) {
     try {
       if (!znode.getPath().equals(ROOT)) {
-        knownByPath.put(znode.getPath(), TimetableJson.decode(znode));
+        knownByPath.put(znode.getPath(), TimetableJson.decode(znode)); onKnown.run();
       }
     } catch (CatalogException e) {
       log.error("The schedules at {} don't run: {}", znode.getPath(), e.getMessage());

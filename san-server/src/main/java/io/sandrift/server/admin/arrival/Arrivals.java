@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.arrival;
 
+import java.time.Duration;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -7,6 +8,7 @@ import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.LowResourceMonitor;
 import org.eclipse.jetty.server.handler.EagerContentHandler;
 import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoaderFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -65,6 +67,8 @@ public final class Arrivals {
     // A longer one is for the route to read, on its thread, or to refuse unread.
     gathering.exclude(request -> request.getLength() > limits.gatheredBytes());
     server.setHandler(connections.before(gathering));
-    server.addBean(connections.sweeps(server::getScheduler, 1, TimeUnit.SECONDS));
+    server.addBean(connections.sweeps(Duration.ofSeconds(1)));
+// Javalin adds one. It has nothing to check here, and would wake every second.
+server.getBeans(LowResourceMonitor.class).forEach(server::removeBean);
   }
 }

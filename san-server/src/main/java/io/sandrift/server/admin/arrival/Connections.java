@@ -1,5 +1,11 @@
 package io.sandrift.server.admin.arrival;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import io.sandrift.load.idle.Rounds;
+import java.util.concurrent.Executors;
+import io.sandrift.deploy.copy.Chunk;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -77,7 +83,7 @@ final class Connections implements Connection.Listener {
   private final LongSupplier nanoTime;
   private final Map<Connection, Open> open = new ConcurrentHashMap<>();
   private final Map<InetAddress, Integer> ofAddress = new ConcurrentHashMap<>();
-  private volatile Predicate<InetAddress> proxies = address -> false;
+  private volatile Predicate<InetAddress> proxies = address -> false; private volatile Runnable sweepSoon = () -> {};
 
   Connections(ArrivalLimits limits, LongSupplier nanoTime) {
     this.limits = limits;
@@ -98,7 +104,7 @@ final class Connections implements Connection.Listener {
         connection.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote
             ? remote.getAddress()
             : null;
-    open.put(connection, new Open(connection, address));
+    open.put(connection, new Open(connection, address)); sweepSoon.run();
     if (address != null
         && ofAddress.merge(address, 1, Integer::sum) > limits.connectionsOfAddress()
         && !proxies.test(address)) {
@@ -136,31 +142,13 @@ final class Connections implements Connection.Listener {
     return request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }
 
-  /** Closes late connections every so often, for as long as the server runs. */
-  LifeCycle sweeps(Supplier<Scheduler> scheduler, long every, TimeUnit unit) {
-    return new AbstractLifeCycle() {
-      @Override
-      protected void doStart() {
-        next();
-      }
+  /** Closes late connections every so often, while there are any connections. */
+LifeCycle sweeps(Duration every) {
+ ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("admin-deadlines", true));
+ sweepSoon = new Rounds(thread, every, () -> { closeLate(); return !open.isEmpty(); })::wake;
+ return new AbstractLifeCycle() { @Override protected void doStop() { thread.shutdownNow(); } }; }
 
-      private void next() {
-        scheduler
-            .get()
-            .schedule(
-                () -> {
-                  closeLate();
-                  if (!isStopping() && !isStopped()) {
-                    next();
-                  }
-                },
-                every,
-                unit);
-      }
-    };
-  }
-
-  void closeLate() {
+void closeLate() {
     for (Open connection : open.values()) {
       if (connection.isLate()) {
         connection.connection.getEndPoint().close();
