@@ -77,7 +77,11 @@ public final class LoginBench {
 
   /** PORTAL HOSTS VOLUMES all|return SERVERS_PID... */
   public static void main(String[] arguments) throws IOException {
-    LoginBench bench = new LoginBench(arguments); int count = Integer.parseInt(arguments[1]); boolean isInTime = arguments[3].equals("all") ? bench.run(count) : bench.returnAfterCrash(count); System.exit(isInTime ? 0 : 1);
+    LoginBench bench = new LoginBench(arguments);
+    int count = Integer.parseInt(arguments[1]);
+    boolean isInTime =
+        arguments[3].equals("all") ? bench.run(count) : bench.returnAfterCrash(count);
+    System.exit(isInTime ? 0 : 1);
   }
 
   private boolean run(int count) throws IOException {
@@ -103,13 +107,17 @@ public final class LoginBench {
           VISITORS_AT_ONCE);
     }
     // Leaves all hosts' logins behind in ZooKeeper.
-serve(staying.stream().filter(host -> !host.socket.isOpen()).toList(), VISITORS_AT_ONCE); servers.forEach(ProcessHandle::destroyForcibly);
+    serve(staying.stream().filter(host -> !host.socket.isOpen()).toList(), VISITORS_AT_ONCE);
+    servers.forEach(ProcessHandle::destroyForcibly);
     return Math.max(first, second) <= GOAL_SECONDS;
   }
 
-  private boolean returnAfterCrash(int count) throws IOException { return row("all return after the servers were killed", hosts(count, true), count) <= GOAL_SECONDS; }
+  private boolean returnAfterCrash(int count) throws IOException {
+    return row("all return after the servers were killed", hosts(count, true), count)
+        <= GOAL_SECONDS;
+  }
 
-private List<Host> hosts(int count, boolean stays) {
+  private List<Host> hosts(int count, boolean stays) {
     return Stream.generate(() -> new Host(hostsMade++, stays)).limit(count).toList();
   }
 
@@ -125,7 +133,8 @@ private List<Host> hosts(int count, boolean stays) {
         hosts.size(),
         seconds,
         hosts.size() / seconds,
-        (processorMicros() - usedBefore) / hosts.size(), failures == 0 ? "0" : failures + " (" + lastFailure + ")");
+        (processorMicros() - usedBefore) / hosts.size(),
+        failures == 0 ? "0" : failures + " (" + lastFailure + ")");
     return seconds;
   }
 

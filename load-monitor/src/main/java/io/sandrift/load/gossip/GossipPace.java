@@ -39,9 +39,11 @@ public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
   }
 
   /** The pace of a monitor that nobody hears, and so needs hardly any heartbeats. */
-public GossipPace unheard() { return new GossipPace(Duration.ofMinutes(1), shortest, maxBytes); }
+  public GossipPace unheard() {
+    return new GossipPace(Duration.ofMinutes(1), shortest, maxBytes);
+  }
 
-/** After how long a silence a server is suspect. */
+  /** After how long a silence a server is suspect. */
   public Duration patience() {
     Duration missed = heartbeat.multipliedBy(MISSED);
     return missed.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : missed;

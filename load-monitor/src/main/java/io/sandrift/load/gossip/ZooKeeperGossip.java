@@ -93,10 +93,8 @@ public final class ZooKeeperGossip implements AutoCloseable {
 
   private final Rounds reading;
 
-private volatile boolean isListDue = true;
+  private volatile boolean isListDue = true;
   private volatile boolean closed;
-
-  
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -111,7 +109,8 @@ private volatile boolean isListDue = true;
     this.zookeeper = zookeeper;
     this.self = self;
     this.pace = pace;
-    this.listener = listener; this.reading = new Rounds(thread, () -> pace.get().shortest(), this::round);
+    this.listener = listener;
+    this.reading = new Rounds(thread, () -> pace.get().shortest(), this::round);
     this.watcher = new PersistentWatcher(zookeeper, LOADS, true);
   }
 
@@ -128,7 +127,13 @@ private volatile boolean isListDue = true;
           } catch (Exception e) {
             failed("could not make " + LOADS, e);
           }
-          watcher.start(); if (round()) { reading.wake(); } }); thread.scheduleWithFixedDelay(this::listAgain, RELIST_SECONDS, RELIST_SECONDS, TimeUnit.SECONDS);
+          watcher.start();
+          if (round()) {
+            reading.wake();
+          }
+        });
+    thread.scheduleWithFixedDelay(
+        this::listAgain, RELIST_SECONDS, RELIST_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Writes a sample as soon as may be; if an earlier one still waits, it is dropped. */
@@ -214,16 +219,32 @@ private volatile boolean isListDue = true;
       return;
     }
     if (event.getType() == EventType.NodeDataChanged || event.getType() == EventType.NodeCreated) {
-      changed.add(path); reading.wake();
+      changed.add(path);
+      reading.wake();
     } else if (event.getType() == EventType.NodeDeleted) {
       changed.remove(path);
     }
   }
 
-  private void listAgain() { isListDue = true; reading.wake(); }
+  private void listAgain() {
+    isListDue = true;
+    reading.wake();
+  }
 
-/** Returns whether it has to be repeated. */
-private boolean round() { try { if (isListDue) { list(); } read(); return false; } catch (Exception e) { isListDue = true; failed("could not read the others' load", e); return true; } }
+  /** Returns whether it has to be repeated. */
+  private boolean round() {
+    try {
+      if (isListDue) {
+        list();
+      }
+      read();
+      return false;
+    } catch (Exception e) {
+      isListDue = true;
+      failed("could not read the others' load", e);
+      return true;
+    }
+  }
 
   private void list() throws Exception {
     // Before the list is read: what changes after that is noted.
@@ -233,7 +254,7 @@ private boolean round() { try { if (isListDue) { list(); } read(); return false;
       for (String child : zookeeper.getChildren().forPath(LOADS)) {
         changed.add(LOADS + "/" + child);
       }
-      
+
     } catch (KeeperException.NoNodeException e) {
       LOG.debug("nobody has said anything yet");
     }
@@ -275,7 +296,8 @@ private boolean round() { try { if (isListDue) { list(); } read(); return false;
   // ---- Connection.
 
   private void connectionChanged(CuratorFramework client, ConnectionState state) {
-    if (state == ConnectionState.RECONNECTED) { listAgain();
+    if (state == ConnectionState.RECONNECTED) {
+      listAgain();
     }
   }
 
@@ -297,8 +319,6 @@ private boolean round() { try { if (isListDue) { list(); } read(); return false;
       LOG.debug("closed; nothing is written any more");
     }
   }
-
-  
 
   private static String path(ServerId id) {
     return LOADS + "/" + id;

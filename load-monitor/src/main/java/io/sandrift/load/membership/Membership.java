@@ -141,11 +141,20 @@ public final class Membership implements AutoCloseable {
   }
 
   /** Adds a listener for members that are new or have changed. */
-public void onPresent(Runnable listener) { addListener(new Listener() { @Override public void present(Member member) { listener.run(); }
+  public void onPresent(Runnable listener) {
+    addListener(
+        new Listener() {
+          @Override
+          public void present(Member member) {
+            listener.run();
+          }
 
-@Override public void gone(ServerId id) {} }); }
+          @Override
+          public void gone(ServerId id) {}
+        });
+  }
 
-/** Gives up the registration. May be called twice. */
+  /** Gives up the registration. May be called twice. */
   @Override
   public void close() {
     if (closed) {

@@ -1,7 +1,5 @@
 package io.sandrift.load.monitor;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.sandrift.load.gossip.GossipPace;
 import io.sandrift.load.gossip.GossipTraffic;
 import io.sandrift.load.gossip.WritingRule;
@@ -20,14 +18,15 @@ import io.sandrift.load.view.TrendPoint;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,9 +168,13 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
       if (!sample.server().equals(self)) {
         throw new IllegalStateException("a sample of " + sample.server() + " at " + self);
       }
-      Set<ServerId> members = new HashSet<>(); membership.members().forEach(member -> members.add(member.id())); tracker.members(members);
-      tracker.heard(sample); boolean isAlone = members.equals(Set.of(self));
-      if (rule.isDue(sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
+      Set<ServerId> members = new HashSet<>();
+      membership.members().forEach(member -> members.add(member.id()));
+      tracker.members(members);
+      tracker.heard(sample);
+      boolean isAlone = members.equals(Set.of(self));
+      if (rule.isDue(
+          sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
         gossip.say(sample);
       }
       trend.add(tracker.get());

@@ -157,6 +157,7 @@ public record Sample(
         usedBytes,
         capacityBytes,
         List.of(),
-        List.of());
+        List.of(),
+        guaranteedIops);
   }
 }

@@ -42,11 +42,20 @@ public final class LoadTrend {
     }
     List<ServerLoad> alive = load.alive();
     SortedMap<ServerId, ServerPoint> servers = new TreeMap<>();
-    double sum = 0; double max = 0; int sessions = 0;
-for (ServerLoad server : alive) { sum += server.pressure().value(); max = Math.max(max, server.pressure().value()); sessions += server.sessions();
- if (alive.size() <= MAX_SERVERS) { servers.put(server.server(), ServerPoint.of(server)); } }
-double mean = sum / Math.max(1, alive.size());
-points.addLast(new TrendPoint(load.at(), mean, max, SystemLoad.imbalance(max, mean), sessions, servers));
+    double sum = 0;
+    double max = 0;
+    int sessions = 0;
+    for (ServerLoad server : alive) {
+      sum += server.pressure().value();
+      max = Math.max(max, server.pressure().value());
+      sessions += server.sessions();
+      if (alive.size() <= MAX_SERVERS) {
+        servers.put(server.server(), ServerPoint.of(server));
+      }
+    }
+    double mean = sum / Math.max(1, alive.size());
+    points.addLast(
+        new TrendPoint(load.at(), mean, max, SystemLoad.imbalance(max, mean), sessions, servers));
   }
 
   /** The points, oldest first. */

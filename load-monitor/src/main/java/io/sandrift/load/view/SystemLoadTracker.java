@@ -146,7 +146,11 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** These are registered, and no others: mends what a lost call has left behind. */
   public synchronized void members(Set<ServerId> ids) {
     ids.forEach(this::registered);
-    for (ServerId id : known.keySet()) { if (!ids.contains(id)) { gone(id); } }
+    for (ServerId id : known.keySet()) {
+      if (!ids.contains(id)) {
+        gone(id);
+      }
+    }
   }
 
   /** A session was sent to a server; replaces what was expected of it before. */

@@ -49,7 +49,16 @@ final class Balancer {
   }
 
   void start() {
-    Rounds windows = new Rounds(thread, WINDOW, () -> { window(); return surroundings.members().size() > 1; }); surroundings.onNewMember(windows::wake); windows.wake();
+    Rounds windows =
+        new Rounds(
+            thread,
+            WINDOW,
+            () -> {
+              window();
+              return surroundings.members().size() > 1;
+            });
+    surroundings.onNewMember(windows::wake);
+    windows.wake();
   }
 
   private void window() {

@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.view.Availability;
@@ -189,12 +189,12 @@ public final class Distribution
   /** Takes part from now on. ZooKeeper need not answer yet. */
   public void start() throws Exception {
     policies.start();
-    drains.onSet(new Rounds(thread, Duration.ofSeconds(1), draining::goOn)::wake); drains.start();
+    drains.onSet(new Rounds(thread, Duration.ofSeconds(1), draining::goOn)::wake);
+    drains.start();
     designations.start();
     intakes.start();
     mastership.start();
     balancer.start();
-    
   }
 
   /**

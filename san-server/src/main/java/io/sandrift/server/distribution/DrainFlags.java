@@ -37,7 +37,8 @@ final class DrainFlags implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
-  private final Map<ServerId, Drain> draining = new ConcurrentHashMap<>(); private volatile Runnable onSet = () -> {};
+  private final Map<ServerId, Drain> draining = new ConcurrentHashMap<>();
+  private volatile Runnable onSet = () -> {};
 
   DrainFlags(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
@@ -49,7 +50,8 @@ final class DrainFlags implements AutoCloseable {
                 .forCreatesAndChanges(
                     (before, node) -> {
                       if (!node.getPath().equals(DRAINING)) {
-                        draining.put(server(node), drain(node)); onSet.run();
+                        draining.put(server(node), drain(node));
+                        onSet.run();
                       }
                     })
                 .forDeletes(
@@ -62,9 +64,11 @@ final class DrainFlags implements AutoCloseable {
   }
 
   /** Tells a listener of each flag that is set or changed, once {@link #find} has it. */
-void onSet(Runnable listener) { onSet = listener; }
+  void onSet(Runnable listener) {
+    onSet = listener;
+  }
 
-void start() {
+  void start() {
     cache.start();
   }
 

@@ -67,19 +67,22 @@ final class Draining {
   }
 
   /** Takes the next steps; returns whether this server is being drained. */
-boolean goOn() {
+  boolean goOn() {
     Drain drain = flags.find(self);
-    if (drain == null) { return false;
+    if (drain == null) {
+      return false;
     }
     tellWhetherEmpty(drain);
     links.end(this::askToLogInAgain);
     for (ServedSessions.Served each : served.all()) {
-      if (!handover.hasRoom()) { break;
+      if (!handover.hasRoom()) {
+        break;
       }
       if (handover.mayTry(each.id())) {
         moveAway(each);
       }
-    } return true;
+    }
+    return true;
   }
 
   private void tellWhetherEmpty(Drain drain) {

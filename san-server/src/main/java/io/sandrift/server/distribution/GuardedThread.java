@@ -1,9 +1,7 @@
 package io.sandrift.server.distribution;
 
-import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +21,6 @@ record GuardedThread(ScheduledExecutorService thread) {
       LOG.debug("the server stops");
     }
   }
-
-  
 
   private static Runnable guarded(Runnable task) {
     return () -> {

@@ -66,7 +66,8 @@ final class Intakes implements AutoCloseable {
   private final ExecutorService waiting;
   private final Designations history;
   private final Clock clock;
-  private final Hearing hearing; private final Rounds looks;
+  private final Hearing hearing;
+  private final Rounds looks;
   private final IntakeBoard board;
   private final IntakeList list = new IntakeList();
   private final Set<String> known = new TreeSet<>();
@@ -86,7 +87,7 @@ final class Intakes implements AutoCloseable {
   /** Services whose intake is being asked to confirm. */
   private final Set<String> asking = new HashSet<>();
 
-private volatile boolean isStarted;
+  private volatile boolean isStarted;
 
   /**
    * @param waiting for requests to ZooKeeper that wait
@@ -107,7 +108,8 @@ private volatile boolean isStarted;
     this.waiting = waiting;
     this.history = history;
     this.clock = clock;
-    this.hearing = new Hearing(zookeeper, clock); this.looks = new Rounds(thread, LOOK, this::look);
+    this.hearing = new Hearing(zookeeper, clock);
+    this.looks = new Rounds(thread, LOOK, this::look);
     this.board = new IntakeBoard(zookeeper, state -> this.thread.execute(() -> heard(state)));
     mesh.serve(
         Wire.INTAKE,
@@ -131,7 +133,8 @@ private volatile boolean isStarted;
   void start() {
     hearing.start();
     board.start();
-    isStarted = true; looks.wake();
+    isStarted = true;
+    looks.wake();
   }
 
   @Override
@@ -195,17 +198,22 @@ private volatile boolean isStarted;
   }
 
   /** Returns whether any service has an intake by its policy. */
-private boolean look() {
+  private boolean look() {
     hearing.look();
     services().forEach(this::review);
     for (String service : known) {
       list.find(service).filter(entry -> !entry.isConfirmed()).ifPresent(this::askToConfirm);
-    } return services().stream().anyMatch(service -> allocator.intake(service) != null);
+    }
+    return services().stream().anyMatch(service -> allocator.intake(service) != null);
   }
 
-  private void lookSoon() { if (isStarted) { looks.wake(); } }
+  private void lookSoon() {
+    if (isStarted) {
+      looks.wake();
+    }
+  }
 
-private Set<String> services() {
+  private Set<String> services() {
     Set<String> services = new TreeSet<>(allocator.services());
     services.addAll(known);
     return services;
@@ -242,7 +250,10 @@ private Set<String> services() {
    * @return completes when what was to be done is done; never fails
    */
   CompletableFuture<Void> review(String service) {
-    IntakePolicy policy = allocator.intake(service); if (policy != null) { lookSoon(); }
+    IntakePolicy policy = allocator.intake(service);
+    if (policy != null) {
+      lookSoon();
+    }
     if (policy == null || changing.contains(service)) {
       return DONE;
     }
@@ -411,7 +422,8 @@ private Set<String> services() {
     if (!list.announce(state)) {
       return;
     }
-    known.add(state.service()); lookSoon();
+    known.add(state.service());
+    lookSoon();
     signs.put(state.service(), now);
     announced =
         known.stream()

@@ -24,8 +24,8 @@ public interface Surroundings extends Nodes {
   /** All servers that are registered now, this one among them. */
   List<ServerId> members();
 
-/** Tells a listener of each server that registers from now on, on any thread. */
-default void onNewMember(Runnable listener) {}
+  /** Tells a listener of each server that registers from now on, on any thread. */
+  default void onNewMember(Runnable listener) {}
 
   /**
    * Has an intake entered in the list of this server's node, before it is announced.

@@ -213,7 +213,10 @@ public final class AbandonedLogins {
     }
     return isLost(place, areLost)
         .thenCompose(
-            isLost -> isLost && !place.isLost() ? LoginZnodes.markLost(zookeeper, login) : completedFuture(null));
+            isLost ->
+                isLost && !place.isLost()
+                    ? LoginZnodes.markLost(zookeeper, login)
+                    : completedFuture(null));
   }
 
   /** A server that doesn't answer loses the lead, and who takes that over reads the logins. */

@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting;
 
-import java.util.function.Predicate;
 import io.sandrift.server.block.Logins;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.Backgroundable;
 import org.apache.curator.framework.api.CuratorEvent;
@@ -77,15 +77,35 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
   }
 
   /** Ends a login's epoch. A login or a logout that came first has ended it as well. */
-static CompletableFuture<Void> markLost(CuratorFramework zookeeper, ChildData login) {
-CompletableFuture<Void> marked = new CompletableFuture<>();
-try { zookeeper.setData().withVersion(login.getStat().getVersion()).inBackground((client, event) -> { KeeperException.Code code = KeeperException.Code.get(event.getResultCode()); switch (code) {
-case OK, BADVERSION, NONODE -> marked.complete(null); default -> marked.completeExceptionally(KeeperException.create(code, login.getPath())); } }).forPath(login.getPath(), LoginPlace.decode(login.getData()).encodeAsLost()); } catch (Exception e) { marked.completeExceptionally(e); } return marked; }
+  static CompletableFuture<Void> markLost(CuratorFramework zookeeper, ChildData login) {
+    CompletableFuture<Void> marked = new CompletableFuture<>();
+    try {
+      zookeeper
+          .setData()
+          .withVersion(login.getStat().getVersion())
+          .inBackground(
+              (client, event) -> {
+                KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
+                switch (code) {
+                  case OK, BADVERSION, NONODE -> marked.complete(null);
+                  default ->
+                      marked.completeExceptionally(KeeperException.create(code, login.getPath()));
+                }
+              })
+          .forPath(login.getPath(), LoginPlace.decode(login.getData()).encodeAsLost());
+    } catch (Exception e) {
+      marked.completeExceptionally(e);
+    }
+    return marked;
+  }
 
-/** Deletes a znode unless it has changed; never fails. */
-static CompletableFuture<Void> delete(CuratorFramework zookeeper, ChildData login) { return ask(zookeeper.delete().withVersion(login.getStat().getVersion()), login.getPath()).handle((deleted, failure) -> null); }
+  /** Deletes a znode unless it has changed; never fails. */
+  static CompletableFuture<Void> delete(CuratorFramework zookeeper, ChildData login) {
+    return ask(zookeeper.delete().withVersion(login.getStat().getVersion()), login.getPath())
+        .handle((deleted, failure) -> null);
+  }
 
-/** Leaves out those that are gone. */
+  /** Leaves out those that are gone. */
   private static CompletableFuture<List<ChildData>> readAll(
       CuratorFramework zookeeper, String parent, List<String> names) {
     List<String> paths = names.stream().map(name -> parent + "/" + name).toList();

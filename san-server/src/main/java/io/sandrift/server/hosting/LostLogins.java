@@ -16,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.KeeperException.Code;
 
 /**
  * Logins whose server can't end them, because it is dead, hangs or is cut off: others revoke them,
@@ -124,6 +122,4 @@ public final class LostLogins {
         || spared.contains(place.server())
         || NexusEpochZnodes.isOwnWay(login.getPath(), place.server());
   }
-
-  
 }

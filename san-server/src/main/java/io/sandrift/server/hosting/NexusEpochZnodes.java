@@ -1,7 +1,5 @@
 package io.sandrift.server.hosting;
 
-import java.util.concurrent.TimeUnit;
-import org.apache.curator.framework.recipes.cache.ChildData;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.Logins;
 import io.sandrift.server.block.NexusEpochs;
@@ -16,9 +14,10 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
-import org.apache.zookeeper.KeeperException;
+import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 import org.slf4j.Logger;
@@ -40,7 +39,7 @@ final class NexusEpochZnodes implements NexusEpochs {
   /** How long the nexus of a lost login is expected back, at least. */
   static final Duration LOST_KEPT = Duration.ofHours(1);
 
-private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
+  private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
 
   private final CuratorFramework zookeeper;
   private final byte[] server;
@@ -141,7 +140,16 @@ private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
    * Blocks.
    */
   void forgetEarlier(VolumeId volume, Instant now) {
-    try { LoginZnodes.all(zookeeper, path(volume), name -> true).thenCompose(logins -> CompletableFuture.allOf(logins.stream().map(login -> forgetOurs(login, now)).toArray(CompletableFuture<?>[]::new))).get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS); } catch (Exception e) {
+    try {
+      LoginZnodes.all(zookeeper, path(volume), name -> true)
+          .thenCompose(
+              logins ->
+                  CompletableFuture.allOf(
+                      logins.stream()
+                          .map(login -> forgetOurs(login, now))
+                          .toArray(CompletableFuture<?>[]::new)))
+          .get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (Exception e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
@@ -150,14 +158,22 @@ private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
   }
 
   private CompletableFuture<Void> forgetOurs(ChildData login, Instant now) {
-LoginPlace place = LoginPlace.decode(login.getData());
-if (Arrays.equals(place.server().value().getBytes(StandardCharsets.UTF_8), server)) {
- if (!place.isLost()) { return LoginZnodes.markLost(zookeeper, login); }
- if (isOverdue(login, now)) { return LoginZnodes.delete(zookeeper, login); } }
-return CompletableFuture.completedFuture(null); }
+    LoginPlace place = LoginPlace.decode(login.getData());
+    if (Arrays.equals(place.server().value().getBytes(StandardCharsets.UTF_8), server)) {
+      if (!place.isLost()) {
+        return LoginZnodes.markLost(zookeeper, login);
+      }
+      if (isOverdue(login, now)) {
+        return LoginZnodes.delete(zookeeper, login);
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
 
-/** Whether the nexus of a lost login is no longer expected back. */
-static boolean isOverdue(ChildData lost, Instant now) { return Instant.ofEpochMilli(lost.getStat().getMtime()).plus(LOST_KEPT).isBefore(now); }
+  /** Whether the nexus of a lost login is no longer expected back. */
+  static boolean isOverdue(ChildData lost, Instant now) {
+    return Instant.ofEpochMilli(lost.getStat().getMtime()).plus(LOST_KEPT).isBefore(now);
+  }
 
   /** Forgets the nexuses of a deleted volume whose lineage lives on. Blocks. */
   void forget(VolumeId lineage, NexusScope scope) {
@@ -211,16 +227,39 @@ static boolean isOverdue(ChildData lost, Instant now) { return Instant.ofEpochMi
       zookeeper
           .create()
           .storingStatIn(new Stat())
-          .creatingParentsIfNeeded()
           .inBackground(
               (client, event) -> {
                 if (Code.get(event.getResultCode()) == Code.NODEEXISTS) {
                   set(path, taken);
+                } else if (Code.get(event.getResultCode()) == Code.NONODE) {
+                  createWithParent(path, taken);
                 } else {
                   finish(path, event, taken);
                 }
               })
           .forPath(path, server);
+    } catch (Exception e) {
+      taken.completeExceptionally(e);
+    }
+  }
+
+  /** Curator would make parents one after the other, on one thread for all volumes. */
+  private void createWithParent(String path, CompletableFuture<Long> taken) {
+    String parent = path.substring(0, path.lastIndexOf('/'));
+    try {
+      zookeeper
+          .create()
+          .creatingParentsIfNeeded()
+          .inBackground(
+              (client, event) -> {
+                Code code = Code.get(event.getResultCode());
+                if (code == Code.OK || code == Code.NODEEXISTS) {
+                  create(path, taken);
+                } else {
+                  taken.completeExceptionally(failure(parent, code));
+                }
+              })
+          .forPath(parent, new byte[0]);
     } catch (Exception e) {
       taken.completeExceptionally(e);
     }

@@ -1,16 +1,16 @@
 package io.sandrift.server.measure;
 
-import java.util.List;
 import com.sun.management.OperatingSystemMXBean;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
-import java.lang.management.PlatformManagedObject;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.PlatformManagedObject;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** What the process and its machine tell. */
 final class Machine {
@@ -18,10 +18,13 @@ final class Machine {
   private static final long BITS_PER_MEGABIT = 1_000_000;
   private static final Path INTERFACES = Path.of("/sys/class/net");
 
-private final PlatformManagedObject operatingSystem = ManagementFactory.getOperatingSystemMXBean(); private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+  private final PlatformManagedObject operatingSystem =
+      ManagementFactory.getOperatingSystemMXBean();
+  private final List<GarbageCollectorMXBean> collectors =
+      ManagementFactory.getGarbageCollectorMXBeans();
 
-/** Asked once: in a container, each question reads files. */
-private final int processors = Runtime.getRuntime().availableProcessors();
+  /** Asked once: in a container, each question reads files. */
+  private final int processors = Runtime.getRuntime().availableProcessors();
 
   /** Processor time that the process has used, in nanoseconds; 0 where that isn't known. */
   long cpuNanos() {

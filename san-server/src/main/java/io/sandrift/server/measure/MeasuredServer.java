@@ -10,8 +10,13 @@ public interface MeasuredServer {
   /** The sessions that are here now, discovery sessions left out. */
   List<MeasuredSession> sessions();
 
-/** A number that changes when a session begins, ends or gets a command. Much cheaper than {@link #sessions}. */
-default long sessionsVersion() { return sessions().hashCode(); }
+  /**
+   * A number that changes when a session begins, ends or gets a command. Much cheaper than {@link
+   * #sessions}.
+   */
+  default long sessionsVersion() {
+    return sessions().hashCode();
+  }
 
   /** The partitions that this server owns and that have been used. */
   List<MeasuredResource> resources();

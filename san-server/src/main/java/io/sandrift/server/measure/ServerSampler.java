@@ -39,9 +39,9 @@ public final class ServerSampler implements Sampler {
   private static final double SMOOTHING = 0.4;
 
   /** After so many windows without a command, all smoothed figures of sessions have faded. */
-static final int QUIET_WINDOWS = 30;
+  static final int QUIET_WINDOWS = 30;
 
-private static final double NANOS_PER_SECOND = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double NANOS_PER_MILLI = 1e6;
 
@@ -62,7 +62,10 @@ private static final double NANOS_PER_SECOND = 1e9;
   private Map<String, ResourceLoad> resourceLoads = new HashMap<>();
   private final Deque<Growth> dirtyGrowth = new ArrayDeque<>();
   private final Deque<Double> tails = new ArrayDeque<>();
-  private double inFlight; private long sessionsVersion; private long quietWindows; private Commands lastCommands = new Commands(0, 0, 0, List.of());
+  private double inFlight;
+  private long sessionsVersion;
+  private long quietWindows;
+  private Commands lastCommands = new Commands(0, 0, 0, List.of());
   private volatile @Nullable Sample last;
 
   /** Everything counted, at the end of a window. */
@@ -78,9 +81,10 @@ private static final double NANOS_PER_SECOND = 1e9;
       StoreActivity store) {}
 
   /** What the sessions did in a window. */
-private record Commands(int sessions, double p50Micros, double p99Micros, List<SessionLoad> clients) {}
+  private record Commands(
+      int sessions, double p50Micros, double p99Micros, List<SessionLoad> clients) {}
 
-/** Bytes that became dirty in a window. */
+  /** Bytes that became dirty in a window. */
   private record Growth(long nanos, long bytes) {}
 
   public ServerSampler(
@@ -113,10 +117,13 @@ private record Commands(int sessions, double p50Micros, double p99Micros, List<S
     totals = now;
     double seconds = (now.nanos() - before.nanos()) / NANOS_PER_SECOND;
     double cpu = share(now.cpuNanos() - before.cpuNanos(), seconds * machine.processors());
-long version = server.sessionsVersion();
-quietWindows = version == sessionsVersion && now.busyNanos() == before.busyNanos() ? quietWindows + 1 : 0;
-sessionsVersion = version;
-if (quietWindows <= QUIET_WINDOWS) { lastCommands = measureCommands(before, now, seconds, cpu); }
+    long version = server.sessionsVersion();
+    quietWindows =
+        version == sessionsVersion && now.busyNanos() == before.busyNanos() ? quietWindows + 1 : 0;
+    sessionsVersion = version;
+    if (quietWindows <= QUIET_WINDOWS) {
+      lastCommands = measureCommands(before, now, seconds, cpu);
+    }
     long flushes = now.store().flushes() - before.store().flushes();
     double read = (now.bytesRead() - before.bytesRead()) / seconds;
     double written = (now.bytesWritten() - before.bytesWritten()) / seconds;
@@ -134,7 +141,8 @@ if (quietWindows <= QUIET_WINDOWS) { lastCommands = measureCommands(before, now,
             (now.writes() - before.writes()) / seconds,
             read,
             written,
-            lastCommands.p50Micros(), lastCommands.p99Micros(),
+            lastCommands.p50Micros(),
+            lastCommands.p99Micros(),
             options.unloadedP99Micros() > 0
                 ? options.unloadedP99Micros()
                 : learned.unloadedP99Micros(),
@@ -158,14 +166,26 @@ if (quietWindows <= QUIET_WINDOWS) { lastCommands = measureCommands(before, now,
   }
 
   private Commands measureCommands(Totals before, Totals now, double seconds, double cpu) {
-List<MeasuredSession> present = server.sessions(); int underWay = present.stream().mapToInt(MeasuredSession::underWay).sum();
-long operations = now.reads() - before.reads() + now.writes() - before.writes(); double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds); inFlight += SMOOTHING * (depth - inFlight);
-if (underWay > 0) { quietWindows = 0; }
-Histogram times = commands.turn(); double p50 = 0; double p99 = 0;
-if (operations > 0) { p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO; p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO; learned = learned.after(depth, operations, p50, p99, machine.cpuInUse() - cpu); }
-return new Commands(present.size(), p50, tail(p99), sessionLoads(present, seconds)); }
+    List<MeasuredSession> present = server.sessions();
+    int underWay = present.stream().mapToInt(MeasuredSession::underWay).sum();
+    long operations = now.reads() - before.reads() + now.writes() - before.writes();
+    double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds);
+    inFlight += SMOOTHING * (depth - inFlight);
+    if (underWay > 0) {
+      quietWindows = 0;
+    }
+    Histogram times = commands.turn();
+    double p50 = 0;
+    double p99 = 0;
+    if (operations > 0) {
+      p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
+      p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
+      learned = learned.after(depth, operations, p50, p99, machine.cpuInUse() - cpu);
+    }
+    return new Commands(present.size(), p50, tail(p99), sessionLoads(present, seconds));
+  }
 
-/** By Little's law; what is stuck and hasn't ended counts by its number. */
+  /** By Little's law; what is stuck and hasn't ended counts by its number. */
   private static double depth(long busyNanos, long operations, int underWay, double seconds) {
     double mean = busyNanos / NANOS_PER_SECOND / seconds;
     return operations == 0 ? Math.max(mean, underWay) : mean;
@@ -184,11 +204,17 @@ return new Commands(present.size(), p50, tail(p99), sessionLoads(present, second
   /** Dirty bytes, but no more than came within the time after which the system writes back. */
   private long dirty(Totals before, Totals now) {
     long grown = Math.max(0, now.store().dirtyBytes() - before.store().dirtyBytes());
-    if (grown > 0) { dirtyGrowth.addLast(new Growth(now.nanos(), grown)); }
-    while (!dirtyGrowth.isEmpty() && now.nanos() - dirtyGrowth.getFirst().nanos() > WRITE_BACK.toNanos()) {
+    if (grown > 0) {
+      dirtyGrowth.addLast(new Growth(now.nanos(), grown));
+    }
+    while (!dirtyGrowth.isEmpty()
+        && now.nanos() - dirtyGrowth.getFirst().nanos() > WRITE_BACK.toNanos()) {
       dirtyGrowth.removeFirst();
     }
-    long lately = 0; for (Growth growth : dirtyGrowth) { lately += growth.bytes(); }
+    long lately = 0;
+    for (Growth growth : dirtyGrowth) {
+      lately += growth.bytes();
+    }
     return Math.min(now.store().dirtyBytes(), lately);
   }
 
@@ -215,7 +241,10 @@ return new Commands(present.size(), p50, tail(p99), sessionLoads(present, second
       }
     }
     resources = seen;
-    resourceLoads = loads; if (loads.isEmpty()) { return List.of(); }
+    resourceLoads = loads;
+    if (loads.isEmpty()) {
+      return List.of();
+    }
     return loads.values().stream()
         .sorted(
             Comparator.comparingDouble(ResourceLoad::operationsPerSecond)

@@ -1,7 +1,7 @@
 package io.sandrift.server.node;
 
-import io.sandrift.load.idle.Rounds;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.peer.PeerVersions;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,21 +35,31 @@ final class MapUpgrade implements AutoCloseable {
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
-          1, new DefaultThreadFactory("maps", true), new DiscardPolicy()); private final Rounds retries;
+          1, new DefaultThreadFactory("maps", true), new DiscardPolicy());
+  private final Rounds retries;
 
   MapUpgrade(Ground ground, Cluster cluster, Volumes volumes, KnownVersions versions) {
     this.self = ground.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(ground.zookeeper(), volumes.catalog());
     this.mirror = volumes.mirror();
-    this.versions = versions; this.retries = new Rounds(thread, PAUSE, () -> { round(); return !mirror.unmigrated().isEmpty(); });
+    this.versions = versions;
+    this.retries =
+        new Rounds(
+            thread,
+            PAUSE,
+            () -> {
+              round();
+              return !mirror.unmigrated().isEmpty();
+            });
   }
 
   void start() {
     mirror.watchMaps(
         map -> {
           if (!map.isMigrated()) {
-            askForRound(); retries.wake();
+            askForRound();
+            retries.wake();
           }
         });
     retries.wake();

@@ -51,9 +51,16 @@ final class MeasuredNode implements MeasuredServer {
         .toList();
   }
 
-  @Override public long sessionsVersion() { long version = 0; for (Session session : portals.server().listSessions()) { version += session.sinceMillis() + session.counters().commands(); } return version; }
+  @Override
+  public long sessionsVersion() {
+    long version = 0;
+    for (Session session : portals.server().listSessions()) {
+      version += session.sinceMillis() + session.counters().commands();
+    }
+    return version;
+  }
 
-@Override
+  @Override
   public List<MeasuredResource> resources() {
     List<MeasuredResource> resources = new ArrayList<>();
     for (HostedVolume volume : volumes.allHosted()) {

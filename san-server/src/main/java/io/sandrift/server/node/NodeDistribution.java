@@ -61,9 +61,12 @@ final class NodeDistribution implements Surroundings {
     return membership.find(server).map(NodeDistribution::portals).orElse(List.of());
   }
 
-  @Override public void onNewMember(Runnable listener) { membership.onPresent(listener); }
+  @Override
+  public void onNewMember(Runnable listener) {
+    membership.onPresent(listener);
+  }
 
-@Override
+  @Override
   public Set<String> services(ServerId server) {
     return membership.find(server).map(Member::services).orElse(Set.of());
   }

@@ -1,18 +1,17 @@
 package io.sandrift.server.node;
 
-import io.sandrift.volume.schedule.Schedules;
-import io.sandrift.load.idle.Rounds;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.snapshot.Snapshots;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
+import io.sandrift.volume.schedule.Schedules;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the schedules of snapshots at the first of the servers, on {@code schedules}, threads of its
@@ -28,21 +27,25 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final ServerId self;
   private final Membership membership;
   private final Snapshots snapshots;
-  private final ScheduleRunner runner; private final Schedules schedules;
+  private final ScheduleRunner runner;
+  private final Schedules schedules;
   private final ScheduledThreadPoolExecutor threads =
       new ScheduledThreadPoolExecutor(THREADS, new DefaultThreadFactory("schedules", true));
 
   ScheduleRounds(Ground ground, Cluster cluster, Volumes volumes, Clock clock) {
     this.self = ground.self();
     this.membership = cluster.membership();
-    this.snapshots = volumes.snapshots(); this.schedules = volumes.schedules();
+    this.snapshots = volumes.snapshots();
+    this.schedules = volumes.schedules();
     this.runner =
         new ScheduleRunner(
             volumes.schedules(), volumes.catalog(), snapshots.lineages(), this, clock);
   }
 
   void start() {
-    Rounds rounds = new Rounds(threads, PAUSE, this::round); schedules.onKnown(rounds::wake); rounds.wake();
+    Rounds rounds = new Rounds(threads, PAUSE, this::round);
+    schedules.onKnown(rounds::wake);
+    rounds.wake();
   }
 
   @Override
@@ -65,6 +68,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private boolean round() {
     if (membership.isFirst(self)) {
       runner.dispatch(threads);
-    } return !schedules.known().isEmpty();
+    }
+    return !schedules.known().isEmpty();
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.server.peer;
 
-import org.eclipse.jetty.server.Handler;
-import java.util.concurrent.Future;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -10,8 +8,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.peer.PeerException.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.server.Handler;
 
 /**
  * Calls, over connections of their own: on an event loop that carries no block requests, so that
@@ -72,21 +72,23 @@ public final class CallLinks implements PeerCalls {
     ByteBuf request = Unpooled.wrappedBuffer(bytes);
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     try {
-      Future<?> timer = loop.schedule(
-          () ->
-              answer.completeExceptionally(
-                  new PeerException(
-                      Reason.NO_ANSWER,
-                      "no answer of server "
-                          + to
-                          + " to "
-                          + topic
-                          + " within "
-                          + deadline.toMillis()
-                          + " ms")),
-          deadline.toMillis(),
-          TimeUnit.MILLISECONDS);
-      answer.whenComplete((answered, failure) -> timer.cancel(false)); loop.execute(() -> begin(to, topic, request, answer));
+      Future<?> timer =
+          loop.schedule(
+              () ->
+                  answer.completeExceptionally(
+                      new PeerException(
+                          Reason.NO_ANSWER,
+                          "no answer of server "
+                              + to
+                              + " to "
+                              + topic
+                              + " within "
+                              + deadline.toMillis()
+                              + " ms")),
+              deadline.toMillis(),
+              TimeUnit.MILLISECONDS);
+      answer.whenComplete((answered, failure) -> timer.cancel(false));
+      loop.execute(() -> begin(to, topic, request, answer));
     } catch (RejectedExecutionException e) {
       request.release();
       answer.completeExceptionally(

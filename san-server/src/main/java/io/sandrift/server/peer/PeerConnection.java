@@ -1,23 +1,22 @@
 package io.sandrift.server.peer;
 
-import java.time.Duration;
-import io.sandrift.load.idle.Rounds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,13 +58,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final UnderWay underWay;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
-  private final HelloFrame hello; private final ScheduledFuture<?> handshakeTimer; private final Rounds ticks;
+  private final HelloFrame hello;
+  private final ScheduledFuture<?> handshakeTimer;
+  private final Rounds ticks;
   private State state = State.CONNECTING;
   private int version;
   private long lastHeardNanos = System.nanoTime();
   private long suspectedUntil = lastHeardNanos;
   private boolean isPingUnderWay;
-  
+
   private String reason = "";
 
   /**
@@ -81,7 +82,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.underWay = new UnderWay(limits);
     this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
     this.sender = new FrameSender(channel);
-    this.ticks = new Rounds(channel.eventLoop(), TICK, this::tick); this.handshakeTimer = channel.eventLoop().schedule(this::handshakeTooLong, limits.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    this.ticks = new Rounds(channel.eventLoop(), TICK, this::tick);
+    this.handshakeTimer =
+        channel
+            .eventLoop()
+            .schedule(
+                this::handshakeTooLong, limits.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** To be in the channel's pipeline before this. */
@@ -118,7 +124,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
     boolean wasOpen = state == State.OPEN;
     state = State.CLOSED;
-    reason = why; handshakeTimer.cancel(false);
+    reason = why;
+    handshakeTimer.cancel(false);
     // TLS says goodbye first, and what comes meanwhile would go into buffers that are others' by
     // then: whoever is cut off asks again for the same ones.
     decoder.stop();
@@ -198,7 +205,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   private int enter(Pending request) {
     if (underWay.isEmpty()) {
-      lastHeardNanos = System.nanoTime(); ticks.wake(); } return underWay.add(request);
+      lastHeardNanos = System.nanoTime();
+      ticks.wake();
+    }
+    return underWay.add(request);
   }
 
   // ---- What comes in.
@@ -272,10 +282,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Returns whether the peer still owes answers. */
-private boolean tick() {
+  private boolean tick() {
     long silence = System.nanoTime() - lastHeardNanos;
     if (underWay.isEmpty()) {
-      isPingUnderWay = false; return false;
+      isPingUnderWay = false;
+      return false;
     }
     boolean isSuspected = suspectedUntil - System.nanoTime() > 0;
     if (silence > limits.silence().toNanos()
@@ -286,7 +297,8 @@ private boolean tick() {
         isPingUnderWay = true;
         sender.send(new PingFrame(0));
       }
-    } return true;
+    }
+    return true;
   }
 
   @Override

@@ -38,11 +38,7 @@ final class LoginQueue {
   private final NavigableMap<Long, Runnable> waiting = new TreeMap<>();
 
   private final AtomicLong arrivals = new AtomicLong();
-  private int freeTurns;
-
-  LoginQueue(int turns) {
-    this.freeTurns = turns;
-  }
+  private final LoginWindow window = new LoginWindow();
 
   /**
    * Runs a step on the connection's event loop, now or in its turn. To be called on that loop.
@@ -68,27 +64,29 @@ final class LoginQueue {
               });
     }
     CompletableFuture<T> result = turn.thenCompose(granted -> work.get());
-    turn.thenRun(() -> holdUntil(result, connection.eventLoop()));
+    turn.thenRun(() -> holdUntil(result, step, connection.eventLoop()));
     return result;
   }
 
-  private void holdUntil(CompletableFuture<?> result, EventLoop loop) {
-    Future<?> timer = loop.schedule(this::passOn, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS);
+  private void holdUntil(CompletableFuture<?> result, Step step, EventLoop loop) {
+    long began = System.nanoTime();
+    Runnable end = () -> passOn(step, Duration.ofNanos(System.nanoTime() - began));
+    Future<?> timer = loop.schedule(end, LONGEST_TURN.toMillis(), TimeUnit.MILLISECONDS);
     result.whenComplete(
         (value, failure) -> {
           // Netty cancels no task that has begun, so the turn is passed on once.
           if (timer.cancel(false)) {
-            passOn();
+            end.run();
           }
         });
   }
 
   private synchronized boolean takeOrWait(long rank, Runnable grant) {
-    if (freeTurns == 0) {
+    if (!window.take()) {
       waiting.put(rank, grant);
       return false;
     }
-    freeTurns--;
+
     return true;
   }
 
@@ -96,10 +94,12 @@ final class LoginQueue {
     return waiting.remove(rank) != null;
   }
 
-  private synchronized void passOn() {
-    if (waiting.isEmpty()) {
-      freeTurns++;
-    } else {
+  private synchronized void passOn(Step step, Duration time) {
+    if (step == Step.OPEN) {
+      window.observe(time);
+    }
+    window.giveBack();
+    while (!waiting.isEmpty() && window.take()) {
       waiting.pollFirstEntry().getValue().run();
     }
   }

@@ -68,9 +68,6 @@ public final class TargetServer implements AutoCloseable {
   private static final WriteBufferWaterMark SEND_MARKS =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
-  /** Enough to share ZooKeeper's syncs, and few enough for its answers to come in time. */
-  private static final int LOGINS_AT_ONCE = 256;
-
   /** How many unfinished logins may hold unusually long texts; bounds their memory. */
   static final int LONG_LOGINS = 512;
 
@@ -91,7 +88,7 @@ public final class TargetServer implements AutoCloseable {
   private final Lobby logins;
   private final Lobby longLogins = new Lobby(LONG_LOGINS, this::isShared);
   private final Lobby discoveries;
-  private final LoginQueue loginQueue = new LoginQueue(LOGINS_AT_ONCE);
+  private final LoginQueue loginQueue = new LoginQueue();
 
   /** Addresses of servers that have carried clients here. */
   private final Set<InetAddress> relays = ConcurrentHashMap.newKeySet();

@@ -111,17 +111,32 @@ class ServerSamplerTest {
     assertThat(flushed.storeStalled()).isEqualTo(1);
   }
 
-  @Test @Tag("M3") void quietSessionsAreNotListedAgain() {
-server.sessions.add(session("s1", 5, Map.of())); passQuietWindows(); server.listings = 0;
-assertThat(sampler.sample().sessions()).isEqualTo(1); assertThat(server.listings).isZero(); }
+  @Test
+  @Tag("M3")
+  void quietSessionsAreNotListedAgain() {
+    server.sessions.add(session("s1", 5, Map.of()));
+    passQuietWindows();
+    server.listings = 0;
+    assertThat(sampler.sample().sessions()).isEqualTo(1);
+    assertThat(server.listings).isZero();
+  }
 
-@Test @Tag("M3") void theFirstCommandsAfterAQuietTimeAreInTheNextSample() {
-server.sessions.add(session("s1", 5, Map.of())); passQuietWindows(); server.sessions.set(0, session("s1", 50, Map.of()));
-assertThat(sampler.sample().clients().get(0).operationsPerSecond()).isPositive(); }
+  @Test
+  @Tag("M3")
+  void theFirstCommandsAfterAQuietTimeAreInTheNextSample() {
+    server.sessions.add(session("s1", 5, Map.of()));
+    passQuietWindows();
+    server.sessions.set(0, session("s1", 50, Map.of()));
+    assertThat(sampler.sample().clients().get(0).operationsPerSecond()).isPositive();
+  }
 
-private void passQuietWindows() { for (int i = 0; i <= ServerSampler.QUIET_WINDOWS; i++) { sampler.sample(); } }
+  private void passQuietWindows() {
+    for (int i = 0; i <= ServerSampler.QUIET_WINDOWS; i++) {
+      sampler.sample();
+    }
+  }
 
-private ServerSampler sampler(SamplerOptions options) {
+  private ServerSampler sampler(SamplerOptions options) {
     return new ServerSampler(A, server, commands, options, Clock.systemUTC());
   }
 
@@ -137,15 +152,20 @@ private ServerSampler sampler(SamplerOptions options) {
   private static final class FakeServer implements MeasuredServer {
 
     final List<MeasuredSession> sessions = new ArrayList<>();
-    List<MeasuredResource> resources = List.of(); int listings;
+    List<MeasuredResource> resources = List.of();
+    int listings;
     StoreActivity activity = new StoreActivity(0, 0, 0, false);
 
     @Override
     public List<MeasuredSession> sessions() {
-      listings++; return sessions;
+      listings++;
+      return sessions;
     }
 
-@Override public long sessionsVersion() { return sessions.hashCode(); }
+    @Override
+    public long sessionsVersion() {
+      return sessions.hashCode();
+    }
 
     @Override
     public List<MeasuredResource> resources() {

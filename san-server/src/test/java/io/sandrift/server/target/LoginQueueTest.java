@@ -14,15 +14,19 @@ import org.junit.jupiter.api.Test;
 
 @Tag("S11")
 class LoginQueueTest {
-  private final LoginQueue queue = new LoginQueue(1);
+  private final LoginQueue queue = new LoginQueue();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final CompletableFuture<Void> first = new CompletableFuture<>();
   private final List<String> begun = new ArrayList<>();
 
   @BeforeEach
-  void takeTheOnlyTurn() {
+  void takeAllTurns() {
+    EmbeddedChannel others = new EmbeddedChannel();
+    for (int i = 1; i < LoginWindow.LEAST; i++) {
+      queue.submit(others, Step.ROUTE, CompletableFuture::new);
+    }
     channel.freezeTime();
-    queue.submit(channel, Step.OPEN, () -> first);
+    queue.submit(channel, Step.ROUTE, () -> first);
   }
 
   @Test

@@ -34,7 +34,8 @@ public final class Schedules implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
-  private final Map<String, Timetable> knownByPath = new ConcurrentHashMap<>(); private volatile Runnable onKnown = () -> {};
+  private final Map<String, Timetable> knownByPath = new ConcurrentHashMap<>();
+  private volatile Runnable onKnown = () -> {};
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
@@ -62,9 +63,11 @@ public final class Schedules implements AutoCloseable {
   }
 
   /** Tells one listener whenever the copy in memory gets a new or changed timetable. */
-public void onKnown(Runnable listener) { onKnown = listener; }
+  public void onKnown(Runnable listener) {
+    onKnown = listener;
+  }
 
-/** How many of the {@link #known} schedules are in trouble. Doesn't block. */
+  /** How many of the {@link #known} schedules are in trouble. Doesn't block. */
   public long failing(Instant now) {
     return known().stream()
         .flatMap(timetable -> timetable.schedules().stream())
@@ -145,7 +148,8 @@ public void onKnown(Runnable listener) { onKnown = listener; }
   private void take(ChildData znode) {
     try {
       if (!znode.getPath().equals(ROOT)) {
-        knownByPath.put(znode.getPath(), TimetableJson.decode(znode)); onKnown.run();
+        knownByPath.put(znode.getPath(), TimetableJson.decode(znode));
+        onKnown.run();
       }
     } catch (CatalogException e) {
       log.error("The schedules at {} don't run: {}", znode.getPath(), e.getMessage());

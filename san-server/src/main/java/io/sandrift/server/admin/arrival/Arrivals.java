@@ -1,14 +1,13 @@
 package io.sandrift.server.admin.arrival;
 
-import java.time.Duration;
 import java.net.InetAddress;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.Predicate;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.LowResourceMonitor;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.LowResourceMonitor;
 import org.eclipse.jetty.server.handler.EagerContentHandler;
 import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoaderFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -68,7 +67,7 @@ public final class Arrivals {
     gathering.exclude(request -> request.getLength() > limits.gatheredBytes());
     server.setHandler(connections.before(gathering));
     server.addBean(connections.sweeps(Duration.ofSeconds(1)));
-// Javalin adds one. It has nothing to check here, and would wake every second.
-server.getBeans(LowResourceMonitor.class).forEach(server::removeBean);
+    // Javalin adds one. It has nothing to check here, and would wake every second.
+    server.getBeans(LowResourceMonitor.class).forEach(server::removeBean);
   }
 }

@@ -1,19 +1,16 @@
 package io.sandrift.server.admin.arrival;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
 import io.sandrift.load.idle.Rounds;
-import java.util.concurrent.Executors;
-import io.sandrift.deploy.copy.Chunk;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.Content;
@@ -24,7 +21,6 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.component.AbstractLifeCycle;
 import org.eclipse.jetty.util.component.LifeCycle;
-import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +79,8 @@ final class Connections implements Connection.Listener {
   private final LongSupplier nanoTime;
   private final Map<Connection, Open> open = new ConcurrentHashMap<>();
   private final Map<InetAddress, Integer> ofAddress = new ConcurrentHashMap<>();
-  private volatile Predicate<InetAddress> proxies = address -> false; private volatile Runnable sweepSoon = () -> {};
+  private volatile Predicate<InetAddress> proxies = address -> false;
+  private volatile Runnable sweepSoon = () -> {};
 
   Connections(ArrivalLimits limits, LongSupplier nanoTime) {
     this.limits = limits;
@@ -104,7 +101,8 @@ final class Connections implements Connection.Listener {
         connection.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote
             ? remote.getAddress()
             : null;
-    open.put(connection, new Open(connection, address)); sweepSoon.run();
+    open.put(connection, new Open(connection, address));
+    sweepSoon.run();
     if (address != null
         && ofAddress.merge(address, 1, Integer::sum) > limits.connectionsOfAddress()
         && !proxies.test(address)) {
@@ -143,12 +141,28 @@ final class Connections implements Connection.Listener {
   }
 
   /** Closes late connections every so often, while there are any connections. */
-LifeCycle sweeps(Duration every) {
- ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("admin-deadlines", true));
- sweepSoon = new Rounds(thread, every, () -> { closeLate(); return !open.isEmpty(); })::wake;
- return new AbstractLifeCycle() { @Override protected void doStop() { thread.shutdownNow(); } }; }
+  LifeCycle sweeps(Duration every) {
+    ScheduledExecutorService thread =
+        Executors.newSingleThreadScheduledExecutor(
+            new DefaultThreadFactory("admin-deadlines", true));
+    sweepSoon =
+        new Rounds(
+                thread,
+                every,
+                () -> {
+                  closeLate();
+                  return !open.isEmpty();
+                })
+            ::wake;
+    return new AbstractLifeCycle() {
+      @Override
+      protected void doStop() {
+        thread.shutdownNow();
+      }
+    };
+  }
 
-void closeLate() {
+  void closeLate() {
     for (Open connection : open.values()) {
       if (connection.isLate()) {
         connection.connection.getEndPoint().close();

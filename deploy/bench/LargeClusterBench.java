@@ -1,0 +1,244 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.SimulatedServer.Placed;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MapMigration;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMapFollower;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * Leads {@linkplain SimulatedServer simulated servers} through the events of a cluster's life, and
+ * measures ZooKeeper in each; run by {@code large-cluster}. Volumes have 64 partitions of two
+ * replicas.
+ *
+ * <p>All servers share this machine with ZooKeeper, so the time of an event is too long.
+ * ZooKeeper's requests and processor time aren't.
+ */
+public final class LargeClusterBench {
+  private static final int VOLUMES_PER_SERVER = 100;
+
+  private static final int OPENED_VOLUMES = 500;
+  private static final long PATIENCE_SECONDS = 300;
+
+  private final int port;
+  private final ProcessHandle process;
+  private final Ensemble ensemble;
+  private final CuratorFramework zookeeper;
+  private final Map<ServerId, SimulatedServer> byId = new HashMap<>();
+  private final List<SimulatedServer> servers;
+  private final List<Placed> volumes = Collections.synchronizedList(new ArrayList<>());
+  private final Executor threads = Executors.newFixedThreadPool(100);
+  private final AtomicInteger repeated = new AtomicInteger();
+  private final LongAccumulator slowestNanos = new LongAccumulator(Math::max, 0);
+  private final LongAccumulator suspects = new LongAccumulator(Math::max, 0);
+
+  private LargeClusterBench(int port, long pid, int count) {
+    if (count < 3) {
+      throw new IllegalArgumentException("3 servers at least, not " + count);
+    }
+    this.port = port;
+    process = ProcessHandle.of(pid).orElseThrow();
+    ensemble = Ensemble.at("127.0.0.1:" + port);
+    zookeeper = ensemble.client(Duration.ofSeconds(40));
+    servers =
+        IntStream.range(0, count)
+            .mapToObj(i -> new SimulatedServer(new ServerId("server-" + i), ensemble))
+            .toList();
+    servers.forEach(server -> byId.put(server.id, server));
+  }
+
+  /** ZOOKEEPERS_PORT ZOOKEEPERS_PID SERVERS */
+  public static void main(String[] arguments) {
+    try {
+      new LargeClusterBench(
+              Integer.parseInt(arguments[0]),
+              Long.parseLong(arguments[1]),
+              Integer.parseInt(arguments[2]))
+          .run();
+      System.exit(0);
+    } catch (Exception e) {
+      e.printStackTrace();
+      System.exit(1);
+    }
+  }
+
+  private void run() throws Exception {
+    int count = servers.size() * VOLUMES_PER_SERVER;
+    System.out.printf(
+        "%n%d servers, %d volumes, %d sessions; load %.1f on %d processors%n%n",
+        servers.size(),
+        count,
+        servers.size() * SimulatedServer.SESSIONS,
+        ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+        Runtime.getRuntime().availableProcessors());
+    System.out.println(
+        "| Event | Time | ZooKeeper's processor time | Requests | MB answered | Slowest answer"
+            + " | Repeated | Suspect servers | Lost connections |");
+    System.out.println("|---|---|---|---|---|---|---|---|---|");
+    zookeeper.start();
+    create(0);
+    inParallel(IntStream.range(1, count).boxed().toList(), this::create).join();
+    servers.forEach(SimulatedServer::join);
+    Executors.newSingleThreadScheduledExecutor()
+        .scheduleWithFixedDelay(this::probe, 0, 200, TimeUnit.MILLISECONDS);
+
+    row(
+        "one server loads the catalog",
+        () -> CompletableFuture.runAsync(new CatalogMirror(zookeeper)::start));
+    row("nothing happens", () -> CompletableFuture.runAsync(() -> {}, after(5000)));
+    row(
+        "all read the catalog, as after an election in ZooKeeper",
+        () -> inParallel(servers, server -> server.readCatalog(volumes)));
+    row("all hosts log in at once", () -> all(servers.stream().map(this::logInAll)));
+    SimulatedServer last = servers.get(servers.size() - 1);
+    List<Placed> held =
+        volumes.stream().filter(placed -> placed.map().servers().contains(last.id)).toList();
+    List<Placed> opened = held.stream().limit(OPENED_VOLUMES).toList();
+    row(
+        "one server opens %d of its %d volumes".formatted(opened.size(), held.size()),
+        () -> CompletableFuture.runAsync(() -> opened.forEach(last::open)));
+    List<Supplier<CompletableFuture<?>>> changes = changesWithout(last.id, held);
+    row(
+        "a server is lost: " + changes.size() + " partitions change",
+        () -> all(changes.stream().map(this::untilDone)));
+    System.out.printf(
+        "%nZooKeeper has %d znodes with %d MB of data.%n",
+        figure("zk_znode_count"), figure("zk_approximate_data_size") / 1_000_000);
+  }
+
+  private void create(int number) {
+    Random random = new Random(number);
+    ZooKeeperVolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
+    Volume volume = catalog.create(VolumeSpec.of(new VolumeName("v" + number), 1L << 30)).volume();
+    List<PartitionEntry> entries =
+        Stream.generate(() -> random.ints(0, servers.size()).distinct().limit(2))
+            .map(two -> PartitionEntry.first(two.mapToObj(i -> servers.get(i).id).toList()))
+            .limit(volume.fixed().partitions())
+            .toList();
+    volumes.add(
+        new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(volume, () -> entries)));
+    new MapMigration(zookeeper, catalog).advance(List.of(volume), server -> true);
+  }
+
+  private CompletableFuture<?> logInAll(SimulatedServer server) {
+    int first = servers.indexOf(server) * SimulatedServer.SESSIONS;
+    return all(
+        IntStream.range(first, first + SimulatedServer.SESSIONS)
+            .mapToObj(
+                host ->
+                    untilDone(
+                        () -> server.logIn(volumes.get(host % volumes.size()), "host " + host))));
+  }
+
+  /** Only the servers that will change a map follow it; {@code lost-server} has all follow. */
+  private List<Supplier<CompletableFuture<?>>> changesWithout(ServerId dead, List<Placed> held) {
+    List<Supplier<CompletableFuture<?>>> changes = new ArrayList<>();
+    for (Placed placed : held) {
+      Map<SimulatedServer, PartitionMapFollower> followers = new HashMap<>();
+      for (int i = 0; i < placed.map().size(); i++) {
+        int partition = i;
+        PartitionEntry entry = placed.map().entry(partition);
+        if (entry.inSync().contains(dead)) {
+          SimulatedServer heir = byId.get(entry.without(Set.of(dead)).primary());
+          PartitionMapFollower follower =
+              followers.computeIfAbsent(heir, server -> server.follow(placed));
+          changes.add(() -> heir.goOnWithout(dead, placed, follower, partition));
+        }
+      }
+    }
+    // Answers come in order: after this one, all watches are set.
+    all(servers.stream().map(server -> LoginZnodes.ask(server.zookeeper.sync(), "/"))).join();
+    return changes;
+  }
+
+  private void row(String event, Supplier<CompletableFuture<?>> begin) throws Exception {
+    long requests = figure("zk_packets_received");
+    long bytes = figure("zk_response_bytes");
+    Duration used = process.info().totalCpuDuration().orElseThrow();
+    slowestNanos.reset();
+    suspects.reset();
+    long began = System.nanoTime();
+    begin.get().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    System.out.printf(
+        "| %s | %.1f s | %.1f s | %d | %d | %.2f s | %d | %d | %d |%n",
+        event,
+        (System.nanoTime() - began) / 1e9,
+        process.info().totalCpuDuration().orElseThrow().minus(used).toMillis() / 1e3,
+        figure("zk_packets_received") - requests,
+        (figure("zk_response_bytes") - bytes) / 1_000_000,
+        slowestNanos.get() / 1e9,
+        repeated.getAndSet(0),
+        suspects.get(),
+        servers.stream().mapToInt(server -> server.lostConnections.getAndSet(0)).sum());
+  }
+
+  /** What one server sees meanwhile. Its lease needs two answers within 5 s. */
+  private void probe() {
+    long asked = System.nanoTime();
+    LoginZnodes.ask(servers.get(0).zookeeper.checkExists(), "/")
+        .whenComplete((answer, failure) -> slowestNanos.accumulate(System.nanoTime() - asked));
+    suspects.accumulate(servers.get(0).suspects());
+  }
+
+  private long figure(String name) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", port)) {
+      socket.getOutputStream().write("mntr".getBytes(StandardCharsets.US_ASCII));
+      String all = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      return Long.parseLong(all.split("\n" + name + "\t")[1].split("\n")[0]);
+    }
+  }
+
+  private CompletableFuture<Void> untilDone(Supplier<CompletableFuture<?>> attempt) {
+    return CompletableFuture.allOf(attempt.get())
+        .exceptionallyComposeAsync(
+            failure -> {
+              repeated.incrementAndGet();
+              return untilDone(attempt);
+            },
+            after(1000));
+  }
+
+  private Executor after(long millis) {
+    return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, threads);
+  }
+
+  private <T> CompletableFuture<?> inParallel(List<T> items, Consumer<T> work) {
+    return all(
+        items.stream().map(item -> CompletableFuture.runAsync(() -> work.accept(item), threads)));
+  }
+
+  private static CompletableFuture<?> all(Stream<? extends CompletableFuture<?>> each) {
+    return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new));
+  }
+}

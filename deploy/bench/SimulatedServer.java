@@ -1,0 +1,273 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.monitor.LoadMonitor;
+import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.view.Availability;
+import io.sandrift.load.view.Liveness;
+import io.sandrift.server.block.Extents;
+import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.hosted.HostedVolume;
+import io.sandrift.server.peer.PeerCalls;
+import io.sandrift.server.target.LoginWindow;
+import io.sandrift.server.unit.ClusterUnits;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.partition.EntryChanges;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMapFollower;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.state.ConnectionState;
+import org.apache.zookeeper.AddWatchMode;
+
+/**
+ * What a server has towards ZooKeeper, made of the real classes: membership and its lease, gossip,
+ * logins, partition maps. It has no data, and other servers answer at once. It is in this package
+ * to reach the classes of logins.
+ */
+final class SimulatedServer {
+  static final int SESSIONS = 1000;
+  private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
+
+  final ServerId id;
+  final CuratorFramework zookeeper;
+  final AtomicInteger lostConnections = new AtomicInteger();
+  private final PartitionMaps maps;
+  private final EntryChanges changes;
+  private final NexusEpochZnodes epochs;
+  private final LostLogins lost;
+  private final AbandonedLogins abandoned;
+  private final Membership membership;
+  private final LoadMonitor monitor;
+  private final List<SessionLoad> heaviest;
+  private final LoginWindow window = new LoginWindow();
+  private final Queue<CompletableFuture<Long>> waiting = new ArrayDeque<>();
+  private long samples;
+
+  SimulatedServer(ServerId id, Ensemble ensemble) {
+    this.id = id;
+    zookeeper = ensemble.client(SESSION_TIMEOUT);
+    maps = new PartitionMaps(zookeeper);
+    changes = new EntryChanges(zookeeper);
+    epochs = new NexusEpochZnodes(zookeeper, id.value());
+    lost = new LostLogins(id, zookeeper, new LivingPeers());
+    abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost);
+    membership = new Membership(zookeeper);
+    monitor =
+        new LoadMonitor(
+            zookeeper,
+            membership,
+            id,
+            this::sample,
+            PressureFormula.DEFAULT,
+            Availability.EVERYTHING,
+            Clock.systemUTC());
+    heaviest =
+        Collections.nCopies(
+            16,
+            new SessionLoad(
+                "0123456789ab",
+                "iqn.1993-08.org.debian:01:0123456789ab",
+                "default",
+                Instant.now(),
+                500,
+                2e6,
+                0.25,
+                Map.of(id, 1.0)));
+  }
+
+  void join() {
+    zookeeper
+        .getConnectionStateListenable()
+        .addListener(
+            (client, state) ->
+                lostConnections.addAndGet(state == ConnectionState.SUSPENDED ? 1 : 0));
+    zookeeper.start();
+    membership.watch();
+    membership.register(
+        new Member(
+            id,
+            UUID.randomUUID(),
+            List.of("127.0.0.1:1"),
+            "127.0.0.1:1",
+            "127.0.0.1:1",
+            1,
+            Set.of(),
+            "simulated",
+            Instant.now()));
+    monitor.start();
+    new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT).start();
+  }
+
+  /**
+   * The watches and reads of a {@code CatalogMirror}. A hundred real ones would measure this
+   * machine's decoding.
+   */
+  void readCatalog(List<Placed> volumes) {
+    try {
+      for (String root : List.of(ZooKeeperVolumeCatalog.VOLUMES, ZooKeeperVolumeCatalog.MAPS)) {
+        zookeeper
+            .getZookeeperClient()
+            .getZooKeeper()
+            .addWatch(root, event -> {}, AddWatchMode.PERSISTENT_RECURSIVE);
+      }
+    } catch (Exception e) {
+      throw new CompletionException(e);
+    }
+    Znodes.forEach(
+        zookeeper,
+        Znodes.children(zookeeper, ZooKeeperVolumeCatalog.VOLUMES).stream()
+            .map(name -> ZooKeeperVolumeCatalog.VOLUMES + "/" + name)
+            .toList(),
+        znode -> {});
+    Znodes.forEach(
+        zookeeper,
+        volumes.stream()
+            .map(placed -> ZooKeeperVolumeCatalog.mapPath(placed.volume().id()))
+            .toList(),
+        znode -> {});
+  }
+
+  /** As {@code VolumeOpener} does. */
+  void open(Placed placed) {
+    Volume volume = placed.volume();
+    maps.findOrPlace(volume, placed.map()::entries);
+    new Lineages(zookeeper, Clock.systemUTC()).read(volume.id());
+    epochs.forgetEarlier(volume.id(), Instant.now());
+    epochs.logins(volume).join();
+    follow(placed);
+  }
+
+  PartitionMapFollower follow(Placed placed) {
+    PartitionMapFollower follower =
+        maps.follower(placed.volume().name(), placed.map(), newer -> {});
+    follower.start();
+    return follower;
+  }
+
+  /** As {@code LoginQueue} does. */
+  synchronized CompletableFuture<?> logIn(Placed placed, String nexus) {
+    CompletableFuture<Long> turn = new CompletableFuture<>();
+    waiting.add(turn);
+    grantTurns();
+    return turn.thenCompose(
+        began -> openNexus(placed, nexus).whenComplete((done, failure) -> endTurn(began)));
+  }
+
+  private synchronized void endTurn(long beganNanos) {
+    window.observe(Duration.ofNanos(System.nanoTime() - beganNanos));
+    window.giveBack();
+    grantTurns();
+  }
+
+  private void grantTurns() {
+    while (!waiting.isEmpty() && window.take()) {
+      waiting.remove().complete(System.nanoTime());
+    }
+  }
+
+  /** As {@code VolumeTargets} does, with its deadline. */
+  private CompletableFuture<Void> openNexus(Placed placed, String nexus) {
+    return CompletableFuture.allOf(
+        lost.wasLost(placed.volume().id(), nexus),
+        abandoned.endBefore(placed, nexus),
+        epochs.take(placed.volume(), nexus).orTimeout(5, TimeUnit.SECONDS));
+  }
+
+  /** Takes a dead server out of a partition's set. A new primary then reads the logins. */
+  CompletableFuture<?> goOnWithout(
+      ServerId dead, Placed placed, PartitionMapFollower follower, int partition) {
+    PartitionEntry before = placed.map().entry(partition);
+    CompletableFuture<?> changed =
+        changes.change(follower, partition, before.without(Set.of(dead)));
+    return before.primary().equals(dead)
+        ? changed.thenCompose(map -> epochs.logins(placed.volume()))
+        : changed;
+  }
+
+  long suspects() {
+    return monitor.get().servers().values().stream()
+        .filter(server -> server.liveness() != Liveness.ALIVE)
+        .count();
+  }
+
+  private Sample sample() {
+    return new Sample(
+        id,
+        ++samples,
+        Instant.now(),
+        LoadMonitor.WINDOW,
+        SESSIONS,
+        8,
+        32,
+        12_000,
+        6000,
+        5e7,
+        3e7,
+        180,
+        900,
+        300,
+        0.4,
+        0.2,
+        1 << 27,
+        12,
+        0,
+        0,
+        1L << 40,
+        1L << 43,
+        List.of(),
+        heaviest);
+  }
+
+  /** A volume without data. */
+  record Placed(Volume volume, PartitionMap map) implements HostedVolume {
+    @Override
+    public OwnedVolume owned() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Extents extents() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<PartitionMap> refresh() {
+      return CompletableFuture.completedFuture(map);
+    }
+  }
+
+  private static final class LivingPeers implements PeerCalls {
+    @Override
+    public CompletableFuture<byte[]> call(
+        ServerId to, String topic, byte[] request, Duration limit) {
+      return CompletableFuture.completedFuture(new byte[0]);
+    }
+
+    @Override
+    public void serve(String topic, PeerCalls.Handler handler) {}
+  }
+}
