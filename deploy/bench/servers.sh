@@ -67,7 +67,7 @@ seed() {
   java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms512m -cp "$bench/../target/sandrift/lib/*" \
     -Dlogback.configurationFile=sandrift-logging.xml -Dsandrift.log=ERROR \
     "$bench/SeedVolumes.java" "$1" "$2" "${servers[@]/#/$work/}"
-  for server in "${servers[@]}"; do rm "$work/$server.log"; done
+  for server in "${servers[@]}"; do rm -f "$work/$server.log"; done
 }
 told() { sed -n "s#^  $2 *\(http://\)\{0,1\}\([0-9.:]*\).*#\2#p" "$work/$1.log" | head -1; }
 admin() { told one 'admin API'; }

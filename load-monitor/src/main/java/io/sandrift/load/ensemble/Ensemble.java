@@ -56,6 +56,8 @@ public record Ensemble(
   /** How many znodes' access lists are asked for at once. */
   private static final int AT_ONCE = 1000;
 
+  private static final int LONG_LIST = 200;
+
   /** One that asks nobody who they are. */
   public static Ensemble at(String connectString) {
     return new Ensemble(connectString, null, null, false);
@@ -121,6 +123,19 @@ public record Ensemble(
    * @throws EnsembleException if ZooKeeper knows us as somebody else, or keeps znodes from us
    */
   public void settle(CuratorFramework client) throws EnsembleException {
+    settle(client, Integer.MAX_VALUE);
+  }
+
+  /**
+   * The same for a process that has settled with these settings before, and has had no others
+   * since. Unless an access list turns out wrong, it skips long lists of znodes, such as thousands
+   * of volumes.
+   */
+  public void settleAgain(CuratorFramework client) throws EnsembleException {
+    settle(client, LONG_LIST);
+  }
+
+  private void settle(CuratorFramework client, int mostChildren) throws EnsembleException {
     try {
       if (client.checkExists().forPath("/") == null) {
         makePath();
@@ -129,7 +144,9 @@ public record Ensemble(
         requireReadable(client);
       } else {
         requireKnown(client, identity);
-        setAccess(client);
+        if (setAccess(client, mostChildren) > 0 && mostChildren < Integer.MAX_VALUE) {
+          setAccess(client, Integer.MAX_VALUE);
+        }
       }
     } catch (KeeperException.AuthFailedException e) {
       throw new EnsembleException(
@@ -220,7 +237,8 @@ public record Ensemble(
         && info.getUser().equals(identity.user());
   }
 
-  private void setAccess(CuratorFramework client) throws Exception {
+  /** Returns how many access lists it has changed. */
+  private int setAccess(CuratorFramework client, int mostChildren) throws Exception {
     List<ACL> wanted = accessList();
     int changed = 0;
     Deque<String> left = new ArrayDeque<>(List.of(ROOT));
@@ -235,7 +253,8 @@ public record Ensemble(
           others.add(found.getPath());
         }
         // A child that is made from now on has its access list already.
-        if (found.getStat().getNumChildren() > 0) {
+        int children = found.getStat().getNumChildren();
+        if (children > 0 && children <= mostChildren) {
           children(client, found.getPath()).forEach(left::push);
         }
       }
@@ -246,6 +265,7 @@ public record Ensemble(
       log.info(
           "{} znodes are for {} from now on", changed, isOpen ? "everybody" : identity + " alone");
     }
+    return changed;
   }
 
   private static List<String> children(CuratorFramework client, String path) throws Exception {

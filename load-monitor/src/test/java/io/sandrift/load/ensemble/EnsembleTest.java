@@ -83,6 +83,23 @@ class EnsembleTest {
   }
 
   @Test
+  void settlingAgainGoesThroughLongListsOnceItFindsAWrongAccessList() throws Exception {
+    try (CuratorFramework open = settled(ensemble(null, false));
+        CuratorFramework ours = started(ensemble(US, false))) {
+      fill(open);
+      List<CuratorOp> many = new ArrayList<>();
+      for (int i = 0; i < 300; i++) {
+        many.add(open.transactionOp().create().forPath("/sandrift/volumes/v" + i));
+      }
+      open.transaction().forOperations(many);
+
+      ensemble(US, false).settleAgain(ours);
+
+      assertThat(ours.getACL().forPath("/sandrift/volumes/v7")).isEqualTo(US.alone());
+    }
+  }
+
+  @Test
   void whatIsForTheClusterAloneCanBeOpenedAgain() throws Exception {
     try (CuratorFramework ours = settled(ensemble(US, false))) {
       fill(ours);

@@ -6,22 +6,25 @@ import io.sandrift.iscsi.text.InitiatorPattern;
 import io.sandrift.server.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.mirror.ZnodeWatch;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.framework.recipes.cache.CuratorCache;
-import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
+import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +41,12 @@ public final class AccessLists implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AccessLists.class);
   private static final String ROOT = "/sandrift/access";
   private static final int ATTEMPTS = 20;
-  private static final int FIRST_LIST_SECONDS = 10;
 
   private final CuratorFramework zookeeper;
   private final Seal seal;
   private final CopyPasses passes;
   private final AccessList unlisted;
-  private final CuratorCache cache;
+  private final ZnodeWatch watch;
   private final Map<VolumeId, AccessList> lists = new ConcurrentHashMap<>();
 
   /**
@@ -57,7 +59,7 @@ public final class AccessLists implements AutoCloseable {
     this.seal = new Seal(clusterSecret);
     this.passes = new CopyPasses(clusterSecret, InstantSource.system());
     this.unlisted = isOpen ? AccessList.OPEN : AccessList.CLOSED;
-    this.cache = CuratorCache.build(zookeeper, ROOT);
+    this.watch = new ZnodeWatch(zookeeper, List.of(ROOT), new Reader());
   }
 
   /**
@@ -67,25 +69,7 @@ public final class AccessLists implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void start() {
-    CountDownLatch listed = new CountDownLatch(1);
-    cache
-        .listenable()
-        .addListener(
-            CuratorCacheListener.builder()
-                .forCreatesAndChanges((before, now) -> take(now))
-                .forDeletes(this::forget)
-                .forInitialized(listed::countDown)
-                .build());
-    cache.start();
-    try {
-      if (!listed.await(FIRST_LIST_SECONDS, TimeUnit.SECONDS)) {
-        throw new CatalogException(
-            "ZooKeeper didn't list " + ROOT + " within " + FIRST_LIST_SECONDS + " s");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CatalogException("interrupted while the access lists were read", e);
-    }
+    watch.load();
   }
 
   /** The volume's list, or what holds for a volume without one. */
@@ -273,7 +257,7 @@ public final class AccessLists implements AutoCloseable {
 
   @Override
   public void close() {
-    cache.close();
+    watch.close();
   }
 
   /**
@@ -324,9 +308,44 @@ public final class AccessLists implements AutoCloseable {
     }
   }
 
-  private void forget(ChildData node) {
-    if (node.getPath().length() > ROOT.length()) {
-      lists.remove(VolumeId.parse(node.getPath().substring(ROOT.length() + 1)));
+  /** Reads many lists with each request. */
+  private final class Reader implements ZnodeWatch.Reader {
+
+    @Override
+    public void readAll() {
+      Set<String> paths = new HashSet<>();
+      lists.keySet().forEach(volume -> paths.add(ROOT + "/" + volume));
+      Znodes.children(zookeeper, ROOT).forEach(child -> paths.add(ROOT + "/" + child));
+      read(paths);
+    }
+
+    @Override
+    public void read(Collection<String> paths) {
+      Set<String> gone = new HashSet<>(paths);
+      Znodes.forEach(
+          zookeeper,
+          List.copyOf(paths),
+          znode -> {
+            gone.remove(znode.getPath());
+            take(znode);
+          });
+      for (String path : gone) {
+        try {
+          lists.remove(VolumeId.parse(ZKPaths.getNodeFromPath(path)));
+        } catch (IllegalArgumentException e) {
+          log.debug("{} was no volume's list", path);
+        }
+      }
+    }
+
+    @Override
+    public boolean isPaced(String path) {
+      return false;
+    }
+
+    @Override
+    public Duration pause() {
+      return Duration.ZERO;
     }
   }
 

@@ -62,6 +62,7 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
       volumes
           .allHosted()
           .forEach(volume -> add(reports, volume.volume().id(), Report.Fault.DISK_FAILED));
+      volumes.known().ids().forEach(id -> add(reports, id, Report.Fault.DISK_FAILED));
     }
     volumes.unopened().forEach(id -> add(reports, id, Report.Fault.NOT_OPENED));
     return reports;

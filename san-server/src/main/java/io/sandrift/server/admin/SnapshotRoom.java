@@ -29,8 +29,8 @@ public final class SnapshotRoom {
    */
   public void require(Volume volume) {
     volumes
-        .hosted(volume.lineage())
-        .map(hosted -> shares.spaceAt(hosted.map().servers()))
+        .mapOf(volume.lineage())
+        .map(map -> shares.spaceAt(map.servers()))
         .orElse(Map.of())
         .forEach((server, space) -> require(volume, server, space));
   }

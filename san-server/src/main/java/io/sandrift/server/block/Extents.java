@@ -1,6 +1,7 @@
 package io.sandrift.server.block;
 
 import io.sandrift.volume.stripe.StripeLayout;
+import java.util.stream.LongStream;
 
 /** The space that a store keeps for a lineage, all layers together. Safe for all threads. */
 public interface Extents {
@@ -10,6 +11,13 @@ public interface Extents {
 
   /** Whether some layer has something of the unit. */
   boolean isAllocated(long unit);
+
+  /** The allocated units of a partition. */
+  default LongStream unitsOf(StripeLayout layout, int partition) {
+    long limit = unitLimit();
+    return LongStream.iterate(partition, unit -> unit < limit, unit -> unit + layout.partitions())
+        .filter(this::isAllocated);
+  }
 
   /** What each partition takes, by its number. Blocks. */
   long[] bytesByPartition(StripeLayout layout);

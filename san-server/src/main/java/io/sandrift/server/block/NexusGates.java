@@ -25,6 +25,7 @@ final class NexusGates {
   private final Map<String, NexusGate> open = new HashMap<>();
   private final LinkedHashMap<String, Long> left = new LinkedHashMap<>();
   private long floor;
+  private boolean isRetired;
   private @Nullable Logins logins;
 
   /**
@@ -56,7 +57,10 @@ final class NexusGates {
       older = open.get(nexus);
       long highest = older == null ? left.getOrDefault(nexus, floor) : older.epoch();
       boolean isLate = older != null && epoch == highest && opening < older.opening();
-      if (epoch < highest || isLate || (logins != null && !logins.allows(nexus, epoch))) {
+      if (isRetired
+          || epoch < highest
+          || isLate
+          || (logins != null && !logins.allows(nexus, epoch))) {
         opened = null;
       } else {
         opened = new NexusGate(nexus, epoch, opening, onFenced, next);
@@ -84,6 +88,16 @@ final class NexusGates {
   /** The nexus has left; what it has under way goes on to its end. */
   void close(NexusGate gate) {
     gate.shut(false, () -> forget(gate));
+  }
+
+  synchronized boolean isEmpty() {
+    return open.isEmpty();
+  }
+
+  /** Lets nobody in from now on; false, and nothing changes, if a nexus is open. */
+  synchronized boolean retire() {
+    isRetired = open.isEmpty();
+    return isRetired;
   }
 
   /** See {@link OwnedVolume#admitOnly}. */

@@ -37,6 +37,8 @@ public final class OwnedVolume {
   private PartitionMap newest;
 
   private int givenBack;
+  private int lentLeftovers;
+  private boolean isRetired;
 
   /**
    * @param store holds the bytes; asked only for units of partitions that are owned
@@ -123,9 +125,31 @@ public final class OwnedVolume {
    */
   public synchronized @Nullable LentPartition lendLeftovers(int partition) {
     PartitionGate gate = partitions.get(partition);
-    return !isPlacedHere(partition) && gate.lend()
-        ? new LentPartition(gate, () -> takeBack(partition))
-        : null;
+    if (isRetired || isPlacedHere(partition) || !gate.lend()) {
+      return null;
+    }
+    lentLeftovers++;
+    return new LentPartition(gate, () -> takeBackLeftovers(partition));
+  }
+
+  private synchronized void takeBackLeftovers(int partition) {
+    takeBack(partition);
+    lentLeftovers--;
+  }
+
+  /** Whether a nexus is open, of this server or another, or still has I/O under way. */
+  public boolean hasNexuses() {
+    return !nexuses.isEmpty();
+  }
+
+  /** Shuts it for good, so that the volume can be closed; false if it is in use. */
+  public synchronized boolean retire() {
+    isRetired = lentLeftovers == 0 && nexuses.retire();
+    return isRetired;
+  }
+
+  public synchronized boolean isRetired() {
+    return isRetired;
   }
 
   /**

@@ -1,16 +1,26 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The volumes of the catalog at this server, from start to stop. Safe for all threads. */
 public final class Hosting implements ServedVolumes, AutoCloseable {
@@ -18,12 +28,23 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   /** How often what is online is held against the catalog; it costs ZooKeeper one small request. */
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
+  /** How long anybody waits for a volume to be opened; initiators give a login 10 to 15 s. */
+  private static final Duration OPEN_LIMIT = Duration.ofSeconds(7);
+
+  private final VolumeOpener opener;
   private final ExtentStore store;
   private final Presentation presentation;
   private final OnlineVolumes online;
+  private final LineageLife lineages;
+  private final VolumeLife life;
   private final VolumeFollower follower;
 
+  /** The openings that wait for their turn, by lineage id or disk. All who ask share one. */
+  private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
+
   /**
+   * One that keeps every volume open.
+   *
    * @param online what the others ask, empty until {@link #start}
    * @param onOnline told of each volume that can be mounted from now on, on {@code volumes}
    */
@@ -34,31 +55,64 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       VolumeTargets targets,
       OnlineVolumes online,
       Consumer<Volume> onOnline) {
-    this(opener, store, catalog, targets, online, onOnline, LOOK_EVERY);
+    this(
+        opener,
+        store,
+        catalog,
+        opener.lineages()::watch,
+        targets,
+        online,
+        onOnline,
+        LOOK_EVERY,
+        Integer.MAX_VALUE);
+  }
+
+  /**
+   * @param keptOpen with more lineages than this, each is opened only when it is needed
+   */
+  public Hosting(
+      VolumeOpener opener,
+      ExtentStore store,
+      VolumeCatalog catalog,
+      CatalogMirror mirror,
+      VolumeTargets targets,
+      OnlineVolumes online,
+      Consumer<Volume> onOnline,
+      int keptOpen) {
+    this(
+        opener,
+        store,
+        catalog,
+        listener -> {
+          mirror.watchLineages(listener);
+          return () -> {};
+        },
+        targets,
+        online,
+        onOnline,
+        LOOK_EVERY,
+        keptOpen);
   }
 
   Hosting(
       VolumeOpener opener,
       ExtentStore store,
       VolumeCatalog catalog,
+      Function<Consumer<Lineage>, AutoCloseable> watchOfLineages,
       Presentation presentation,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
-      Duration lookEvery) {
+      Duration lookEvery,
+      int keptOpen) {
+    this.opener = opener;
     this.store = store;
     this.presentation = presentation;
     this.online = online;
     DeletedVolumes deleted = new DeletedVolumes(store, catalog, opener::freed);
-    LineageLife lineages = new LineageLife(opener, catalog, online, deleted);
+    this.lineages = new LineageLife(opener, catalog, online, deleted, keptOpen);
+    this.life = new VolumeLife(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
-        new VolumeFollower(
-            catalog,
-            opener.lineages(),
-            new VolumeLife(opener, lineages, presentation, online, onOnline),
-            lineages,
-            online,
-            deleted,
-            lookEvery);
+        new VolumeFollower(catalog, watchOfLineages, life, lineages, online, deleted, lookEvery);
   }
 
   /**
@@ -69,6 +123,77 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    */
   public void start() {
     follower.start();
+    opener.serveBy(id -> open(id, Duration.ZERO));
+    if (!keepsAllOpen()) {
+      follower.submit(
+          () ->
+              follower.inTurn(
+                  opener.withLogins(lineages.ids()).iterator(), lineages::forgetEarlierLogins));
+    }
+  }
+
+  /** Whether there are so few volumes that none is closed. */
+  public boolean keepsAllOpen() {
+    return lineages.keepsAllOpen();
+  }
+
+  /** Opens a lineage at this server if it is closed, and keeps it open for so long. */
+  public CompletableFuture<HostedVolume> open(VolumeId id, Duration time) {
+    return online
+        .lineage(id)
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> once(id, id, () -> lineages.wake(id)))
+        .thenApply(
+            opened -> {
+              opened.keepFor(time);
+              return opened;
+            });
+  }
+
+  private CompletableFuture<?> openDisk(OnlineDisk disk) {
+    return once(disk, disk.volume().lineage(), () -> life.use(disk).lineage());
+  }
+
+  private CompletableFuture<OpenLineage> once(
+      Object key, VolumeId lineage, Callable<OpenLineage> work) {
+    CompletableFuture<OpenLineage> opening =
+        openings.computeIfAbsent(key, first -> follower.call(lineage, work));
+    return opening
+        .whenComplete((opened, failure) -> openings.remove(key, opening))
+        .copy()
+        .orTimeout(OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Makes a lineage durable at all its servers. */
+  public CompletableFuture<IoStatus> flush(VolumeId lineage) {
+    return online
+        .find(lineage)
+        .or(() -> online.known().find(lineage).flatMap(known -> online.find(known.volume().name())))
+        .filter(disk -> disk.opened().filter(OpenDisk::use).isEmpty())
+        .map(disk -> openDisk(disk).thenCompose(opened -> online.flush(lineage)))
+        .orElseGet(() -> online.flush(lineage));
+  }
+
+  /**
+   * Shuts out a volume's revoked logins, if its lineage is open. One that is opened later reads
+   * them itself.
+   */
+  public CompletableFuture<Void> shutOutRevoked(VolumeId volume, LostLogins lost) {
+    VolumeId id = online.find(volume).map(disk -> disk.volume().lineage()).orElse(volume);
+    return follower
+        .call(id, () -> online.hosted(id))
+        .thenCompose(
+            open -> open.map(lost::shutOutRevoked).orElse(CompletableFuture.completedFuture(null)));
+  }
+
+  /** Closes the logical units that nobody has used for so long. */
+  public void closeUnusedDisks(Duration time) {
+    follower.submit(() -> life.closeUnused(time));
+  }
+
+  /** Closes a lineage at this server; false if it is in use. */
+  public CompletableFuture<Boolean> closeLineage(VolumeId id) {
+    return follower.call(id, () -> lineages.close(id));
   }
 
   /** Follows the catalog no longer. What is online stays so until its sessions are ended. */
@@ -82,12 +207,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online
         .find(id)
         .map(this::served)
-        .or(
-            () ->
-                online
-                    .lineage(id)
-                    .map(open -> new Served(false, List.of(), store.allocatedBytes(id), 0, 1)))
-        .orElse(Served.NOT);
+        .orElseGet(() -> new Served(false, List.of(), store.allocatedBytes(id), 0, 1));
   }
 
   @Override
@@ -95,13 +215,14 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online.find(name).map(this::served).orElse(Served.NOT);
   }
 
-  private Served served(OpenDisk open) {
+  private Served served(OnlineDisk disk) {
+    Optional<OpenDisk> open = disk.opened();
     return new Served(
         true,
-        presentation.urls(open.disk()),
-        store.allocatedBytes(open.volume().lineage()),
-        presentation.sessions(open.disk()),
-        open.localShare());
+        presentation.urls(disk.disk()),
+        store.allocatedBytes(disk.volume().lineage()),
+        open.map(OpenDisk::sessions).orElse(0),
+        open.map(OpenDisk::localShare).orElse(1.0));
   }
 
   @Override

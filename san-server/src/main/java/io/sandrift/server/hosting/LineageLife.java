@@ -1,31 +1,41 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.replica.Replica;
 import io.sandrift.server.store.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Carriers;
+import io.sandrift.volume.lineage.Lineage;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happens to a lineage at this server: it is opened with the first of its volumes that is
- * heard of, and freed when the last is deleted. On {@link VolumeFollower}'s thread; blocks on
- * ZooKeeper.
+ * What happens to a lineage at this server: it is opened and closed, and freed when the last of its
+ * volumes is deleted. On {@link VolumeFollower}'s thread; blocks on ZooKeeper.
  */
 final class LineageLife {
 
   private static final Logger log = LoggerFactory.getLogger(LineageLife.class);
 
+  /** Time for whoever had a lineage opened to begin using it. */
+  private static final Duration LEAST_OPEN = Duration.ofSeconds(1);
+
   private final VolumeOpener opener;
   private final VolumeCatalog catalog;
   private final OnlineVolumes online;
   private final DeletedVolumes deleted;
+  private final int keptOpen;
+  private volatile boolean keepsAllOpen = true;
 
   /** The volumes that were heard of, online or not, by lineage and id. */
   private final Map<VolumeId, Map<VolumeId, Volume>> members = new HashMap<>();
@@ -37,11 +47,16 @@ final class LineageLife {
   private final Map<VolumeId, Volume> deserted = new HashMap<>();
 
   LineageLife(
-      VolumeOpener opener, VolumeCatalog catalog, OnlineVolumes online, DeletedVolumes deleted) {
+      VolumeOpener opener,
+      VolumeCatalog catalog,
+      OnlineVolumes online,
+      DeletedVolumes deleted,
+      int keptOpen) {
     this.opener = opener;
     this.catalog = catalog;
     this.online = online;
     this.deleted = deleted;
+    this.keptOpen = keptOpen;
   }
 
   /** All volumes that were heard of. */
@@ -56,7 +71,8 @@ final class LineageLife {
   /** The volume counts for its lineage's carrier from now on, unless a newer version does. */
   void count(Volume volume) {
     deserted.remove(volume.lineage());
-    Map<VolumeId, Volume> its = members.computeIfAbsent(volume.lineage(), id -> new HashMap<>());
+    Map<VolumeId, Volume> its = members.computeIfAbsent(volume.lineage(), id -> new TreeMap<>());
+    keepsAllOpen = members.size() <= keptOpen;
     Volume before = its.get(volume.id());
     if (before == null || before.version() < volume.version()) {
       its.put(volume.id(), volume);
@@ -64,20 +80,86 @@ final class LineageLife {
     }
   }
 
-  /** The volume's lineage, which is opened if it has to be. */
-  OpenLineage open(Volume volume) throws StoreException {
+  /** Whether there are so few lineages that none is closed. On any thread. */
+  boolean keepsAllOpen() {
+    return keepsAllOpen;
+  }
+
+  /** All that may still be opened, or are open. */
+  Set<VolumeId> ids() {
+    Set<VolumeId> ids = new HashSet<>(members.keySet());
+    ids.addAll(deserted.keySet());
+    return ids;
+  }
+
+  /** Counts a volume, has its partitions placed, and returns its lineage's branches and points. */
+  Lineage enter(Volume volume) throws StoreException {
     count(volume);
-    Optional<OpenLineage> known = online.lineage(volume.lineage());
+    VolumeId id = volume.lineage();
+    if (keepsAllOpen || online.lineage(id).isPresent() || online.hasFailedToOpen(id)) {
+      return open(id).lineage();
+    }
+    if (!online.known().contains(id)) {
+      opener.place(carrier(id));
+    }
+    return online.known().lineage(id);
+  }
+
+  /** A lineage, which is opened if it has to be. */
+  OpenLineage open(VolumeId id) throws StoreException {
+    Optional<OpenLineage> known = online.lineage(id);
     if (known.isPresent()) {
       return known.get();
     }
+    if (!members.containsKey(id)) {
+      throw new CatalogException("this server knows no volume " + id);
+    }
     try {
-      OpenLineage opened = opener.open(carrier(volume.lineage()));
+      OpenLineage opened = opener.open(carrier(id));
+      opened.keepFor(LEAST_OPEN);
       online.put(opened);
       return opened;
     } catch (Throwable e) {
-      online.putUnopened(volume.lineage());
+      online.putUnopened(id);
       throw e;
+    }
+  }
+
+  /** The same for somebody who waits: its primaries here lead at once, if they can. */
+  OpenLineage wake(VolumeId id) throws StoreException {
+    boolean wasClosed = online.lineage(id).isEmpty();
+    OpenLineage opened = open(id);
+    if (wasClosed) {
+      opened.replicas().forEachReplica(Replica::resume);
+      log.debug("Volume '{}' is open", opened.volume().name());
+    }
+    return opened;
+  }
+
+  /** Closes a lineage; false if it is in use. */
+  boolean close(VolumeId id) throws InterruptedException {
+    OpenLineage open = online.lineage(id).orElse(null);
+    if (open == null) {
+      return true;
+    }
+    boolean hasOpenDisk =
+        online.openDisks().stream().anyMatch(disk -> disk.volume().lineage().equals(id));
+    if (hasOpenDisk || open.isInUse() || !open.owned().retire()) {
+      return false;
+    }
+    online.removeLineage(id);
+    opener.close(open);
+    log.debug("Volume '{}' is closed", open.volume().name());
+    return true;
+  }
+
+  /**
+   * Marks the logins as lost that an earlier process had, unless the lineage was opened, which does
+   * that too.
+   */
+  void forgetEarlierLogins(VolumeId id) {
+    if (online.lineage(id).isEmpty()) {
+      opener.forgetEarlierLogins(id);
     }
   }
 
@@ -88,6 +170,7 @@ final class LineageLife {
     its.remove(volume.id());
     if (its.isEmpty()) {
       members.remove(id);
+      keepsAllOpen = members.size() <= keptOpen;
       deserted.put(id, volume);
       endIfOver(volume);
     } else {

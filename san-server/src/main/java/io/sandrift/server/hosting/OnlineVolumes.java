@@ -4,11 +4,15 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosted.HostedVolumes;
+import io.sandrift.server.hosted.KnownVolumes;
+import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,10 +22,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The lineages that are open at this server, and the volumes and snapshots of theirs that
+ * The lineages that are open at this server, and the volumes and snapshots of all lineages that
  * initiators can mount. Changed by {@link VolumeFollower}, asked on any thread.
  */
 public final class OnlineVolumes implements HostedVolumes {
@@ -29,14 +36,54 @@ public final class OnlineVolumes implements HostedVolumes {
   /** Guarded by this, like the others. */
   private final Map<VolumeId, OpenLineage> lineages = new HashMap<>();
 
-  private final Map<VolumeId, OpenDisk> volumes = new HashMap<>();
+  private final Map<VolumeId, OnlineDisk> volumes = new HashMap<>();
 
-  /** Volumes and snapshots, by the names of their targets. */
-  private final Map<String, OpenDisk> disks = new HashMap<>();
+  private final Map<VolumeName, OnlineDisk> named = new HashMap<>();
+
+  /** The published snapshots, by their volumes' ids. */
+  private final Map<VolumeId, List<OnlineDisk>> snapshots = new HashMap<>();
+
+  private final Set<OnlineDisk> openDisks = new HashSet<>();
+  private final Set<VolumeId> unusable = new HashSet<>();
+  private final KnownVolumes known;
+  private volatile Function<VolumeId, CompletableFuture<HostedVolume>> opener =
+      HostedVolumes.super::open;
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
   private Runnable onArrival = () -> {};
+
+  /** Of a server that keeps every volume open. */
+  public OnlineVolumes() {
+    this.known = KnownVolumes.NONE;
+  }
+
+  public OnlineVolumes(CatalogMirror mirror, ExtentStore store) {
+    this.known = new MirroredVolumes(mirror, store);
+  }
+
+  @Override
+  public KnownVolumes known() {
+    return known;
+  }
+
+  @Override
+  public CompletableFuture<HostedVolume> open(VolumeId id) {
+    return opener.apply(id);
+  }
+
+  /** Says what {@link #open} does. */
+  public void openBy(Function<VolumeId, CompletableFuture<HostedVolume>> byId) {
+    opener = byId;
+  }
+
+  public Optional<ClosableVolume> closable(VolumeId id) {
+    return lineage(id).map(ClosableVolume.class::cast);
+  }
+
+  public synchronized List<ClosableVolume> allClosable() {
+    return List.copyOf(lineages.values());
+  }
 
   /**
    * @param listener run whenever a volume comes online; must not block
@@ -57,65 +104,103 @@ public final class OnlineVolumes implements HostedVolumes {
 
   /** Whether none of them has partitions at that server. */
   public boolean areAllAwayFrom(ServerId server) {
-    return allHosted().stream().noneMatch(volume -> volume.map().servers().contains(server));
+    return !known.holders().contains(server)
+        && allHosted().stream().noneMatch(volume -> volume.map().servers().contains(server));
   }
 
   /** The names of all targets of these lineages. */
   public synchronized Set<String> targetsOf(Set<VolumeId> ids) {
-    return disks.values().stream()
+    return disks().stream()
         .filter(open -> ids.contains(open.volume().lineage()))
         .map(open -> open.disk().targetName())
         .collect(Collectors.toSet());
   }
 
-  /** Makes a lineage durable at all its servers, by this one's own way to any of its volumes. */
+  /** Makes a lineage durable at all its servers, by this one's own way to an open volume of it. */
   public CompletableFuture<IoStatus> flush(VolumeId lineage) {
     CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
-    anyVolumeOf(lineage)
+    openDisks().stream()
+        .filter(disk -> !disk.disk().isSnapshot() && disk.volume().lineage().equals(lineage))
+        .flatMap(disk -> disk.opened().stream())
+        .filter(OpenDisk::use)
+        .findAny()
         .ifPresentOrElse(
             open -> open.device().flush(flushed::complete),
             () -> flushed.complete(IoStatus.UNAVAILABLE));
     return flushed;
   }
 
-  private synchronized Optional<OpenDisk> anyVolumeOf(VolumeId lineage) {
-    return find(lineage)
-        .or(
-            () ->
-                volumes.values().stream()
-                    .filter(open -> open.volume().lineage().equals(lineage))
-                    .findAny());
+  private synchronized List<OnlineDisk> disks() {
+    List<OnlineDisk> all = new ArrayList<>(volumes.values());
+    snapshots.values().forEach(all::addAll);
+    return all;
+  }
+
+  synchronized List<OnlineDisk> openDisks() {
+    return List.copyOf(openDisks);
+  }
+
+  /**
+   * @param opened null when it is closed
+   */
+  synchronized void setOpen(OnlineDisk disk, @Nullable OpenDisk opened) {
+    disk.setOpen(opened);
+    if (opened == null) {
+      openDisks.remove(disk);
+    } else {
+      openDisks.add(disk);
+    }
   }
 
   synchronized Optional<OpenLineage> lineage(VolumeId id) {
     return Optional.ofNullable(lineages.get(id));
   }
 
-  synchronized Set<VolumeId> lineageIds() {
-    return Set.copyOf(lineages.keySet());
-  }
-
-  synchronized Optional<OpenDisk> find(VolumeId id) {
+  synchronized Optional<OnlineDisk> find(VolumeId id) {
     return Optional.ofNullable(volumes.get(id));
   }
 
-  synchronized Optional<OpenDisk> find(VolumeName name) {
-    return Optional.ofNullable(disks.get(name.targetName()));
+  synchronized Optional<OnlineDisk> find(VolumeName name) {
+    return Optional.ofNullable(named.get(name));
   }
 
-  synchronized Optional<OpenDisk> find(SnapshotName name) {
-    return Optional.ofNullable(disks.get(name.targetName()));
+  synchronized Optional<OnlineDisk> find(SnapshotName name) {
+    return find(name.volume()).stream()
+        .flatMap(volume -> snapshotsOf(volume.volume().id()).stream())
+        .filter(snapshot -> snapshot.disk().name().equals(name.toString()))
+        .findAny();
   }
 
-  synchronized List<OpenDisk> snapshotsOf(VolumeId volume) {
-    return disks.values().stream()
-        .filter(open -> open.disk().isSnapshot() && open.volume().id().equals(volume))
-        .toList();
+  synchronized List<OnlineDisk> snapshotsOf(VolumeId volume) {
+    return List.copyOf(snapshots.getOrDefault(volume, List.of()));
   }
 
-  /** The lineages that could not be opened when that was last tried. */
+  synchronized boolean contains(OnlineDisk disk) {
+    VolumeId id = disk.volume().id();
+    return disk.equals(volumes.get(id)) || snapshotsOf(id).contains(disk);
+  }
+
+  /**
+   * The lineages that could not be opened when that was last tried, and closed ones whose copies
+   * here can't be used.
+   */
   public synchronized Set<VolumeId> unopened() {
-    return Set.copyOf(unopened);
+    return Stream.concat(
+            unopened.stream(), unusable.stream().filter(id -> !lineages.containsKey(id)))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  synchronized boolean hasFailedToOpen(VolumeId lineage) {
+    return unopened.contains(lineage);
+  }
+
+  /** Notes whether this server has the copies that a closed lineage's map counts on. */
+  public synchronized void setUsable(VolumeId lineage, boolean isUsable) {
+    if (isUsable) {
+      unusable.remove(lineage);
+    } else {
+      unusable.add(lineage);
+    }
   }
 
   synchronized void putUnopened(VolumeId lineage) {
@@ -124,7 +209,7 @@ public final class OnlineVolumes implements HostedVolumes {
 
   /** All volumes, clones too. */
   public synchronized List<Volume> all() {
-    return volumes.values().stream().map(OpenDisk::volume).toList();
+    return volumes.values().stream().map(OnlineDisk::volume).toList();
   }
 
   synchronized void put(OpenLineage lineage) {
@@ -133,10 +218,15 @@ public final class OnlineVolumes implements HostedVolumes {
   }
 
   /** It is online from now on, or has changed. */
-  synchronized void put(OpenDisk open) {
-    disks.put(open.disk().targetName(), open);
-    if (!open.disk().isSnapshot() && volumes.put(open.volume().id(), open) == null) {
-      onArrival.run();
+  synchronized void put(OnlineDisk disk) {
+    Volume volume = disk.volume();
+    if (!disk.disk().isSnapshot()) {
+      named.put(volume.name(), disk);
+      if (volumes.put(volume.id(), disk) == null) {
+        onArrival.run();
+      }
+    } else if (!contains(disk)) {
+      snapshots.computeIfAbsent(volume.id(), id -> new ArrayList<>()).add(disk);
     }
     notifyAll();
   }
@@ -146,9 +236,12 @@ public final class OnlineVolumes implements HostedVolumes {
     unopened.remove(id);
   }
 
-  synchronized void remove(OpenDisk open) {
-    disks.remove(open.disk().targetName(), open);
-    volumes.remove(open.volume().id(), open);
+  synchronized void remove(OnlineDisk disk) {
+    Volume volume = disk.volume();
+    named.remove(volume.name(), disk);
+    volumes.remove(volume.id(), disk);
+    snapshots.getOrDefault(volume.id(), new ArrayList<>()).remove(disk);
+    snapshots.remove(volume.id(), List.of());
     notifyAll();
   }
 
@@ -161,7 +254,7 @@ public final class OnlineVolumes implements HostedVolumes {
   boolean awaitOnline(Volume volume, Duration timeout) {
     return await(
         () -> {
-          OpenDisk found = volumes.get(volume.id());
+          OnlineDisk found = volumes.get(volume.id());
           return found != null && found.volume().version() >= volume.version();
         },
         timeout);

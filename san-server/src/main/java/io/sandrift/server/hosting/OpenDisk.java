@@ -11,19 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A volume or a published snapshot at this server, and the logins to it. Each login keeps the view
- * that it began with, so a rollback ends it. Opened, changed and closed on {@link VolumeFollower}'s
- * thread; asked on any.
+ * A volume or a published snapshot that is open at this server, and the logins to it. Each login
+ * keeps the view that it began with, so a rollback ends it. Opened, changed and closed on {@link
+ * VolumeFollower}'s thread; asked on any.
  */
 final class OpenDisk implements AutoCloseable {
-
-  /**
-   * For how long logins are told of a rollback. Those that it has ended come back at any server,
-   * and some under another ISID, so they can't be told from new ones.
-   */
-  private static final Duration ROLLBACK_TOLD = Duration.ofMinutes(10);
 
   /**
    * What one nexus uses.
@@ -39,24 +34,26 @@ final class OpenDisk implements AutoCloseable {
   private final EventLoop loop;
   private final StripedDevice unrouted;
   private final Map<String, Login> logins = new ConcurrentHashMap<>();
-  private volatile Disk disk;
+  private final OnlineDisk online;
 
   /** This server's own way, which EXTENDED COPY takes. */
   private volatile OpenLineage.Way own;
 
-  /** Guarded by this, like the next. */
-  private long viewNumber;
+  /** The logins that have begun and aren't released. Guarded by this, like the fields below. */
+  private int users;
 
-  private long rollbackToldUntilNanos = System.nanoTime();
+  private long usedAtNanos = System.nanoTime();
+  private long ownOperations;
+  private boolean isRetired;
 
-  private OpenDisk(OpenLineage lineage, Disk disk, OpenLineage.Way own, EventLoop loop) {
+  private OpenDisk(OpenLineage lineage, OnlineDisk online, OpenLineage.Way own, EventLoop loop) {
+    Disk disk = online.disk();
     StripedDevice bytes = StripedDevice.unrouted(lineage.layout(), disk.sizeBytes());
     this.lineage = lineage;
-    this.disk = disk;
+    this.online = online;
     this.own = own;
     this.loop = loop;
     this.unrouted = disk.isSnapshot() ? bytes.readOnly() : bytes;
-    this.viewNumber = own.viewNumber();
   }
 
   /**
@@ -65,7 +62,8 @@ final class OpenDisk implements AutoCloseable {
    * @param loop for this server's own way
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume is deleted
    */
-  static OpenDisk of(OpenLineage lineage, Disk disk, EventLoop loop) {
+  static OpenDisk of(OpenLineage lineage, OnlineDisk online, EventLoop loop) {
+    Disk disk = online.disk();
     if (disk.viewNumber(lineage.lineage()).isEmpty()) {
       // The catalog may tell of a clone before its lineage does.
       lineage.catchUp();
@@ -74,16 +72,16 @@ final class OpenDisk implements AutoCloseable {
         disk.viewNumber(lineage.lineage())
             .orElseThrow(
                 () -> new CatalogException("volume '" + disk.name() + "' doesn't exist any more"));
-    return new OpenDisk(lineage, disk, lineage.openOwn(disk.nexuses(), view, loop), loop);
+    return new OpenDisk(lineage, online, lineage.openOwn(disk.nexuses(), view, loop), loop);
   }
 
   Disk disk() {
-    return disk;
+    return online.disk();
   }
 
   /** The volume that it is, or is a snapshot of. */
   Volume volume() {
-    return disk.volume();
+    return online.volume();
   }
 
   OpenLineage lineage() {
@@ -102,20 +100,54 @@ final class OpenDisk implements AutoCloseable {
     }
   }
 
-  /** What the catalog says of it now is true here. */
-  void become(Disk changed) {
-    disk = changed;
+  /** Keeps it open for a while; false if it is closed already. */
+  synchronized boolean use() {
+    usedAtNanos = System.nanoTime();
+    return !isRetired;
+  }
+
+  private synchronized void countUsers(int more) {
+    users += more;
+    usedAtNanos = System.nanoTime();
+  }
+
+  /** Refuses all {@link #use} from now on, if there was none for so long. */
+  synchronized boolean retireIfUnusedFor(Duration time) {
+    Route route = own.route();
+    long operations = route.localOperations() + remoteOperations(route);
+    if (operations != ownOperations) {
+      ownOperations = operations;
+      usedAtNanos = System.nanoTime();
+    }
+    isRetired = users == 0 && System.nanoTime() - usedAtNanos >= time.toNanos();
+    return isRetired;
+  }
+
+  private static long remoteOperations(Route route) {
+    return route.remoteOperations().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  int sessions() {
+    return logins.size();
   }
 
   /** Logs a nexus in; see {@code NexusOpening}. */
   CompletableFuture<NexusDevice> open(
       String nexus, Trace trace, EventLoop itsLoop, Runnable onFenced) {
+    countUsers(1);
     return lineage
-        .open(disk.nexuses().name(nexus), this::newestView, trace, itsLoop, onFenced)
+        .open(disk().nexuses().name(nexus), this::newestView, trace, itsLoop, onFenced)
+        .whenComplete(
+            (way, failure) -> {
+              if (failure != null) {
+                countUsers(-1);
+              }
+            })
         .thenApply(way -> enter(nexus, new Login(way, onFenced)));
   }
 
   private NexusDevice enter(String nexus, Login login) {
+    AtomicBoolean isReleased = new AtomicBoolean();
     logins.put(nexus, login);
     endIfRolledBack(login);
     return new NexusDevice(
@@ -123,6 +155,9 @@ final class OpenDisk implements AutoCloseable {
         () -> {
           logins.remove(nexus, login);
           login.way().release().run();
+          if (!isReleased.getAndSet(true)) {
+            countUsers(-1);
+          }
         });
   }
 
@@ -132,18 +167,12 @@ final class OpenDisk implements AutoCloseable {
     }
   }
 
-  /** A deleted volume keeps its last one, which owners refuse. */
-  private synchronized long newestView() {
-    long now = disk.viewNumber(lineage.lineage()).orElse(viewNumber);
-    if (now != viewNumber) {
-      viewNumber = now;
-      rollbackToldUntilNanos = System.nanoTime() + ROLLBACK_TOLD.toNanos();
-    }
-    return now;
+  private long newestView() {
+    return online.follow(lineage.lineage());
   }
 
-  synchronized boolean wasRolledBackLately() {
-    return rollbackToldUntilNanos - System.nanoTime() > 0;
+  boolean wasRolledBackLately() {
+    return online.wasRolledBackLately();
   }
 
   /**
@@ -158,7 +187,7 @@ final class OpenDisk implements AutoCloseable {
       return false;
     }
     logins.values().forEach(this::endIfRolledBack);
-    own = lineage.openOwn(disk.nexuses(), view, loop);
+    own = lineage.openOwn(disk().nexuses(), view, loop);
     before.release().run();
     return true;
   }
@@ -178,7 +207,7 @@ final class OpenDisk implements AutoCloseable {
     for (Login login : logins.values()) {
       Route route = login.way().route();
       local += route.localOperations();
-      remote += route.remoteOperations().values().stream().mapToLong(Long::longValue).sum();
+      remote += remoteOperations(route);
     }
     return remote == 0 ? 1 : (double) local / (local + remote);
   }

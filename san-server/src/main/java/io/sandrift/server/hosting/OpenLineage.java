@@ -8,7 +8,6 @@ import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.OwnedVolume;
 import io.sandrift.server.block.Route;
-import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.peer.NexusLogin;
 import io.sandrift.server.peer.PeerLinks;
 import io.sandrift.server.peer.PeerOwner;
@@ -25,13 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
  * A lineage at this server: its share of the partitions, its map, and the way to all of its bytes
  * for each nexus. Opened, changed and closed on {@link VolumeFollower}'s thread; asked on any.
  */
-final class OpenLineage implements HostedVolume, AutoCloseable {
+final class OpenLineage implements ClosableVolume, AutoCloseable {
 
   /** How long a login waits for the owners to fence what an earlier one left behind. */
   private static final Duration FENCING_LIMIT = Duration.ofSeconds(1);
@@ -63,6 +63,7 @@ final class OpenLineage implements HostedVolume, AutoCloseable {
   private final NexusEpochs epochs;
   private final Duration patience;
   private volatile Volume volume;
+  private final AtomicLong keptUntilNanos = new AtomicLong(System.nanoTime());
 
   OpenLineage(
       Volume volume,
@@ -151,9 +152,30 @@ final class OpenLineage implements HostedVolume, AutoCloseable {
     return follower.refresh(follower.current());
   }
 
-  /** Opens this server's own way to a target. Blocks. */
+  @Override
+  public ReplicatedVolume replicas() {
+    return replicas;
+  }
+
+  /** Keeps it open for at least so long. */
+  void keepFor(Duration time) {
+    keptUntilNanos.accumulateAndGet(
+        System.nanoTime() + time.toNanos(), (one, other) -> one - other > 0 ? one : other);
+  }
+
+  @Override
+  public boolean isInUse() {
+    return owned.hasNexuses() || keptUntilNanos.get() - System.nanoTime() > 0;
+  }
+
+  /**
+   * Opens this server's own way to a target. Blocks on ZooKeeper, but not on other servers: they
+   * may be waiting for this one.
+   */
   Way openOwn(NexusScope scope, long viewNumber, EventLoop loop) {
-    return await(open(scope.ownWay(self), () -> viewNumber, Trace.NONE, loop, () -> {}));
+    Way way = await(begin(scope.ownWay(self), () -> viewNumber, Trace.NONE, loop, () -> {}));
+    way.route().open();
+    return way;
   }
 
   /**
@@ -163,13 +185,25 @@ final class OpenLineage implements HostedVolume, AutoCloseable {
    */
   CompletableFuture<Way> open(
       String nexus, LongSupplier viewNumber, Trace trace, EventLoop loop, Runnable onFenced) {
+    // An owner that doesn't answer is fenced before the first request to it.
+    return begin(nexus, viewNumber, trace, loop, onFenced)
+        .thenCompose(
+            way ->
+                way.route()
+                    .open()
+                    .completeOnTimeout(null, FENCING_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenApply(reached -> way));
+  }
+
+  private CompletableFuture<Way> begin(
+      String nexus, LongSupplier viewNumber, Trace trace, EventLoop loop, Runnable onFenced) {
     return epochs
         .take(volume, nexus)
         .orTimeout(EPOCH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(epoch -> openHere(nexus, epoch, onFenced))
-        .thenCompose(
+        .thenApply(
             gate ->
-                reachOut(
+                way(
                     new NexusLogin(nexus, gate.epoch(), viewNumber.getAsLong(), trace),
                     gate,
                     loop,
@@ -193,8 +227,7 @@ final class OpenLineage implements HostedVolume, AutoCloseable {
     return opened;
   }
 
-  private CompletableFuture<Way> reachOut(
-      NexusLogin login, NexusGate gate, EventLoop loop, Runnable onFenced) {
+  private Way way(NexusLogin login, NexusGate gate, EventLoop loop, Runnable onFenced) {
     Route routed =
         new Route(
             layout,
@@ -206,20 +239,14 @@ final class OpenLineage implements HostedVolume, AutoCloseable {
             loop,
             patience,
             onFenced);
-    Way opened =
-        new Way(
-            routed,
-            login.viewNumber(),
-            () -> {
-              routed.close();
-              owned.close(gate);
-              epochs.release(volume, login.nexus(), login.epoch());
-            });
-    // An owner that doesn't answer is fenced before the first request to it.
-    return routed
-        .open()
-        .completeOnTimeout(null, FENCING_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(reached -> opened);
+    return new Way(
+        routed,
+        login.viewNumber(),
+        () -> {
+          routed.close();
+          owned.close(gate);
+          epochs.release(volume, login.nexus(), login.epoch());
+        });
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * How volumes and snapshots become something that initiators can mount. Changed on {@link
@@ -9,8 +10,18 @@ import java.util.concurrent.CompletableFuture;
  */
 interface Presentation {
 
-  /** Lets initiators mount the disk from now on. */
-  void present(OpenDisk disk);
+  /**
+   * Lets initiators mount the disk from now on.
+   *
+   * @param opener opens it if it is closed
+   */
+  void present(OnlineDisk disk, Function<OnlineDisk, CompletableFuture<?>> opener);
+
+  /** Makes its logical unit; may come before {@link #present}. */
+  void opened(OpenDisk disk);
+
+  /** It has no sessions, and stays presented. */
+  void closed(Disk disk);
 
   /** Tells initiators what concerns them of a change. */
   void changed(Disk before, Disk now);
@@ -20,9 +31,6 @@ interface Presentation {
 
   /** Presents it no longer and ends its sessions; completes when none of their I/O is under way. */
   CompletableFuture<Void> withdraw(Disk disk);
-
-  /** How many sessions have the disk mounted. */
-  int sessions(Disk disk);
 
   /** Where initiators find the disk, {@code iscsi://host:port/target/0} for each portal. */
   List<String> urls(Disk disk);

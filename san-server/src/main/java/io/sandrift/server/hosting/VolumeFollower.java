@@ -9,20 +9,23 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
-import io.sandrift.volume.lineage.Lineages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +46,7 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
   private final VolumeCatalog catalog;
-  private final Lineages lineages;
+  private final Function<Consumer<Lineage>, AutoCloseable> watchOfLineages;
   private final VolumeLife life;
   private final LineageLife hosted;
   private final OnlineVolumes online;
@@ -75,14 +78,14 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
 
   VolumeFollower(
       VolumeCatalog catalog,
-      Lineages lineages,
+      Function<Consumer<Lineage>, AutoCloseable> watchOfLineages,
       VolumeLife life,
       LineageLife hosted,
       OnlineVolumes online,
       DeletedVolumes deleted,
       Duration lookEvery) {
     this.catalog = catalog;
-    this.lineages = lineages;
+    this.watchOfLineages = watchOfLineages;
     this.life = life;
     this.hosted = hosted;
     this.online = online;
@@ -92,6 +95,7 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
 
   /** See {@link Hosting#start}. */
   void start() {
+    agreedWith = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
       // A lineage opens with the carrier of all its volumes.
@@ -105,7 +109,7 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
     }
     deleted.freeAllBut(volumes.stream().map(Volume::lineage).collect(Collectors.toSet()));
     catalog.watch(this);
-    lineageWatch = lineages.watch(this::lineageChanged);
+    lineageWatch = watchOfLineages.apply(this::lineageChanged);
     thread.scheduleWithFixedDelay(
         guarded(this::look), lookEvery.toMillis(), lookEvery.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -167,7 +171,9 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
         () -> {
           Volume volume = read(name);
           if (volume != null) {
-            online.lineage(volume.lineage()).ifPresent(OpenLineage::catchUp);
+            online
+                .lineage(volume.lineage())
+                .ifPresentOrElse(OpenLineage::catchUp, online.known()::catchUp);
             update(volume);
           }
         },
@@ -176,11 +182,41 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
 
   /** See {@link Hosting#freeDeleted}. */
   CompletableFuture<Boolean> freeDeleted(DeletionMarks marks) {
-    return CompletableFuture.supplyAsync(
-        () -> deleted.freeMarked(marks, online.lineageIds()), thread);
+    return CompletableFuture.supplyAsync(() -> deleted.freeMarked(marks, hosted.ids()), thread);
   }
 
-  private void submit(Runnable change) {
+  /**
+   * Runs something on the thread, after all changes that were heard of. If it leaves the lineage
+   * unopened, that is tried again.
+   */
+  <T> CompletableFuture<T> call(VolumeId lineage, Callable<T> work) {
+    CompletableFuture<T> outcome = new CompletableFuture<>();
+    submit(
+        () -> {
+          try {
+            outcome.complete(work.call());
+          } catch (Throwable e) {
+            outcome.completeExceptionally(e);
+            if (online.hasFailedToOpen(lineage)) {
+              hosted.volumesOf(lineage).forEach(volume -> hasFailed(volume, e));
+            }
+          }
+        });
+    return outcome;
+  }
+
+  /** Goes through lineages one at a time, so that logins come between. */
+  void inTurn(Iterator<VolumeId> lineages, Consumer<VolumeId> work) {
+    if (lineages.hasNext()) {
+      submit(
+          () -> {
+            work.accept(lineages.next());
+            inTurn(lineages, work);
+          });
+    }
+  }
+
+  void submit(Runnable change) {
     try {
       thread.execute(guarded(change));
     } catch (RejectedExecutionException e) {
@@ -232,15 +268,25 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
     Map<VolumeName, VolumeId> here = new HashMap<>();
     online.all().forEach(volume -> here.put(volume.name(), volume.id()));
     Set<VolumeName> differing = new HashSet<>();
+    Set<VolumeId> listed = listedIds();
     for (VolumeName name : catalog.names()) {
       VolumeId known = here.remove(name);
-      Volume there = read(name);
+      Volume there = known != null && listed.contains(known) ? null : read(name);
       if (there != null && !there.id().equals(known)) {
         differing.add(name);
       }
     }
     differing.addAll(here.keySet());
     return differing;
+  }
+
+  /** Saves a request for each volume; empty if some record can't be read. */
+  private Set<VolumeId> listedIds() {
+    try {
+      return catalog.list().stream().map(Volume::id).collect(Collectors.toSet());
+    } catch (CatalogException e) {
+      return Set.of();
+    }
   }
 
   /** Null if there is none, or its record can't be read: that must not keep the others away. */
@@ -281,7 +327,10 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
   private void update(Volume volume) {
     try {
       Optional<Volume> namesake =
-          online.find(volume.name()).map(OpenDisk::volume).filter(other -> !isSame(other, volume));
+          online
+              .find(volume.name())
+              .map(OnlineDisk::volume)
+              .filter(other -> !isSame(other, volume));
       if (namesake.isPresent()) {
         if (catalog.find(volume.name()).filter(now -> isSame(now, volume)).isEmpty()) {
           // Old news.
@@ -291,17 +340,21 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
       }
       life.bringUpToDate(volume);
       failed.remove(volume.name());
-    } catch (CatalogException e) {
-      log.warn("Volume '{}' isn't online yet: {}", volume.name(), e.getMessage());
-      failed.add(volume.name());
-      retry(volume.name());
     } catch (Throwable e) {
       // Errors as well, such as a class that can't be loaded.
-      if (failed.add(volume.name())) {
-        log.error("Volume '{}' can't be presented; it is tried again", volume.name(), e);
-      } else {
-        log.debug("Volume '{}' still can't be presented", volume.name(), e);
-      }
+      hasFailed(volume, e);
+    }
+  }
+
+  private void hasFailed(Volume volume, Throwable cause) {
+    boolean isNews = failed.add(volume.name());
+    if (cause instanceof CatalogException) {
+      log.warn("Volume '{}' isn't online yet: {}", volume.name(), cause.getMessage());
+      retry(volume.name());
+    } else if (isNews) {
+      log.error("Volume '{}' can't be presented; it is tried again", volume.name(), cause);
+    } else {
+      log.debug("Volume '{}' still can't be presented", volume.name(), cause);
     }
   }
 

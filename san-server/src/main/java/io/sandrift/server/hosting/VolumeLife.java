@@ -2,21 +2,26 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.server.store.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * What happens to a volume at this server: it comes online, changes while it is in use, has
- * snapshots published, is rolled back, and goes. On {@link VolumeFollower}'s thread.
+ * What happens to a volume at this server: it comes online, is opened and closed, changes while it
+ * is in use, has snapshots published, is rolled back, and goes. On {@link VolumeFollower}'s thread.
  */
 final class VolumeLife {
 
@@ -30,78 +35,121 @@ final class VolumeLife {
   private final Presentation presentation;
   private final OnlineVolumes online;
   private final Consumer<Volume> onOnline;
+  private final Function<OnlineDisk, CompletableFuture<?>> onDemand;
 
   VolumeLife(
       VolumeOpener opener,
       LineageLife lineages,
       Presentation presentation,
       OnlineVolumes online,
-      Consumer<Volume> onOnline) {
+      Consumer<Volume> onOnline,
+      Function<OnlineDisk, CompletableFuture<?>> onDemand) {
     this.opener = opener;
     this.lineages = lineages;
     this.presentation = presentation;
     this.online = online;
     this.onOnline = onOnline;
+    this.onDemand = onDemand;
   }
 
   /** Makes true here what the catalog and its lineage say of a volume. Blocks on ZooKeeper. */
   void bringUpToDate(Volume volume) throws StoreException {
-    OpenLineage lineage = lineages.open(volume);
-    OpenDisk open = online.find(volume.id()).orElseGet(() -> bringOnline(lineage, volume));
-    change(open, volume);
-    if (open.followRollback()) {
+    Lineage lineage = lineages.enter(volume);
+    OnlineDisk disk = online.find(volume.id()).orElse(null);
+    if (disk == null) {
+      disk = bringOnline(volume);
+    }
+    change(disk, volume);
+    disk.follow(lineage);
+    OpenDisk open = disk.opened().orElse(null);
+    if (open != null && open.followRollback()) {
       presentation.rolledBack(open);
       log.info("Volume '{}' was rolled back", volume.name());
     }
-    followSnapshots(lineage, open.volume());
+    followSnapshots(lineage, disk.volume());
   }
 
-  private OpenDisk bringOnline(OpenLineage lineage, Volume volume) {
-    OpenDisk opened = present(lineage, new Disk(volume, null));
-    log.info("Volume '{}' ({}) is online", volume.name(), new ByteSize(volume.sizeBytes()));
+  private OnlineDisk bringOnline(Volume volume) throws StoreException {
+    OnlineDisk disk = present(new Disk(volume, null));
+    log.atLevel(lineages.keepsAllOpen() ? Level.INFO : Level.DEBUG)
+        .log("Volume '{}' ({}) is online", volume.name(), new ByteSize(volume.sizeBytes()));
     onOnline.accept(volume);
-    return opened;
+    return disk;
   }
 
-  private void followSnapshots(OpenLineage lineage, Volume volume) {
-    Set<Point> missing = new HashSet<>(lineage.lineage().snapshotsOf(volume.id()));
+  private void followSnapshots(Lineage lineage, Volume volume) throws StoreException {
+    Set<Point> missing = new HashSet<>(lineage.snapshotsOf(volume.id()));
     missing.removeIf(point -> !point.isPublished());
-    for (OpenDisk open : online.snapshotsOf(volume.id())) {
-      if (missing.remove(open.disk().snapshot())) {
-        change(open, volume);
+    for (OnlineDisk snapshot : online.snapshotsOf(volume.id())) {
+      if (missing.remove(snapshot.disk().snapshot())) {
+        change(snapshot, volume);
       } else {
-        unpublish(open);
+        unpublish(snapshot);
       }
     }
     for (Point point : missing) {
       Disk disk = new Disk(volume, point);
-      present(lineage, disk);
+      present(disk);
       log.info("Snapshot '{}' is published", disk.name());
     }
   }
 
-  private OpenDisk present(OpenLineage lineage, Disk disk) {
-    OpenDisk opened = opener.open(lineage, disk);
+  private OnlineDisk present(Disk disk) throws StoreException {
+    OnlineDisk presented = new OnlineDisk(disk);
+    if (lineages.keepsAllOpen()) {
+      open(presented);
+    }
+    presentation.present(presented, onDemand);
+    online.put(presented);
+    return presented;
+  }
+
+  /** A disk that somebody asks for, which is opened if it has to be. */
+  OpenDisk use(OnlineDisk disk) throws StoreException {
+    if (!online.contains(disk)) {
+      throw new CatalogException("'" + disk.disk().name() + "' doesn't exist any more");
+    }
+    OpenDisk open = disk.opened().filter(OpenDisk::use).orElse(null);
+    return open == null ? open(disk) : open;
+  }
+
+  private OpenDisk open(OnlineDisk disk) throws StoreException {
+    OpenDisk opened = opener.open(lineages.wake(disk.volume().lineage()), disk);
     try {
-      presentation.present(opened);
+      presentation.opened(opened);
     } catch (Throwable e) {
       opened.close();
       throw e;
     }
-    online.put(opened);
+    online.setOpen(disk, opened);
     return opened;
   }
 
-  private void change(OpenDisk open, Volume volume) {
-    Disk before = open.disk();
+  /** Closes the disks that nobody has used for so long. */
+  void closeUnused(Duration time) {
+    for (OnlineDisk disk : online.openDisks()) {
+      if (disk.opened().orElseThrow().retireIfUnusedFor(time)) {
+        presentation.closed(disk.disk());
+        close(disk);
+      }
+    }
+  }
+
+  private void close(OnlineDisk disk) {
+    disk.opened().ifPresent(OpenDisk::close);
+    online.setOpen(disk, null);
+  }
+
+  private void change(OnlineDisk disk, Volume volume) {
+    Disk before = disk.disk();
     if (volume.version() <= before.volume().version()) {
       return;
     }
     Disk now = new Disk(volume, before.snapshot());
-    open.grow(now.sizeBytes());
+    disk.opened().ifPresent(open -> open.grow(now.sizeBytes()));
     presentation.changed(before, now);
-    open.become(now);
-    online.put(open);
+    disk.become(now);
+    online.put(disk);
     if (now.sizeBytes() > before.sizeBytes()) {
       log.info("Volume '{}' has grown to {}", now.name(), new ByteSize(now.sizeBytes()));
     }
@@ -110,28 +158,28 @@ final class VolumeLife {
   /** It was deleted: neither it nor its snapshots are served any more. */
   void end(Volume volume) {
     online.snapshotsOf(volume.id()).forEach(this::unpublish);
-    Optional<OpenDisk> open = online.find(volume.id());
-    open.ifPresent(this::withdraw);
+    Optional<OnlineDisk> disk = online.find(volume.id());
+    disk.ifPresent(this::withdraw);
     lineages.leave(volume);
-    open.ifPresent(online::remove);
+    disk.ifPresent(online::remove);
   }
 
-  private void unpublish(OpenDisk snapshot) {
+  private void unpublish(OnlineDisk snapshot) {
     withdraw(snapshot);
     online.remove(snapshot);
     log.info("Snapshot '{}' is published no longer", snapshot.disk().name());
   }
 
-  private void withdraw(OpenDisk open) {
+  private void withdraw(OnlineDisk disk) {
     try {
       presentation
-          .withdraw(open.disk())
+          .withdraw(disk.disk())
           .orTimeout(WITHDRAWAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
       // Owners refuse what comes later.
-      log.warn("I/O of '{}' is still under way, though it was withdrawn", open.disk().name());
+      log.warn("I/O of '{}' is still under way, though it was withdrawn", disk.disk().name());
     }
-    open.close();
+    close(disk);
   }
 }

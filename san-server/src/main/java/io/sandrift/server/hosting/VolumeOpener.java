@@ -12,6 +12,7 @@ import io.sandrift.server.store.LocalVolume;
 import io.sandrift.server.store.StoreException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -23,18 +24,23 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.utils.ZKPaths;
 
 /** Opens lineages and their disks at this server, on {@link VolumeFollower}'s thread. */
 public final class VolumeOpener {
 
   private final ServerId self;
   private final ExtentStore store;
+  private final CuratorFramework zookeeper;
   private final PartitionMaps maps;
   private final Lineages lineages;
   private final NexusEpochZnodes epochs;
@@ -69,6 +75,7 @@ public final class VolumeOpener {
       Duration patience) {
     this.self = self;
     this.store = store;
+    this.zookeeper = zookeeper;
     this.maps = new PartitionMaps(zookeeper);
     this.lineages = new Lineages(zookeeper, InstantSource.system());
     this.epochs = new NexusEpochZnodes(zookeeper, self.value());
@@ -85,7 +92,7 @@ public final class VolumeOpener {
    * server's share of it to the others. Blocks on ZooKeeper.
    */
   OpenLineage open(Volume volume) throws StoreException {
-    PartitionMap map = maps.findOrPlace(volume, () -> placement(volume));
+    PartitionMap map = place(volume);
     int unitBytes = volume.fixed().stripeUnitBytes();
     StripeLayout layout = new StripeLayout(unitBytes, volume.fixed().partitions());
     LocalVolume replica = store.replica(volume.id(), unitBytes);
@@ -105,14 +112,49 @@ public final class VolumeOpener {
     OpenLineage opened =
         new OpenLineage(
             volume, self, layout, share, replicas, replica, follower, links, epochs, patience);
+    forgetEarlierLogins(volume.id());
+    // The gates of an earlier opening knew whom they had fenced.
+    share.admitOnly(opened.await(epochs.logins(volume)));
     peers.publish(volume.id(), share);
-    epochs.forgetEarlier(volume.id(), Instant.now());
     opened.start();
     return opened;
   }
 
+  /** A lineage's map; places its partitions if nobody has yet. Blocks on ZooKeeper. */
+  PartitionMap place(Volume volume) {
+    return maps.findOrPlace(volume, () -> placement(volume));
+  }
+
+  /** Closes a lineage whose gates are retired. Blocks on the disk. */
+  void close(OpenLineage lineage) throws InterruptedException {
+    VolumeId id = lineage.volume().id();
+    peers.withdraw(id);
+    lineage.close();
+    owned.remove(id);
+    replication.closeVolume(id);
+  }
+
+  /** Has lineages opened that other servers ask for. */
+  void serveBy(Function<VolumeId, CompletableFuture<?>> opener) {
+    peers.openBy(opener);
+    replication.openBy(opener);
+  }
+
+  /** Those of the lineages that have logins at any server, or lost ones. Blocks on ZooKeeper. */
+  List<VolumeId> withLogins(Collection<VolumeId> ids) {
+    return Znodes.read(zookeeper, ids.stream().map(NexusEpochZnodes::path).toList()).stream()
+        .filter(znode -> znode.getStat().getNumChildren() > 0)
+        .map(znode -> VolumeId.parse(ZKPaths.getNodeFromPath(znode.getPath())))
+        .toList();
+  }
+
+  /** See {@link NexusEpochZnodes#forgetEarlier}; only while the lineage has no logins here. */
+  void forgetEarlierLogins(VolumeId id) {
+    epochs.forgetEarlier(id, Instant.now());
+  }
+
   /** Opens a volume or a snapshot. Blocks on ZooKeeper. */
-  OpenDisk open(OpenLineage lineage, Disk disk) {
+  OpenDisk open(OpenLineage lineage, OnlineDisk disk) {
     return OpenDisk.of(lineage, disk, loop);
   }
 

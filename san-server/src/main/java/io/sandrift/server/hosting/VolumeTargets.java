@@ -7,6 +7,7 @@ import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.login.Authentication;
 import io.sandrift.server.scsi.copy.DiskDirectory;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
+import io.sandrift.server.scsi.spc.DeviceIdentification;
 import io.sandrift.server.scsi.spc.DiskIdentity;
 import io.sandrift.server.scsi.task.AdditionalSense;
 import io.sandrift.server.target.NexusOpening;
@@ -15,6 +16,7 @@ import io.sandrift.server.target.PresentedTargets;
 import io.sandrift.server.target.Target;
 import io.sandrift.server.target.TargetServer;
 import io.sandrift.server.unit.ClusterUnits;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -32,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -47,13 +50,24 @@ public final class VolumeTargets implements Presentation {
   private static final int MAX_WAITING_STEPS = 65_536;
 
   /**
-   * How long a volume's presentation waits for what its servers agree on; its commands are BUSY as
-   * long as that isn't known.
+   * How long the first logins to a volume wait for what its servers agree on; its commands are BUSY
+   * as long as that isn't known.
    */
   static final Duration UNIT_LIMIT = Duration.ofSeconds(5);
 
-  /** A disk that is presented. */
-  private record Presented(OpenDisk open, DiskDeviceServer disk) {}
+  private record Presented(OnlineDisk online, Function<OnlineDisk, CompletableFuture<?>> opener) {
+
+    CompletableFuture<?> open() {
+      return opener.apply(online);
+    }
+  }
+
+  /**
+   * The logical unit of a disk that is open.
+   *
+   * @param known see {@link #UNIT_LIMIT}
+   */
+  private record Unit(OpenDisk open, DiskDeviceServer disk, CompletableFuture<Void> known) {}
 
   private final TargetServer server;
   private final PresentedTargets targets;
@@ -63,6 +77,7 @@ public final class VolumeTargets implements Presentation {
   private final AbandonedLogins abandoned;
   private final Supplier<List<String>> portals;
   private final Map<String, Presented> presented = new ConcurrentHashMap<>();
+  private final Map<VolumeId, Unit> openUnits = new ConcurrentHashMap<>();
   private final Executor work;
 
   /**
@@ -114,7 +129,50 @@ public final class VolumeTargets implements Presentation {
   }
 
   @Override
-  public void present(OpenDisk opened) {
+  public void present(OnlineDisk online, Function<OnlineDisk, CompletableFuture<?>> opener) {
+    Presented target = new Presented(online, opener);
+    presented.put(online.disk().targetName(), target);
+    publish(
+        online.disk(),
+        (nexus, trace, loop, onFenced) ->
+            use(target)
+                .thenCompose(
+                    unit ->
+                        opening(unit.open(), unit.disk())
+                            .open(nexus, trace, loop, onFenced)
+                            .thenCombine(unit.known(), (opened, known) -> opened)));
+  }
+
+  /** Opens the disk if it is closed. */
+  private CompletableFuture<Unit> use(Presented target) {
+    Supplier<Optional<Unit>> open =
+        () -> unit(target.online().disk()).filter(unit -> unit.open().use());
+    return open.get()
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                target
+                    .open()
+                    .thenApply(
+                        opened ->
+                            open.get()
+                                .orElseThrow(
+                                    () ->
+                                        new CatalogException("the volume was closed meanwhile"))));
+  }
+
+  private Optional<Unit> unit(Disk disk) {
+    return Optional.ofNullable(openUnits.get(disk.id()));
+  }
+
+  @Override
+  public void closed(Disk disk) {
+    openUnits.remove(disk.id());
+    units.close(disk.id());
+  }
+
+  @Override
+  public void opened(OpenDisk opened) {
     Disk disk = opened.disk();
     DiskDeviceServer device =
         new DiskDeviceServer(
@@ -122,11 +180,9 @@ public final class VolumeTargets implements Presentation {
             opened.device(),
             disk.volume().fixed().blockBytes(),
             units.open(disk.id(), disk.unitName(), lost.fence(opened.lineage(), disk.nexuses())),
-            this::findDisk,
+            new CopyDisks(),
             work);
-    units.awaitKnown(UNIT_LIMIT);
-    presented.put(disk.targetName(), new Presented(opened, device));
-    publish(disk, opening(opened, device));
+    openUnits.put(disk.id(), new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT)));
   }
 
   private void publish(Disk disk, NexusOpening opening) {
@@ -197,14 +253,13 @@ public final class VolumeTargets implements Presentation {
       publish(now, Objects.requireNonNull(targets.find(target), target).opening());
     }
     if (now.sizeBytes() > before.sizeBytes()) {
-      Objects.requireNonNull(presented.get(target), target).disk().capacityChanged();
+      unit(now).ifPresent(unit -> unit.disk().capacityChanged());
     }
   }
 
   @Override
   public void rolledBack(OpenDisk open) {
-    String target = open.disk().targetName();
-    Objects.requireNonNull(presented.get(target), target).disk().copyBy(open.device());
+    unit(open.disk()).orElseThrow().disk().copyBy(open.device());
   }
 
   @Override
@@ -212,19 +267,10 @@ public final class VolumeTargets implements Presentation {
     String target = disk.targetName();
     targets.withdraw(target);
     presented.remove(target);
-    units.close(disk.id());
+    closed(disk);
     return server.dropSessions(
         target,
         disk.isSnapshot() ? "the snapshot is published no longer" : "the volume was deleted");
-  }
-
-  @Override
-  public int sessions(Disk disk) {
-    String target = disk.targetName();
-    return (int)
-        server.listSessions().stream()
-            .filter(session -> target.equals(session.identity().targetName()))
-            .count();
   }
 
   @Override
@@ -234,14 +280,23 @@ public final class VolumeTargets implements Presentation {
         .toList();
   }
 
-  /** The lineage behind a target, if it is presented. */
+  /** The lineage behind a target, if the target is open. */
   public Optional<HostedVolume> find(String target) {
-    return Optional.ofNullable(presented.get(target)).map(found -> found.open().lineage());
+    return online(target).flatMap(OnlineDisk::opened).map(OpenDisk::lineage);
+  }
+
+  /** The id of the lineage behind a target, if it is presented. */
+  public Optional<VolumeId> lineageOf(String target) {
+    return online(target).map(disk -> disk.volume().lineage());
+  }
+
+  private Optional<OnlineDisk> online(String target) {
+    return Optional.ofNullable(presented.get(target)).map(Presented::online);
   }
 
   /** The id of the volume that a target shows, or shows a snapshot of, if it is presented. */
   public Optional<VolumeId> idOf(String target) {
-    return Optional.ofNullable(presented.get(target)).map(found -> found.open().volume().id());
+    return online(target).map(disk -> disk.volume().id());
   }
 
   /**
@@ -251,9 +306,7 @@ public final class VolumeTargets implements Presentation {
    */
   public Map<ServerId, Long> operations(String target, String nexus, ServerId self) {
     Route route =
-        Optional.ofNullable(presented.get(target))
-            .flatMap(found -> found.open().route(nexus))
-            .orElse(null);
+        online(target).flatMap(OnlineDisk::opened).flatMap(open -> open.route(nexus)).orElse(null);
     if (route == null) {
       return Map.of();
     }
@@ -262,11 +315,31 @@ public final class VolumeTargets implements Presentation {
     return operations;
   }
 
-  private Optional<DiskDirectory.CopyDisk> findDisk(int designatorType, byte[] designator) {
-    return presented.values().stream()
-        .map(Presented::disk)
-        .filter(disk -> disk.isDesignatedBy(designatorType, designator))
-        .map(DiskDirectory.CopyDisk.class::cast)
-        .findAny();
+  /** The other disks that EXTENDED COPY may name. */
+  private final class CopyDisks implements DiskDirectory {
+
+    @Override
+    public Optional<CopyDisk> find(int type, byte[] designator) {
+      return openUnits.values().stream()
+          .filter(
+              unit ->
+                  unit.disk().isDesignatedBy(type, designator)
+                      && unit.known().isDone()
+                      && unit.open().use())
+          .<CopyDisk>map(Unit::disk)
+          .findAny();
+    }
+
+    @Override
+    public boolean beginOpening(int type, byte[] designator) {
+      for (Presented target : presented.values()) {
+        if (DeviceIdentification.designates(
+            target.online().disk().id().value(), type, designator)) {
+          target.open();
+          return true;
+        }
+      }
+      return false;
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.ledger;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The ledger's files in a real directory. */
@@ -73,8 +75,14 @@ final class DiskFiles implements LedgerFiles {
     }
 
     @Override
-    public byte[] readAll() throws IOException {
-      return Files.readAllBytes(path);
+    public byte[] read(long position, int lengthBytes) throws IOException {
+      ByteBuffer buffer = ByteBuffer.allocate(lengthBytes);
+      while (buffer.hasRemaining()) {
+        if (channel.read(buffer, position + buffer.position()) < 0) {
+          return Arrays.copyOf(buffer.array(), buffer.position());
+        }
+      }
+      return buffer.array();
     }
 
     @Override

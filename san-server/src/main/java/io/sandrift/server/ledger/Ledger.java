@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -85,6 +86,27 @@ public final class Ledger implements AutoCloseable {
     }
     volume.setPartitions(partitions);
     return volume;
+  }
+
+  /** A volume's ledger, if it has one. Never blocks. */
+  public Optional<VolumeLedger> find(VolumeId id) {
+    return Optional.ofNullable(volumes.get(id));
+  }
+
+  /**
+   * Shrinks the memory of a volume that was closed. Its partitions' ledgers have to be asked for
+   * again. Blocks.
+   */
+  public void pack(VolumeId id) {
+    VolumeLedger volume = volumes.get(id);
+    if (volume != null) {
+      volume.release();
+      try {
+        writer.call(() -> volume.pack(tables));
+      } catch (IOException e) {
+        LOG.warn("the ledger of volume {} keeps rows that it doesn't need: {}", id, e.getMessage());
+      }
+    }
   }
 
   /**

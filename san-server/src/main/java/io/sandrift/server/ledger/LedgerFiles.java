@@ -18,7 +18,8 @@ interface LedgerFiles extends Closeable {
 
     long size() throws IOException;
 
-    byte[] readAll() throws IOException;
+    /** Returns fewer bytes only at the end of the file. */
+    byte[] read(long position, int lengthBytes) throws IOException;
 
     void write(long position, byte[] bytes) throws IOException;
 

@@ -22,6 +22,9 @@ final class LedgerWriter {
   /** How soon a failed commit is tried again, and a failed store is noticed. */
   private static final Duration TICK = Duration.ofMillis(100);
 
+  /** The same until a replica uses the ledger. */
+  private static final Duration UNUSED_TICK = Duration.ofSeconds(10);
+
   /** How long a caller waits for a disk that hangs. */
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
@@ -39,6 +42,8 @@ final class LedgerWriter {
             return made;
           });
   private volatile boolean isHealthy = true;
+  private boolean isStarted;
+  private boolean isUsed;
   private boolean isStoreFailureNoted;
 
   /** Work with the files. */
@@ -54,13 +59,30 @@ final class LedgerWriter {
     this.regions = new GroupCommit(tables.regions(), this::wake);
   }
 
-  void start() {
-    var unused =
-        thread.scheduleWithFixedDelay(
-            this::commit, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+  synchronized void start() {
+    isStarted = true;
+    commitEvery(isUsed ? TICK : UNUSED_TICK);
+  }
+
+  private synchronized void use() {
+    if (isStarted && !isUsed) {
+      commitEvery(TICK);
+    }
+    isUsed = true;
+  }
+
+  private void commitEvery(Duration pause) {
+    try {
+      var unused =
+          thread.scheduleWithFixedDelay(
+              this::commit, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The ledger is closed.
+    }
   }
 
   StoredPartition newPartition(PartitionKey key) {
+    use();
     return new StoredPartition(
         new PartitionRecord(key, records), new PartitionMarks(key, regions, tables.pieces()));
   }

@@ -2,7 +2,7 @@ package io.sandrift.server.ledger;
 
 import io.sandrift.server.replica.ReplicaRecord;
 import java.io.IOException;
-import java.util.Collection;
+import java.util.function.IntConsumer;
 
 /** A partition's record on its way to the disk. Its lock is never held while the disk works. */
 final class PartitionRecord implements Change {
@@ -28,6 +28,10 @@ final class PartitionRecord implements Change {
 
   ReplicaRecord get() {
     return record;
+  }
+
+  boolean isDurable() {
+    return waiters.isEmpty();
   }
 
   synchronized void save(ReplicaRecord next, Runnable then) {
@@ -65,9 +69,9 @@ final class PartitionRecord implements Change {
   }
 
   /** Saves nothing from now on, and gives up its row. */
-  synchronized void retire(Collection<Integer> rows) {
+  synchronized void retire(IntConsumer rows) {
     if (!isRetired && row != Table.NO_ROW) {
-      rows.add(row);
+      rows.accept(row);
     }
     isRetired = true;
     record = ReplicaRecord.NONE;

@@ -24,6 +24,9 @@ final class Recovery {
   /** Of a replica whose marks are lost: the next join compares all pieces, whoever leads. */
   static final ReplicaRecord MARKS_LOST = new ReplicaRecord(1, Long.MAX_VALUE, true);
 
+  /** Bounds the memory of a start that has to change every record. */
+  private static final int ROWS_PER_COMMIT = 1 << 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
   private final Tables tables;
@@ -32,6 +35,7 @@ final class Recovery {
   private final Map<VolumeId, VolumeLedger> volumes = new HashMap<>();
   private final Map<Integer, RegionRow> spans = new TreeMap<>();
   private final Set<PartitionKey> withDamagedPages = new HashSet<>();
+  private final List<Integer> orphanedRecords = new ArrayList<>();
   private boolean isPowerLost;
 
   Recovery(Tables tables, LedgerWriter writer, Set<VolumeId> stored) {
@@ -42,17 +46,23 @@ final class Recovery {
 
   /** Returns the ledgers of the store's volumes, with this run noted. */
   Map<VolumeId, VolumeLedger> run(RunRow thisRun) throws IOException {
-    ByteBuffer lastRun = tables.run().read().rows().get(RunRow.ROW);
-    Table.Found records = tables.records().read();
-    Table.Found regions = tables.regions().read();
-    isPowerLost = lastRun == null || !RunRow.read(lastRun).leftAllWritesTo(thisRun);
-    if (!records.isWhole() && (lastRun != null || !records.rows().isEmpty())) {
+    Map<Integer, RunRow> runs = new HashMap<>();
+    tables.run().read((row, content) -> runs.put(row, RunRow.read(content)));
+    RunRow lastRun = runs.get(RunRow.ROW);
+    boolean areRecordsWhole = tables.records().read(this::restoreRecord);
+    boolean areRegionsWhole =
+        tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
+    isPowerLost = lastRun == null || !lastRun.leftAllWritesTo(thisRun);
+    if (!areRecordsWhole && (lastRun != null || !volumes.isEmpty())) {
       LOG.error(
           "records in the ledger are damaged or missing. Their replicas count as new: they can't lead, and are copied again from other servers. If there is no other copy, see 'sandrift volume recover --help'. Check the data directory's disk");
     }
-    regions.rows().forEach((row, content) -> spans.put(row, RegionRow.read(content)));
+
     checkPages();
-    restoreRecords(records.rows(), regions.isWhole());
+    if (isPowerLost || !areRegionsWhole || !withDamagedPages.isEmpty()) {
+      doubtRecords(areRegionsWhole);
+    }
+    tables.records().erase(orphanedRecords);
     restoreMarks();
     tables.note(thisRun);
     return volumes;
@@ -70,31 +80,41 @@ final class Recovery {
     }
   }
 
-  private void restoreRecords(Map<Integer, ByteBuffer> rows, boolean areRegionsWhole)
-      throws IOException {
-    List<Integer> orphans = new ArrayList<>();
+  private void restoreRecord(int row, ByteBuffer content) {
+    RecordRow found = RecordRow.read(content);
+    VolumeId id = found.key().volume();
+    if (volumes.containsKey(id) || stored.contains(id)) {
+      volume(id).packed().put(found.key().partition(), row, found.record());
+    } else {
+      orphanedRecords.add(row);
+    }
+  }
+
+  private void doubtRecords(boolean areRegionsWhole) throws IOException {
     int unsure = 0;
     int withoutMarks = 0;
-    for (Map.Entry<Integer, ByteBuffer> row : rows.entrySet()) {
-      RecordRow found = RecordRow.read(row.getValue());
-      if (!stored.contains(found.key().volume())) {
-        orphans.add(row.getKey());
-        continue;
+    int changed = 0;
+    for (Map.Entry<VolumeId, VolumeLedger> volume : volumes.entrySet()) {
+      PackedRecords records = volume.getValue().packed();
+      for (int number = 0; number < records.limit(); number++) {
+        PartitionKey key = new PartitionKey(volume.getKey(), number);
+        ReplicaRecord record = records.record(number);
+        if (!record.isNone() && (!areRegionsWhole || withDamagedPages.contains(key))) {
+          record = MARKS_LOST;
+          withoutMarks++;
+        } else if (!record.isNone() && isPowerLost) {
+          record = record.unsure();
+          unsure++;
+        }
+        if (!record.equals(records.record(number))) {
+          records.put(number, records.row(number), record);
+          tables.records().put(records.row(number), new RecordRow(key, record).content());
+          if (++changed % ROWS_PER_COMMIT == 0) {
+            tables.records().commit();
+          }
+        }
       }
-      ReplicaRecord record = found.record();
-      if (!record.isNone() && (!areRegionsWhole || withDamagedPages.contains(found.key()))) {
-        record = MARKS_LOST;
-        withoutMarks++;
-      } else if (!record.isNone() && isPowerLost) {
-        record = record.unsure();
-        unsure++;
-      }
-      if (!record.equals(found.record())) {
-        tables.records().put(row.getKey(), new RecordRow(found.key(), record).content());
-      }
-      partition(found.key()).saved().restore(row.getKey(), record);
     }
-    tables.records().erase(orphans);
     if (withoutMarks > 0) {
       LOG.error(
           "marks in the ledger are damaged or missing: {} replicas will be copied in full. Check the data directory's disk",
@@ -114,7 +134,8 @@ final class Recovery {
       PartitionKey key = span.getValue().key();
       if (stored.contains(key.volume())) {
         boolean isPageTrusted = !isPowerLost && !withDamagedPages.contains(key);
-        partition(key)
+        volume(key.volume())
+            .stored(key.partition())
             .marked()
             .add(Span.restore(row, span.getValue(), tables.pieces().page(row), isPageTrusted));
       } else {
@@ -124,9 +145,7 @@ final class Recovery {
     tables.regions().erase(orphans);
   }
 
-  private StoredPartition partition(PartitionKey key) {
-    return volumes
-        .computeIfAbsent(key.volume(), id -> new VolumeLedger(id, writer))
-        .stored(key.partition());
+  private VolumeLedger volume(VolumeId id) {
+    return volumes.computeIfAbsent(id, key -> new VolumeLedger(key, writer));
   }
 }

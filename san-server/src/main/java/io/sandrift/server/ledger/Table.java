@@ -34,6 +34,8 @@ final class Table {
 
   private static final int CONTENT_BYTES = ROW_BYTES - Integer.BYTES;
   private static final int LEAST_ROWS = 256;
+  private static final int MOST_NEW_ROWS = 1 << 16;
+  private static final int ROWS_PER_READ = 2048;
   private static final byte[] FREE = new byte[CONTENT_BYTES];
 
   private final String name;
@@ -42,15 +44,17 @@ final class Table {
   private final Copy second;
   private final BitSet taken = new BitSet();
   private final Map<Integer, byte[]> changed = new TreeMap<>();
+  private final CRC32C crc = new CRC32C();
+  private final ByteBuffer rowNumber = ByteBuffer.allocate(Integer.BYTES);
   private int rows;
 
-  /**
-   * What a start finds.
-   *
-   * @param rows the contents of those in use
-   * @param isWhole false if rows may be lost, or the table is new
-   */
-  record Found(Map<Integer, ByteBuffer> rows, boolean isWhole) {}
+  /** Gets the rows in use at a start. */
+  interface Reader {
+    /**
+     * @param content valid during the call
+     */
+    void row(int row, ByteBuffer content);
+  }
 
   Table(LedgerFiles files, String name, String storeId) throws IOException {
     this.name = name;
@@ -64,33 +68,46 @@ final class Table {
     return ByteBuffer.allocate(CONTENT_BYTES);
   }
 
-  /** To be called first. Writes nothing: the next commit mends what is torn or damaged. */
-  Found read() throws IOException {
+  /**
+   * To be called first. Writes nothing: the next commit mends what is torn or damaged.
+   *
+   * @return false if rows may be lost, or the table is new
+   */
+  boolean read(Reader reader) throws IOException {
     // A killed process may have left a commit in the page cache only.
     first.file.sync();
     second.file.sync();
-    byte[] a = first.file.readAll();
-    byte[] b = second.file.readAll();
-    byte[] header = reconcile(0, a, b);
+    byte[] header = reconcile(0, first.read(0), second.read(0));
     boolean isWhole = header != null;
     if (header == null) {
-      rows = Math.max(LEAST_ROWS, Math.max(a.length, b.length) / ROW_BYTES);
+      rows =
+          Math.max(LEAST_ROWS, (int) (Math.max(first.file.size(), second.file.size()) / ROW_BYTES));
       changed.put(0, header(rows));
     } else {
       rows = rowsOf(ByteBuffer.wrap(header));
     }
-    Map<Integer, ByteBuffer> found = new TreeMap<>();
-    for (int row = 1; row < rows; row++) {
-      byte[] content = reconcile(row, a, b);
+    for (int from = 0; from < rows; from += ROWS_PER_READ) {
+      isWhole &= read(from, reader);
+    }
+    return isWhole;
+  }
+
+  private boolean read(int from, Reader reader) throws IOException {
+    byte[] a = first.read(from);
+    byte[] b = second.read(from);
+    boolean areEqual = Arrays.equals(a, b);
+    boolean isWhole = true;
+    for (int row = Math.max(1, from); row < Math.min(rows, from + ROWS_PER_READ); row++) {
+      byte[] content = areEqual ? contentOf(row, a) : reconcile(row, a, b);
       if (content == null) {
         isWhole = false;
         changed.put(row, FREE);
       } else if (!Arrays.equals(content, FREE)) {
         taken.set(row);
-        found.put(row, ByteBuffer.wrap(content));
+        reader.row(row, ByteBuffer.wrap(content));
       }
     }
-    return new Found(found, isWhole);
+    return isWhole;
   }
 
   /** A free row, which stays free until it is {@link #put}. The files grow if there is none. */
@@ -130,7 +147,7 @@ final class Table {
   }
 
   private void grow() throws IOException {
-    int more = rows;
+    int more = Math.min(rows, MOST_NEW_ROWS);
     ByteBuffer free = ByteBuffer.allocate(more * ROW_BYTES);
     for (int row = rows; row < rows + more; row++) {
       free.put(sealed(row, FREE));
@@ -182,8 +199,11 @@ final class Table {
     return header;
   }
 
+  /**
+   * @param file the part of it that was read together with that row
+   */
   private byte @Nullable [] contentOf(int row, byte[] file) {
-    int start = row * ROW_BYTES;
+    int start = row % ROWS_PER_READ * ROW_BYTES;
     if (start + ROW_BYTES > file.length) {
       return null;
     }
@@ -200,9 +220,9 @@ final class Table {
   }
 
   private int checksum(int row, byte[] content) {
-    CRC32C crc = new CRC32C();
+    crc.reset();
     crc.update(storeId);
-    crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, row));
+    crc.update(rowNumber.putInt(0, row).array());
     crc.update(content);
     return (int) crc.getValue();
   }
@@ -215,6 +235,10 @@ final class Table {
 
     Copy(LedgerFiles.File file) {
       this.file = file;
+    }
+
+    byte[] read(int fromRow) throws IOException {
+      return file.read((long) fromRow * ROW_BYTES, ROWS_PER_READ * ROW_BYTES);
     }
 
     void catchUp() throws IOException {

@@ -19,6 +19,10 @@ final class Waiters {
     waiting.add(waiter);
   }
 
+  synchronized boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   /** All who wait by now get the next answer. */
   synchronized void stage() {
     staged = waiting.size();

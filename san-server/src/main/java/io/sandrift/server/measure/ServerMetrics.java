@@ -268,6 +268,18 @@ public final class ServerMetrics {
           "",
           null,
           "Schedules of snapshots in the cluster whose last run failed, or that are overdue.");
+  public static final Metric VOLUMES_OPEN =
+      gauge(
+          "sandrift_volumes_open",
+          "",
+          null,
+          "Volumes that are open at this server; see volume.keep-open.");
+  public static final Metric VOLUMES_BACKLOG =
+      gauge(
+          "sandrift_volumes_backlog",
+          "",
+          null,
+          "Volumes with copies here that wait for a rebuild, a catch-up or a move, or are in one.");
   public static final Metric REPLICA_COPIED =
       counter(
           "sandrift_replica_copied_bytes",

@@ -11,6 +11,7 @@ import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.StoreException;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.View;
 import java.time.Instant;
@@ -115,6 +116,11 @@ public final class Mender implements AutoCloseable {
     List<DamageReport.Loss> losses = new ArrayList<>();
     ViewNames names = new ViewNames(catalog);
     long blocks = 0;
+    for (VolumeId id : volumes.known().ids()) {
+      if (volumes.hosted(id).isEmpty() && !damage.units(id).isEmpty()) {
+        volumes.open(id).exceptionally(failure -> null).join();
+      }
+    }
     for (HostedVolume volume : volumes.allHosted()) {
       Lineage lineage = volume.owned().lineageGate().lineage();
       for (long unit : damage.units(lineage.id())) {

@@ -37,7 +37,8 @@ record Balance(
     Distribution distribution =
         parts.add(
             new Distribution(
-                new NodeDistribution(ground.self(), cluster.membership(), load, volumes.targets()),
+                new NodeDistribution(
+                    ground.self(), cluster.membership(), load, volumes.targets(), volumes.online()),
                 cluster.portals().targets(),
                 ground.zookeeper(),
                 cluster.peers().calls(),
@@ -75,6 +76,8 @@ record Balance(
                 new UsedStore(ground.store())::roomForReplicas,
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();
+    reconciler.tellOutlook(volumes.idle()::follow);
+    cluster.onMembersChanged(reconciler::call);
     refuseOlderMoves(cluster.peers().calls());
     IsolationWatch isolation =
         parts.add(

@@ -55,20 +55,27 @@ record Cluster(
     return membership.members().stream().map(Member::id).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Takes part in the agreement on logical units; this server is a member already. */
-  void agreeOnUnits(OpenParts parts) {
+  /**
+   * @param listener must not block
+   */
+  void onMembersChanged(Runnable listener) {
     membership.addListener(
         new Membership.Listener() {
           @Override
           public void present(Member member) {
-            units.membersChanged();
+            listener.run();
           }
 
           @Override
           public void gone(ServerId id) {
-            units.membersChanged();
+            listener.run();
           }
         });
+  }
+
+  /** Takes part in the agreement on logical units; this server is a member already. */
+  void agreeOnUnits(OpenParts parts) {
+    onMembersChanged(units::membersChanged);
     parts.add(units).start();
     units.awaitKnown(UNITS_LIMIT);
   }

@@ -145,6 +145,10 @@ final class DataDirectory implements AutoCloseable {
     return path.resolve("trends");
   }
 
+  Path zookeeperAccess() {
+    return path.resolve("zookeeper-access");
+  }
+
   Path zookeeper() {
     return path.resolve("zookeeper");
   }

@@ -10,8 +10,11 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreException;
 import io.sandrift.server.store.StoreOptions;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +43,7 @@ record Ground(
     CuratorFramework zookeeper;
     try {
       ensemble = ensemble(settings, directory, parts);
-      zookeeper = connect(settings, ensemble, parts);
+      zookeeper = connect(settings, ensemble, directory, parts);
     } finally {
       // Also when ZooKeeper failed, so that the store is closed too.
       opening.handle((store, failure) -> store == null ? null : parts.add(store)).join();
@@ -123,14 +126,15 @@ record Ground(
     return ZooKeeperAccess.inside(inside.connectString(), directory.zookeeperPassword());
   }
 
-  private static CuratorFramework connect(NodeSettings settings, Ensemble ensemble, OpenParts parts)
+  private static CuratorFramework connect(
+      NodeSettings settings, Ensemble ensemble, DataDirectory directory, OpenParts parts)
       throws StartupException {
     CuratorFramework client =
         parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT)));
     client.start();
     try {
       if (client.blockUntilConnected((int) ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        ensemble.settle(client);
+        settle(ensemble, client, directory.zookeeperAccess());
         return client;
       }
     } catch (InterruptedException e) {
@@ -148,5 +152,27 @@ record Ground(
                 ? ""
                 : ", or zookeeper.tls: its certificate must be for the host that"
                     + " zookeeper.connect names, and come from the authority"));
+  }
+
+  /**
+   * @param note says with which settings this server has last checked all znodes' access lists
+   */
+  private static void settle(Ensemble ensemble, CuratorFramework client, Path note)
+      throws EnsembleException, StartupException {
+    byte[] access =
+        (ensemble.identity() + (ensemble.isOpen() ? ", open\n" : "\n"))
+            .getBytes(StandardCharsets.UTF_8);
+    try {
+      if (Files.exists(note) && Arrays.equals(Files.readAllBytes(note), access)) {
+        ensemble.settleAgain(client);
+      } else {
+        Files.deleteIfExists(note);
+        ensemble.settle(client);
+        Files.write(note, access);
+      }
+    } catch (IOException e) {
+      throw new StartupException(
+          note + " can't be used (" + e + "); check the disk, or delete the file", e);
+    }
   }
 }

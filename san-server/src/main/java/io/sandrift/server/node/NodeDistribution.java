@@ -11,7 +11,7 @@ import io.sandrift.load.service.NodeReport;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.distribution.Surroundings;
-import io.sandrift.server.hosted.HostedVolume;
+import io.sandrift.server.hosted.HostedVolumes;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.portal.PortalGroup;
 import io.sandrift.server.settings.HostPort;
@@ -38,12 +38,19 @@ final class NodeDistribution implements Surroundings {
   private final Membership membership;
   private final NodeLoad load;
   private final VolumeTargets targets;
+  private final HostedVolumes volumes;
 
-  NodeDistribution(ServerId self, Membership membership, NodeLoad load, VolumeTargets targets) {
+  NodeDistribution(
+      ServerId self,
+      Membership membership,
+      NodeLoad load,
+      VolumeTargets targets,
+      HostedVolumes volumes) {
     this.self = self;
     this.membership = membership;
     this.load = load;
     this.targets = targets;
+    this.volumes = volumes;
   }
 
   @Override
@@ -145,7 +152,7 @@ final class NodeDistribution implements Surroundings {
 
   @Override
   public Map<ServerId, Double> locality(String targetName) {
-    Optional<PartitionMap> known = targets.find(targetName).map(HostedVolume::map);
+    Optional<PartitionMap> known = targets.lineageOf(targetName).flatMap(volumes::mapOf);
     if (known.isEmpty()) {
       return Map.of();
     }

@@ -12,6 +12,7 @@ import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumeTargets;
+import io.sandrift.server.idle.IdleVolumes;
 import io.sandrift.server.login.Authentication;
 import io.sandrift.server.measure.ServerMetrics;
 import io.sandrift.server.mending.Mender;
@@ -54,6 +55,7 @@ record Volumes(
     OnlineVolumes online,
     VolumeTargets targets,
     Hosting hosting,
+    IdleVolumes idle,
     Replication replication,
     Snapshots snapshots,
     RewindGuard rewind,
@@ -88,7 +90,7 @@ record Volumes(
             abandoned,
             portals::addresses,
             cluster.longWork());
-    OnlineVolumes online = new OnlineVolumes();
+    OnlineVolumes online = new OnlineVolumes(mirror, ground.store());
     NodeLoad load =
         parts.add(
             new NodeLoad(settings, ground.self(), ground.store(), portals, targets, online, clock));
@@ -122,7 +124,29 @@ record Volumes(
                 ground.directory().lineages(), ground.zookeeper(), catalog, mirror, clock));
     opener.guardBy(rewind::beforeOpening);
     Hosting hosting =
-        parts.add(new Hosting(opener, ground.store(), catalog, targets, online, onOnline));
+        parts.add(
+            new Hosting(
+                opener,
+                ground.store(),
+                catalog,
+                mirror,
+                targets,
+                online,
+                onOnline,
+                settings.get(ServerSettings.VOLUME_KEEP_OPEN)));
+    IdleVolumes idle =
+        parts.add(
+            new IdleVolumes(
+                ground.self(),
+                hosting,
+                online,
+                ground.ledger(),
+                cluster.peers().calls(),
+                cluster::servers,
+                ground.store()::hasDiskFailed,
+                settings.get(ServerSettings.VOLUME_CLOSE_AFTER)));
+    load.measurements().tell(ServerMetrics.VOLUMES_OPEN, () -> online.allHosted().size());
+    load.measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
     AccessLists access =
         parts.add(
             new AccessLists(
@@ -135,6 +159,8 @@ record Volumes(
       rewind.start(clone -> access.change(clone.id(), list -> list.opened(false)));
       portals.server().guardBy(new VolumeGuard(access, targets::idOf, authentication));
       hosting.start();
+      idle.start();
+      cluster.units().fenceOthersBy(volume -> hosting.shutOutRevoked(volume, lost));
       lost.start();
       abandoned.start(online::hosted);
       portals.targets().searchBy(new TargetSearch(ground.zookeeper(), hosting)::search);
@@ -149,7 +175,7 @@ record Volumes(
                 new Lineages(ground.zookeeper(), clock),
                 online,
                 ground.store(),
-                online::flush,
+                hosting::flush,
                 cluster.peers().calls()));
     snapshots.guardBy(rewind::beforeCollecting);
     snapshots.start();
@@ -169,6 +195,7 @@ record Volumes(
         online,
         targets,
         hosting,
+        idle,
         replication,
         snapshots,
         rewind,

@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,8 @@ public final class PeerServer implements AutoCloseable {
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger count = new AtomicInteger();
   private volatile DataInFlight dataInFlight = new DataInFlight(DataInFlight.limit(0));
+  private volatile Function<VolumeId, CompletableFuture<?>> opener =
+      id -> CompletableFuture.completedFuture(null);
   private @Nullable Channel listening;
   private volatile boolean isClosed;
 
@@ -115,6 +119,19 @@ public final class PeerServer implements AutoCloseable {
   /** No longer. */
   public void withdraw(VolumeId id) {
     volumes.remove(id);
+  }
+
+  /**
+   * Has volumes opened that another server asks for.
+   *
+   * @param byId doesn't block; completes soon, once the volume is published or can't be
+   */
+  public void openBy(Function<VolumeId, CompletableFuture<?>> byId) {
+    opener = byId;
+  }
+
+  CompletableFuture<?> open(VolumeId id) {
+    return opener.apply(id);
   }
 
   Topics topics() {

@@ -70,6 +70,19 @@ final class ServedNexuses {
    * @param from for the log
    */
   void open(OpenFrame open, ServerId from) {
+    if (server.volume(open.volume()) != null) {
+      enter(open, from);
+    } else {
+      server
+          .open(open.volume())
+          .whenComplete((opened, failure) -> sender.onLoop(() -> enter(open, from)));
+    }
+  }
+
+  private void enter(OpenFrame open, ServerId from) {
+    if (isStopped) {
+      return;
+    }
     OwnedVolume volume = server.volume(open.volume());
     if (volume == null || handles.size() >= MAX_HANDLES) {
       // It starts, or has not heard of the volume yet.
@@ -85,7 +98,9 @@ final class ServedNexuses {
   }
 
   private void opened(OpenFrame open, ServerId from, OwnedVolume volume, @Nullable NexusGate gate) {
-    if (gate == null) {
+    if (gate == null && volume.isRetired() && !isStopped) {
+      sender.send(AnswerFrame.of(open.id(), IoStatus.UNAVAILABLE));
+    } else if (gate == null) {
       line(open)
           .log(
               "{} of volume {} was overtaken by a newer login",

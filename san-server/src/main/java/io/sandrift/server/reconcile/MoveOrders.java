@@ -62,6 +62,10 @@ public final class MoveOrders {
     return rates.getOrDefault(volume, 0.0);
   }
 
+  Map<VolumeId, List<Move>> all() {
+    return posted;
+  }
+
   List<Move> moves(VolumeId volume) {
     return posted.getOrDefault(volume, List.of());
   }

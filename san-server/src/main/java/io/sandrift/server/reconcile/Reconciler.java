@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class Reconciler implements AutoCloseable {
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+  private static final long RESTING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long LONGEST_SWEEPING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final ClusterView cluster;
@@ -48,6 +50,7 @@ public final class Reconciler implements AutoCloseable {
   private volatile boolean maySweep;
 
   private volatile boolean isClosed;
+  private volatile Consumer<Outlook> onOutlook = outlook -> {};
 
   /**
    * @param roomBytes what new replicas may take of this server's store; may block
@@ -71,6 +74,14 @@ public final class Reconciler implements AutoCloseable {
     this.sweeper = new Sweeper(volumes);
     control.onChange(this::call);
     orders.onPosted(this::call);
+    volumes.known().watch(id -> call());
+  }
+
+  /**
+   * @param listener told after each poll; must not block
+   */
+  public void tellOutlook(Consumer<Outlook> listener) {
+    onOutlook = listener;
   }
 
   /** Takes new replicas from now on. Others ask as soon as this server is a member. */
@@ -116,7 +127,10 @@ public final class Reconciler implements AutoCloseable {
         pause =
             reconciliation.poll(began) || wasCalled
                 ? SHORTEST_PAUSE_NANOS
-                : Math.min(PAUSE_NANOS, pause * 2);
+                : Math.min(
+                    reconciliation.isAtRest() ? RESTING_PAUSE_NANOS : PAUSE_NANOS, pause * 2);
+        onOutlook.accept(reconciliation.outlook());
+        LockSupport.unpark(sweeping);
       } catch (RuntimeException e) {
         LOG.error("replicas can't be placed for a reason that should not be; trying again", e);
         pause = LONGEST_PAUSE_NANOS;
@@ -128,8 +142,10 @@ public final class Reconciler implements AutoCloseable {
     }
   }
 
-  /** A step has ended, or plans have changed: the next step needn't wait for its poll. */
-  private void call() {
+  /**
+   * A step has ended, or plans or servers have changed: the next step needn't wait for its poll.
+   */
+  public void call() {
     if (!isCalled.getAndSet(true)) {
       LockSupport.unpark(polling);
     }
@@ -148,6 +164,9 @@ public final class Reconciler implements AutoCloseable {
         pause = LONGEST_SWEEPING_PAUSE_NANOS;
       }
       park(pause, () -> false);
+      if (!isClosed) {
+        LockSupport.parkNanos(RESTING_PAUSE_NANOS); // until the next poll
+      }
     }
   }
 

@@ -55,6 +55,7 @@ final class Reconciliation {
   private final MoveOrders orders;
   private final Builds builds;
   private final Duration rebuildAfter;
+  private final Absences absences;
   private final Map<VolumeId, WatchedVolume> known = new HashMap<>();
   private final Set<ServerId> holders = new HashSet<>();
   private Topology servers = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
@@ -63,6 +64,8 @@ final class Reconciliation {
   private OptionalLong copiedAt = OptionalLong.empty();
 
   private boolean hasWarnedOfRoom;
+  private boolean isAtRest;
+  private volatile Outlook outlook = Outlook.NONE;
 
   Reconciliation(
       ServerId self,
@@ -79,10 +82,22 @@ final class Reconciliation {
     this.orders = orders;
     this.builds = builds;
     this.rebuildAfter = rebuildAfter;
+    this.absences = new Absences(rebuildAfter);
+  }
+
+  /** As of the last poll. On any thread. */
+  Outlook outlook() {
+    return outlook;
+  }
+
+  /** Whether the last poll found no open volume with replicas or moves, and no server away. */
+  boolean isAtRest() {
+    return isAtRest;
   }
 
   /** Returns whether it has asked for a change. */
   boolean poll(long now) {
+    isAtRest = false;
     if (!cluster.isUpgraded()) {
       return false;
     }
@@ -92,10 +107,15 @@ final class Reconciliation {
       // Its session with ZooKeeper has ended: what it knows of the others can't be trusted.
       return false;
     }
+    outlook = new Outlook(servers, absences.overdueAmong(servers.away(), now), orders.all());
     Round round = new Round(now);
     known.values().forEach(volume -> lookAt(volume, round));
     orders.tell(round.statuses);
     warnOfRoom(round);
+    isAtRest =
+        round.watched.isEmpty()
+            && servers.away().isEmpty()
+            && known.values().stream().allMatch(volume -> volume.wanted() == 1);
     return builds.begin(round.wishes, round.watched, servers) || round.hasActed;
   }
 
@@ -122,6 +142,7 @@ final class Reconciliation {
       present.put(member.id(), new Topology.Site(member.zone(), member.weight()));
     }
     Set<ServerId> away = new HashSet<>(holders);
+    away.addAll(volumes.known().holders());
     away.removeAll(present.keySet());
     Set<ServerId> draining =
         Stream.concat(present.keySet().stream(), away.stream())
@@ -180,7 +201,7 @@ final class Reconciliation {
     PartitionEntry entry = led.entry();
     List<Move> moves = volume.moves(partition);
     boolean isBrokenOff = moves.stream().anyMatch(move -> breaksOff(move, led, volume.wanted()));
-    Set<ServerId> overdue = led.overdue(rebuildAfter, servers);
+    Set<ServerId> overdue = overdue(led, round.now);
     Situation situation =
         new Situation(
             partition,
@@ -223,6 +244,19 @@ final class Reconciliation {
         round.statuses.put(move, MoveStatus.of(move, led, volume.wanted(), servers, hasNoRoom));
       }
     }
+  }
+
+  private Set<ServerId> overdue(LedPartition led, long now) {
+    Set<ServerId> overdue = new HashSet<>(led.overdue(rebuildAfter, servers));
+    for (ServerId server : led.entry().replicas()) {
+      if (led.isStuck(server, servers)
+          && (servers.isPresent(server)
+              ? absences.hasStalledTooLong(server, now)
+              : outlook.overdue().contains(server))) {
+        overdue.add(server);
+      }
+    }
+    return overdue;
   }
 
   /** Whether the destination can't finish its copy. The policy then drops that, as in a pause. */

@@ -2,11 +2,13 @@ package io.sandrift.server.reconcile;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.block.OwnedVolume;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosted.HostedVolumes;
-import io.sandrift.volume.catalog.VolumeId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
@@ -24,7 +26,7 @@ final class Sweeper {
   private final HostedVolumes volumes;
 
   /** The volumes that were swept, and how many partitions replicas had given back by then. */
-  private final Map<VolumeId, Integer> swept = new HashMap<>();
+  private final Map<OwnedVolume, Integer> swept = new HashMap<>();
 
   Sweeper(HostedVolumes volumes) {
     this.volumes = volumes;
@@ -32,13 +34,13 @@ final class Sweeper {
 
   /** Costs little unless a replica was dropped. Returns false if something has to wait. */
   boolean sweep() {
-    swept.keySet().removeIf(id -> volumes.hosted(id).isEmpty());
+    List<HostedVolume> all = volumes.allHosted();
+    swept.keySet().retainAll(all.stream().map(HostedVolume::owned).collect(Collectors.toSet()));
     boolean isDone = true;
-    for (HostedVolume volume : volumes.allHosted()) {
-      VolumeId id = volume.volume().id();
+    for (HostedVolume volume : all) {
       int givenBack = volume.owned().givenBack();
-      if (swept.getOrDefault(id, -1) == givenBack || sweep(volume)) {
-        swept.put(id, givenBack);
+      if (swept.getOrDefault(volume.owned(), -1) == givenBack || sweep(volume)) {
+        swept.put(volume.owned(), givenBack);
       } else {
         isDone = false;
       }
@@ -64,10 +66,7 @@ final class Sweeper {
   }
 
   private static LongStream units(HostedVolume volume, int partition) {
-    long limit = volume.extents().unitLimit();
-    int step = volume.layout().partitions();
-    return LongStream.iterate(partition, unit -> unit < limit, unit -> unit + step)
-        .filter(volume.extents()::isAllocated);
+    return volume.extents().unitsOf(volume.layout(), partition);
   }
 
   /** Borrows the partition for one unit only: it may be placed here again at any time. */

@@ -192,10 +192,11 @@ public final class RepartitionAgent implements AutoCloseable {
   private void lookAt(PlanRecord plan) {
     boolean isAllDone = true;
     String reason = "";
+    Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
     for (Move move : plan.plan().moves()) {
-      if (volumes
-          .hosted(move.volumeId())
-          .filter(volume -> move.isPending(volume.map().entry(move.partition())))
+      if (known
+          .computeIfAbsent(move.volumeId(), volumes::mapOf)
+          .filter(map -> move.isPending(map.entry(move.partition())))
           .isEmpty()) {
         troubles.forget(move);
         continue;

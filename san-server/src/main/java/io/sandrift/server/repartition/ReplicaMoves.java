@@ -4,11 +4,14 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosted.HostedVolumes;
 import io.sandrift.server.reconcile.MoveOrders;
 import io.sandrift.server.reconcile.MoveStatus;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.Plan;
 import io.sandrift.volume.repartition.PlanRecord;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,10 +71,10 @@ final class ReplicaMoves {
       return 0;
     }
     Set<ServerId> senders = new HashSet<>();
+    Map<VolumeId, Optional<PartitionMap>> maps = new HashMap<>();
     for (Move move : plan.plan().moves()) {
-      volumes
-          .hosted(move.volumeId())
-          .map(volume -> volume.map().entry(move.partition()))
+      maps.computeIfAbsent(move.volumeId(), volumes::mapOf)
+          .map(map -> map.entry(move.partition()))
           .filter(entry -> move.isPending(entry) && !move.hasArrived(entry))
           .ifPresent(entry -> senders.add(entry.primary()));
     }

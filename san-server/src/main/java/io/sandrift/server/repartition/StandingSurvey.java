@@ -8,12 +8,15 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.block.Extents;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosted.HostedVolumes;
+import io.sandrift.server.hosted.KnownVolume;
 import io.sandrift.server.peer.PeerCalls;
 import io.sandrift.server.peer.PeerException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.ClusterStanding;
 import io.sandrift.volume.repartition.PartitionStanding;
@@ -25,7 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -36,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,14 +147,13 @@ final class StandingSurvey implements AutoCloseable {
     }
     List<VolumeStanding> standings = new ArrayList<>();
     for (Volume volume : catalog) {
-      Optional<HostedVolume> hosted = volumes.hosted(volume.id());
-      if (hosted.isEmpty()) {
+      PartitionMap map = volumes.mapOf(volume.id()).orElse(null);
+      if (map == null) {
         continue;
       }
-      PartitionMap map = hosted.get().map();
       List<PartitionStanding> partitions = new ArrayList<>();
       for (int p = 0; p < map.size(); p++) {
-        ServerId owner = map.entry(p).primary();
+        ServerId owner = speaker(map.entry(p), answers.keySet());
         Answer answer = answers.get(owner);
         long used = 0;
         double operations = 0;
@@ -243,7 +246,34 @@ final class StandingSurvey implements AutoCloseable {
         }
       }
     }
+    Set<ServerId> present = members.get().stream().map(Member::id).collect(Collectors.toSet());
+    for (VolumeId id : volumes.known().ids()) {
+      if (volumes.hosted(id).isEmpty()) {
+        volumes.known().find(id).ifPresent(closed -> encode(closed, present, all));
+      }
+    }
     return node;
+  }
+
+  /** Who tells of a partition. A closed volume may name a primary that is gone. */
+  private static ServerId speaker(PartitionEntry entry, Set<ServerId> present) {
+    return entry.inSync().stream().filter(present::contains).findFirst().orElse(entry.primary());
+  }
+
+  /** Leaves out empty partitions and all rates, which are read as 0. */
+  private void encode(KnownVolume closed, Set<ServerId> present, ArrayNode all) {
+    Extents extents = closed.extents().filter(some -> some.unitLimit() > 0).orElse(null);
+    if (extents == null) {
+      return;
+    }
+    ArrayNode partitions = all.addObject().put("id", closed.id().toString()).putArray("partitions");
+    long[] used = extents.bytesByPartition(closed.layout());
+    PartitionMap map = closed.map().unpack();
+    for (int p = 0; p < used.length; p++) {
+      if (used[p] > 0 && speaker(map.entry(p), present).equals(self)) {
+        partitions.addArray().add(p).add(used[p]);
+      }
+    }
   }
 
   private static Answer decode(byte[] bytes) throws IOException {

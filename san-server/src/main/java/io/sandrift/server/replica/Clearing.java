@@ -38,6 +38,16 @@ final class Clearing {
     this.next = replica.now() + replica.clearEvery();
   }
 
+  boolean isUnderWay() {
+    return step != null;
+  }
+
+  /** Has the next tick begin a clearing. */
+  void hasten() {
+    next = replica.now();
+    clearedAt = 0;
+  }
+
   void tick(long now) {
     if (step == null && now - next >= 0 && writes.next() != clearedAt && membership.isComplete()) {
       begunAt = writes.next();

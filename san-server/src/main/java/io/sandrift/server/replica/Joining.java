@@ -18,22 +18,28 @@ final class Joining {
   /** For a copy to end what it had under way, and to become durable. */
   static final long PATIENCE = Duration.ofSeconds(10).toNanos();
 
+  /** For a member that has to open the volume before it answers. */
+  private static final long PATIENCE_WITH_RESUMING = Duration.ofSeconds(3).toNanos();
+
   private final Replica replica;
   private final Leading leading;
   private final Ranges ranges;
   private final Writes writes;
+  private final boolean isResumed;
 
-  Joining(Replica replica, Leading leading, Ranges ranges, Writes writes) {
+  Joining(Replica replica, Leading leading, Ranges ranges, Writes writes, boolean isResumed) {
     this.replica = replica;
     this.leading = leading;
     this.ranges = ranges;
     this.writes = writes;
+    this.isResumed = isResumed;
   }
 
   /**
    * @param unfinished what may differ, if the member is in the set already
    */
   void begin(Member member, List<Range> unfinished) {
+    long patienceWithMembers = isResumed ? PATIENCE_WITH_RESUMING : Member.PATIENCE;
     member.ask(
         new Message.Open(
             replica.partition(),
@@ -42,7 +48,7 @@ final class Joining {
             replica.entry(),
             replica.copy().record().cleared(),
             replica.ids().known()),
-        member.isCounted ? Member.PATIENCE : PATIENCE,
+        member.isCounted ? patienceWithMembers : PATIENCE,
         answer -> {
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);
@@ -55,6 +61,11 @@ final class Joining {
   private void opened(Member member, Answer.Opened opened, List<Range> unfinished) {
     if (member.isCounted && (opened.record().isNone() || opened.record().isUnsure())) {
       // It was whole when it settled, and has lost power since.
+      leading.lost(member);
+      return;
+    }
+    if (member.isCounted && isResumed && !differing(opened).isEmpty()) {
+      // It may have a write that never reached the primary's own copy.
       leading.lost(member);
       return;
     }

@@ -69,15 +69,16 @@ public final class Leading {
 
   /**
    * @param settled the other members of the set, each with what may differ there
+   * @param isResumed see {@link Replica#resume}
    */
-  Leading(Replica replica, Map<ServerId, List<Range>> settled) {
+  Leading(Replica replica, Map<ServerId, List<Range>> settled, boolean isResumed) {
     this.replica = replica;
     this.since = replica.entry().epoch();
     this.grownAt = since;
     this.sureUntil = replica.now();
     this.membership = new Membership(replica, this);
     this.writes = new Writes(replica, membership.members(), this::lost);
-    this.joining = new Joining(replica, this, ranges, writes);
+    this.joining = new Joining(replica, this, ranges, writes, isResumed);
     this.assurance =
         new Assurance(
             replica.around(),
@@ -97,6 +98,25 @@ public final class Leading {
 
   boolean isOver() {
     return isOver;
+  }
+
+  /** Whether nothing is under way, except attempts to reach replicas that are out of the set. */
+  boolean isIdle() {
+    return requests.isEmpty()
+        && writes.size() == 0
+        && successor == null
+        && !membership.isChanging()
+        && !clearing.isUnderWay()
+        && membership.members().stream()
+            .allMatch(
+                member ->
+                    !member.isLost
+                        && member.step
+                            == (member.isCounted ? Member.Step.COMPLETE : Member.Step.OPENING));
+  }
+
+  void clearMarks() {
+    clearing.hasten();
   }
 
   Membership membership() {

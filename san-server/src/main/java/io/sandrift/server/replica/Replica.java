@@ -76,7 +76,7 @@ public final class Replica {
       Map<ServerId, List<Range>> others = new HashMap<>();
       entry.inSync().forEach(server -> others.put(server, List.of()));
       others.remove(self());
-      lead(others);
+      lead(others, false);
     }
   }
 
@@ -143,6 +143,48 @@ public final class Replica {
     takeover.tick(now());
   }
 
+  /**
+   * Leads again at once and with the same set, if this server is the primary and its copy has no
+   * marks. No promise is in the way: if the compare-and-set succeeds, nobody else has led since.
+   * Unmarked copies are equal; a member that turns out to have marks is taken out, and joins again.
+   */
+  public void resume() {
+    ReplicaRecord record = copy.record();
+    if (mayFollow()
+        && secondary.following() == null
+        && entry.primary().equals(self())
+        && !record.isNone()
+        && !record.isUnsure()
+        && store.marks().isEmpty()) {
+      knowsIds = false;
+      become(Role.TAKING_OVER, "resumes");
+      takeover = Takeover.resuming(this);
+      takeover.tick(now());
+    }
+  }
+
+  /** Stops leading without a change of the set, so that the secondaries can be closed. */
+  public void pause() {
+    leadNoMore("pauses");
+  }
+
+  public Readiness readiness() {
+    if (takeover != null || (leading != null && !leading.isIdle())) {
+      return Readiness.BUSY;
+    }
+    boolean canBeCleared =
+        entry.inSync().size() == entry.replicas().size()
+            && (leading != null || secondary.following() != null);
+    return canBeCleared && !store.marks().isEmpty() ? Readiness.MARKED : Readiness.READY;
+  }
+
+  /** Has the marks of all copies cleared now, if this server leads. */
+  public void clearMarks() {
+    if (leading != null) {
+      leading.clearMarks();
+    }
+  }
+
   /** ZooKeeper names this server: what the old primary had brought ends, then it opens. */
   private void prepare(Takeover mine) {
     secondary.reigns(entry.epoch());
@@ -154,7 +196,11 @@ public final class Replica {
    */
   private void recordLead(Takeover mine) {
     Runnable open =
-        step(mine, () -> around().fence(partition, step(mine, () -> lead(mine.settled()))));
+        step(
+            mine,
+            () ->
+                around()
+                    .fence(partition, step(mine, () -> lead(mine.settled(), mine.isResumed()))));
     if (copy.record().isUnsure()) {
       copy.inSync(entry.epoch(), 0, open);
     } else {
@@ -172,14 +218,14 @@ public final class Replica {
     };
   }
 
-  private void lead(Map<ServerId, List<Range>> settled) {
+  private void lead(Map<ServerId, List<Range>> settled, boolean isResumed) {
     takeover = null;
     secondary.reigns(entry.epoch());
     if (!knowsIds) {
       ids.beginAt(entry.epoch());
     }
     become(Role.LEADING, "");
-    leading = new Leading(this, settled);
+    leading = new Leading(this, settled, isResumed);
   }
 
   /** Another one leads, or is to. */

@@ -29,6 +29,7 @@ final class Takeover {
   private final Map<ServerId, List<Range>> settled = new HashMap<>();
   private final Set<ServerId> asked = new LinkedHashSet<>();
   private final long settleUntil;
+  private boolean isResumed;
   private boolean isChanging;
   private long changeFrom;
   private @Nullable PartitionEntry wanted;
@@ -49,6 +50,20 @@ final class Takeover {
       this.unfinished.addAll(unfinished);
       settle(released);
     }
+  }
+
+  /** Of a primary that keeps its set; see {@link Replica#resume}. */
+  static Takeover resuming(Replica replica) {
+    Takeover takeover = new Takeover(replica, null, null);
+    takeover.isResumed = true;
+    replica.entry().inSync().stream()
+        .skip(1)
+        .forEach(server -> takeover.settled.put(server, List.of()));
+    return takeover;
+  }
+
+  boolean isResumed() {
+    return isResumed;
   }
 
   private void settle(@Nullable ServerId released) {

@@ -5,6 +5,7 @@ import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.ledger.PartitionLedger;
 import io.sandrift.server.replica.Leading;
 import io.sandrift.server.replica.PartitionId;
+import io.sandrift.server.replica.Readiness;
 import io.sandrift.server.replica.Replica;
 import io.sandrift.server.replica.ReplicaRecord;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -212,6 +213,14 @@ final class Custody {
     if (kept != null && kept.replica().leading() != null) {
       kept.replica().tick();
     }
+  }
+
+  Readiness readiness() {
+    ReplicatedPartition kept = partition;
+    if (isBusy) {
+      return Readiness.BUSY;
+    }
+    return kept == null ? Readiness.READY : kept.replica().readiness();
   }
 
   ReplicaStanding standing() {

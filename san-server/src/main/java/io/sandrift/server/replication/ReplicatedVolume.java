@@ -5,6 +5,8 @@ import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwnedVolume;
 import io.sandrift.server.replica.Outcome;
+import io.sandrift.server.replica.Readiness;
+import io.sandrift.server.replica.Replica;
 import io.sandrift.server.replica.Reply;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -12,11 +14,13 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -77,8 +81,7 @@ public final class ReplicatedVolume {
                     .thenAccept(owned::admitOnly)
                     .whenComplete((done, failure) -> then.accept(failure == null)));
     if (map.isReplicated()
-        || IntStream.range(0, map.size())
-            .anyMatch(p -> !store.ledger().partition(p).record().isNone())) {
+        || IntStream.range(0, map.size()).anyMatch(p -> !store.ledger().record(p).isNone())) {
       takeCustody(map);
     }
   }
@@ -114,7 +117,7 @@ public final class ReplicatedVolume {
   }
 
   private synchronized void takeCustody(PartitionMap by) {
-    if (custodies.isEmpty()) {
+    if (custodies.isEmpty() && !isClosed) {
       // The ledger drops the records of a volume that the store has forgotten in a power cut.
       store.extents().recordWithNextFlush();
       custodies =
@@ -198,7 +201,13 @@ public final class ReplicatedVolume {
   void handOver(int partition, ServerId to) {
     VolumeMaps through = maps;
     if (through != null) {
-      through.isReadBy(to).thenRun(() -> site.loop().soon(() -> custody(partition).handOver(to)));
+      through.isReadBy(to).thenRun(() -> site.loop().soon(() -> handOverNow(partition, to)));
+    }
+  }
+
+  private void handOverNow(int partition, ServerId to) {
+    if (!isClosed) {
+      custody(partition).handOver(to);
     }
   }
 
@@ -251,9 +260,35 @@ public final class ReplicatedVolume {
     }
   }
 
-  void close() {
+  /** Whether all replicas here may be closed. */
+  public CompletableFuture<Readiness> readiness() {
+    return CompletableFuture.supplyAsync(
+        () -> custodies.stream().map(Custody::readiness).reduce(Readiness.READY, Readiness::worse),
+        site.loop()::soon);
+  }
+
+  /** Has each replica here do something, on the loop. */
+  public CompletableFuture<Void> forEachReplica(Consumer<Replica> step) {
+    return CompletableFuture.runAsync(
+        () ->
+            custodies.stream()
+                .map(Custody::partition)
+                .filter(Objects::nonNull)
+                .map(ReplicatedPartition::replica)
+                .forEach(step),
+        site.loop()::soon);
+  }
+
+  /** Completes when no replica writes any more. */
+  CompletableFuture<Void> close() {
     isClosed = true;
-    custodies.forEach(custody -> custody.close(() -> {}));
+    List<CompletableFuture<Void>> all = new ArrayList<>();
+    for (Custody custody : custodies) {
+      CompletableFuture<Void> quiet = new CompletableFuture<>();
+      custody.close(() -> quiet.complete(null));
+      all.add(quiet);
+    }
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
   }
 
   Custody custody(int partition) {

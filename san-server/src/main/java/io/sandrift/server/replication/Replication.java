@@ -29,8 +29,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
   private static final Duration TICK = Duration.ofMillis(50);
 
-  /** With no replicas, or so many that ticks would take much of the loop. */
+  /** With so many replicas that ticks would take much of the loop. */
   private static final Duration SLOW_TICK = Duration.ofMillis(250);
 
   private static final int MANY_REPLICAS = 4096;
@@ -63,7 +65,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final Map<VolumeId, ReplicatedVolume> volumes = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
+  private volatile Function<VolumeId, CompletableFuture<?>> opener =
+      id -> CompletableFuture.completedFuture(null);
   private boolean wasWell = true;
+  private boolean isTicking;
+  private boolean isPublishing;
 
   /**
    * @param servers that are registered now
@@ -96,17 +102,24 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             entries,
             calls.since(PROTOCOL),
             suspect,
-            () -> listener.run());
+            this::changed);
   }
 
-  /** Answers other servers, and keeps time, from now on. */
+  /** Answers other servers from now on. */
   public void start() {
     messages.serve(this::receive);
     VolumeMaps.serve(
         site.calls(),
         id -> Objects.requireNonNull(volumes.get(id), "the volume isn't open here").volumeMaps());
-    loop.soon(this::tick);
-    loop.soon(this::publish);
+  }
+
+  /**
+   * Has volumes opened whose replicas another server asks for.
+   *
+   * @param byId doesn't block; completes soon, once the volume is open or can't be opened
+   */
+  public void openBy(Function<VolumeId, CompletableFuture<?>> byId) {
+    opener = byId;
   }
 
   /** Takes up a volume, or finds it again. Blocks on the disk. */
@@ -135,6 +148,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
+  /** Closes a volume that may be opened again. Blocks until its replicas write nothing. */
+  public void closeVolume(VolumeId id) throws InterruptedException {
+    ReplicatedVolume volume = volumes.remove(id);
+    CountDownLatch quiet = new CountDownLatch(1);
+    if (volume != null && loop.soon(() -> volume.close().thenRun(quiet::countDown))) {
+      quiet.await();
+      ledger.pack(id);
+    }
+  }
+
   /** Deletes the records and marks of a volume whose extents are freed. Blocks on the disk. */
   public void delete(VolumeId id) {
     try {
@@ -144,12 +167,24 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
+  /** The timers run only while there are replicas. */
+  private void changed() {
+    if (!isTicking) {
+      isTicking = loop.after(TICK, this::tick);
+    }
+    if (!isPublishing) {
+      isPublishing = loop.after(PUBLISH_EVERY, this::publish);
+    }
+    listener.run();
+  }
+
   private void tick() {
-    if (closed.isDone()) {
+    int count = site.replicas().size();
+    isTicking = !closed.isDone() && (count > 0 || !wasWell);
+    if (!isTicking) {
       return;
     }
-    int count = site.replicas().size();
-    loop.after(count == 0 || count > MANY_REPLICAS ? SLOW_TICK : TICK, this::tick);
+    loop.after(count > MANY_REPLICAS ? SLOW_TICK : TICK, this::tick);
     boolean isWell = watch.isWell(System.nanoTime());
     if (isWell != wasWell) {
       wasWell = isWell;
@@ -160,7 +195,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   private void publish() {
-    if (!closed.isDone()) {
+    isPublishing = !closed.isDone() && (isTicking || turns.bytesPerSecond() >= 1);
+    if (isPublishing) {
       loop.after(PUBLISH_EVERY, this::publish);
       turns.measure(PUBLISH_EVERY);
       volumes.values().forEach(ReplicatedVolume::publishStandings);
@@ -184,7 +220,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     Consumer<Answer> reply = answer -> answered.complete(AnswerCodec.encode(answer));
     try {
       if (bytes.isReadable()) {
-        handle(from, MessageCodec.decode(bytes), reply);
+        openAndHandle(from, MessageCodec.decode(bytes), reply);
       } else {
         reply.accept(Answer.Plain.DONE);
       }
@@ -192,6 +228,20 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       bytes.release();
     }
     return answered;
+  }
+
+  /**
+   * Only a message that begins an exchange opens a volume; the others belong to a link that has
+   * ended.
+   */
+  private void openAndHandle(ServerId from, Message message, Consumer<Answer> reply) {
+    if (message instanceof Message.Open || message instanceof Message.AskStanding) {
+      CompletableFuture<?> opened =
+          opener.apply(((Message.OfPartition) message).partition().volume());
+      opened.whenComplete((volume, failure) -> loop.run(() -> handle(from, message, reply)));
+    } else {
+      handle(from, message, reply);
+    }
   }
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {

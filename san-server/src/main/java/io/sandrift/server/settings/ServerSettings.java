@@ -373,6 +373,20 @@ public final class ServerSettings {
           "auto",
           "Replicas of a new volume unless it says; auto: 2 with two servers or more, else 1.");
 
+  public static final Setting<Integer> VOLUME_KEEP_OPEN =
+      declare(
+          "volume.keep-open",
+          SettingType.count("volumes", 0, 100_000),
+          16,
+          "Up to so many volumes all stay open; with more, each is opened when it is needed. Clones don't count.");
+
+  public static final Setting<Duration> VOLUME_CLOSE_AFTER =
+      declare(
+          "volume.close-after",
+          SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
+          Duration.ofSeconds(30),
+          "Time that a volume stays open after its last session or snapshot, beyond volume.keep-open.");
+
   public static final Setting<String> REPLICATION_LEASE =
       declare(
           "replication.lease",

@@ -1,11 +1,16 @@
 package io.sandrift.server.snapshot;
 
 import io.sandrift.server.hosted.HostedVolume;
+import io.sandrift.server.hosted.KnownVolume;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -21,6 +26,7 @@ final class Collector implements Runnable {
   private final HostedLineages lineages;
   private final Consumer<Lineage> guard;
   private final BooleanSupplier goOn;
+  private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private Map<VolumeId, PassTimes> times = Map.of();
 
   Collector(HostedLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
@@ -29,23 +35,52 @@ final class Collector implements Runnable {
     this.goOn = goOn;
   }
 
+  /** Has a lineage looked at even if it is closed. On any thread. */
+  void changed(VolumeId id) {
+    changed.add(id);
+  }
+
   @Override
   public void run() {
+    Set<VolumeId> ids = new HashSet<>(changed);
+    ids.forEach(changed::remove);
+    ids.addAll(times.keySet());
+    lineages.volumes().allHosted().forEach(volume -> ids.add(volume.volume().id()));
     Map<VolumeId, PassTimes> kept = new HashMap<>();
-    for (HostedVolume volume : lineages.volumes().allHosted()) {
-      Lineage lineage = volume.owned().lineageGate().lineage();
-      if (lineage.number() > 0 && goOn.getAsBoolean()) {
-        PassTimes its = Objects.requireNonNullElseGet(times.get(lineage.id()), PassTimes::new);
-        kept.put(lineage.id(), its);
-        if (its.isDue(lineage, volume.map().version(), System.nanoTime())) {
-          its.passed(pass(volume, lineage), System.nanoTime());
-        }
+    for (VolumeId id : ids) {
+      PassTimes its = Objects.requireNonNullElseGet(times.get(id), PassTimes::new);
+      if (goOn.getAsBoolean() && look(id, its)) {
+        kept.put(id, its);
       }
     }
     times = kept;
   }
 
-  private boolean pass(HostedVolume volume, Lineage lineage) {
+  /** Returns whether the next round has to look again. A closed lineage needs no routine passes. */
+  private boolean look(VolumeId id, PassTimes its) {
+    HostedVolume open = lineages.volumes().hosted(id).orElse(null);
+    if (open != null) {
+      Lineage lineage = open.owned().lineageGate().lineage();
+      if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), System.nanoTime())) {
+        its.passed(pass(open.volume(), lineage), System.nanoTime());
+      }
+      return lineage.number() > 0;
+    }
+
+    KnownVolume closed = lineages.volumes().known().find(id).orElse(null);
+    if (closed == null || closed.extents().isEmpty() || PassTimes.ended(closed.lineage()) == 0) {
+      return false;
+    }
+    if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {
+      boolean isLast = !its.needsFollowUp();
+      boolean isComplete = pass(closed.volume(), closed.lineage());
+      its.passed(isComplete, System.nanoTime());
+      return !(isLast && isComplete);
+    }
+    return true;
+  }
+
+  private boolean pass(Volume volume, Lineage lineage) {
     try {
       guard.accept(lineage);
       return lineages
@@ -54,7 +89,7 @@ final class Collector implements Runnable {
     } catch (RuntimeException e) {
       LOG.warn(
           "The space of deleted snapshots of volume '{}' will be freed later: {}",
-          volume.volume().name(),
+          volume.name(),
           e.toString());
       return false;
     }

@@ -8,6 +8,7 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LocalVolume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -19,7 +20,11 @@ record HostedLineages(
     implements OpenLineages {
 
   HostedVolume get(VolumeId lineage) {
-    return volumes.hosted(lineage).orElseThrow(HostedLineages::notOpen);
+    Optional<HostedVolume> open = volumes.hosted(lineage);
+    if (open.isEmpty()) {
+      volumes.open(lineage); // for the next attempt
+    }
+    return open.orElseThrow(HostedLineages::notOpen);
   }
 
   LocalVolume extents(VolumeId lineage) {
@@ -33,7 +38,7 @@ record HostedLineages(
 
   @Override
   public CompletableFuture<PartitionMap> freshMap(VolumeId lineage) {
-    return get(lineage).refresh();
+    return volumes.open(lineage).thenCompose(HostedVolume::refresh);
   }
 
   @Override

@@ -42,8 +42,12 @@ final class PassTimes {
     needsFollowUp = false;
   }
 
+  boolean needsFollowUp() {
+    return needsFollowUp;
+  }
+
   /** How many views were deleted so far. */
-  private static long ended(Lineage lineage) {
+  static long ended(Lineage lineage) {
     return lineage.made()
         - lineage.branches().stream().filter(branch -> branch.volume() != null).count()
         - lineage.points().stream().filter(point -> point.state() != Point.State.NAMELESS).count();

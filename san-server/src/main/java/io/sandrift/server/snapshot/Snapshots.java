@@ -111,8 +111,9 @@ public final class Snapshots implements AutoCloseable {
   public void start() {
     new Holds(hosted, timer).serve(mesh);
     new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
-    for (Runnable round :
-        List.of(orphans, new Collector(hosted, guard, () -> !housekeeping.isShutdown()))) {
+    Collector collector = new Collector(hosted, guard, () -> !housekeeping.isShutdown());
+    hosted.volumes().known().watch(collector::changed);
+    for (Runnable round : List.of(orphans, collector)) {
       housekeeping.scheduleWithFixedDelay(
           round, ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -3,6 +3,7 @@ package io.sandrift.server.unit;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.peer.PeerCalls;
 import io.sandrift.server.peer.PeerException;
+import io.sandrift.server.replica.Outcome;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChange;
 import io.sandrift.server.scsi.unit.UnitChanges;
@@ -22,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
@@ -41,9 +43,8 @@ import org.slf4j.LoggerFactory;
  * partitions, that a reservation under it excludes. Changes (PERSISTENT RESERVE OUT, RESERVE,
  * RELEASE, MODE SELECT, resets) are not made at all by a server that is cut off.
  *
- * <p>What power loss is. A unit has power while any process runs that has gone by its state. A
- * server that starts, and finds that no other has, forgets registrations without APTPL, RESERVE and
- * mode parameters.
+ * <p>What power loss is. A unit has power while any server runs ({@link ClusterPower}). The first
+ * to open it after all were down forgets registrations without APTPL, RESERVE and mode parameters.
  *
  * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread;
  * a unit can be opened before {@link #start}, and is BUSY until then.
@@ -64,12 +65,15 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private final ClusterMembers members;
   private final MembershipLease lease;
   private final Spreading spreading;
+  private final ClusterPower power;
   private final Duration renewal;
   private final Duration changeLimit;
   private final LongSupplier nanoClock;
   private final long process = ThreadLocalRandom.current().nextLong();
   private final Map<VolumeId, UnitAgreement> units = new ConcurrentHashMap<>();
   private final ScheduledExecutorService thread;
+  private volatile Function<VolumeId, CompletableFuture<Void>> fenceWithoutUnit =
+      volume -> CompletableFuture.completedFuture(null);
   private volatile boolean isStarted;
   private volatile boolean isClosed;
 
@@ -118,6 +122,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     this.nanoClock = nanoClock;
     this.lease = new MembershipLease(sessionTimeout, nanoClock);
     this.spreading = new Spreading(self, peers, members, thread, nanoClock);
+    this.power = new ClusterPower(self, peers, members);
+    power.serve();
     this.renewal = sessionTimeout.dividedBy(8);
     this.changeLimit = sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);
   }
@@ -131,6 +137,28 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         repeatable(this::renew), 0, renewal.toMillis(), TimeUnit.MILLISECONDS);
     thread.scheduleWithFixedDelay(
         repeatable(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * @param fence shuts out the revoked logins of a volume that has partitions open here, but no
+   *     unit
+   */
+  public void fenceOthersBy(Function<VolumeId, CompletableFuture<Void>> fence) {
+    fenceWithoutUnit = fence;
+  }
+
+  /**
+   * Completes when an open unit's state is known, or the time is over; at once before {@link
+   * #start}.
+   */
+  public CompletableFuture<Void> whenKnown(VolumeId volume, Duration limit) {
+    UnitAgreement agreement = units.get(volume);
+    return agreement == null || !isStarted
+        ? CompletableFuture.completedFuture(null)
+        : agreement
+            .whenKnown()
+            .copy()
+            .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** A server has become a member, or is one no longer. Any thread. */
@@ -151,6 +179,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                     fence,
                     register,
                     spreading,
+                    power,
                     lease,
                     thread,
                     nanoClock,
@@ -242,7 +271,10 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       UnitMessage message = UnitMessage.decode(request);
       UnitAgreement agreement = units.get(message.volume());
       if (agreement == null) {
-        return CompletableFuture.completedFuture(UnitMessage.answer(Answer.NOT_SERVED));
+        byte[] notServed = UnitMessage.answer(Answer.NOT_SERVED);
+        return message.kind() == UnitMessage.Kind.FENCE
+            ? fenceWithoutUnit.apply(message.volume()).thenApply(quiet -> notServed)
+            : CompletableFuture.completedFuture(notServed);
       }
       SharedUnit unit = agreement.unit();
       switch (message.kind()) {
@@ -325,6 +357,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     // Whoever has gone may have written a state and told nobody.
     boolean isAnyGone = !listed.entrySet().containsAll(lastMembers.entrySet());
     lastMembers = listed;
+    power.learn();
     if (isAnyGone) {
       units.values().forEach(UnitAgreement::refresh);
     }

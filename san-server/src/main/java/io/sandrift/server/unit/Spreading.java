@@ -135,7 +135,7 @@ final class Spreading {
         answers.values().stream().anyMatch(answer -> answer.join() == Answer.DONE_BY_WITNESS));
   }
 
-  private static boolean isUnknownTopic(Throwable failure) {
+  static boolean isUnknownTopic(Throwable failure) {
     return failure.getCause() instanceof PeerException refusal
         && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
   }

@@ -59,6 +59,7 @@ final class UnitAgreement {
   private final UnitName name;
   private final UnitRegister register;
   private final Spreading spreading;
+  private final ClusterPower power;
   private final MembershipLease lease;
   private final ScheduledExecutorService thread;
   private final LongSupplier nanoClock;
@@ -86,6 +87,7 @@ final class UnitAgreement {
       LoginFence fence,
       UnitRegister register,
       Spreading spreading,
+      ClusterPower power,
       MembershipLease lease,
       ScheduledExecutorService thread,
       LongSupplier nanoClock,
@@ -96,6 +98,7 @@ final class UnitAgreement {
     this.fence = fence;
     this.register = register;
     this.spreading = spreading;
+    this.power = power;
     this.lease = lease;
     this.thread = thread;
     this.nanoClock = nanoClock;
@@ -314,9 +317,14 @@ final class UnitAgreement {
             told ->
                 fenceUntold(state, told, changedAt, until).thenApply(done -> told.isWitnessed()),
             thread)
+        .thenCompose(
+            isWitnessed ->
+                isWitness || isWitnessed || !state.isVolatile()
+                    ? CompletableFuture.completedFuture(true)
+                    : power.hasLastedSince(changedAt))
         .thenComposeAsync(
-            isWitnessed -> {
-              if (!isWitness && !isWitnessed && state.isVolatile()) {
+            isKept -> {
+              if (!isKept) {
                 return losePower(state, until);
               }
               unit.settle(state.revision());
@@ -344,7 +352,9 @@ final class UnitAgreement {
         .orTimeout(limitNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** No process is left that has gone by the state: what should not outlive that is forgotten. */
+  /**
+   * All servers were down since the state was written: what should not outlive that is forgotten.
+   */
   private CompletableFuture<Void> losePower(UnitState state, long until) {
     Optional<UnitState> left = UnitRules.loseEverythingVolatile().from(state).next();
     log.info("Volume '{}': no server was left; what did not have to persist is forgotten", name);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /** Presents volumes to the test: as with targets, one of each name. */
 final class FakePresentation implements Presentation {
@@ -38,7 +39,15 @@ final class FakePresentation implements Presentation {
   }
 
   @Override
-  public void present(OpenDisk opened) {
+  public void present(OnlineDisk disk, Function<OnlineDisk, CompletableFuture<?>> opener) {}
+
+  @Override
+  public void closed(Disk disk) {
+    volumes.remove(disk.name());
+  }
+
+  @Override
+  public void opened(OpenDisk opened) {
     require(opened.volume());
     volumes.put(opened.disk().name(), opened);
   }
@@ -63,11 +72,6 @@ final class FakePresentation implements Presentation {
   public CompletableFuture<Void> withdraw(Disk disk) {
     volumes.remove(disk.name());
     return CompletableFuture.completedFuture(null);
-  }
-
-  @Override
-  public int sessions(Disk disk) {
-    return 0;
   }
 
   @Override

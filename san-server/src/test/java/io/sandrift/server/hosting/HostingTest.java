@@ -651,10 +651,12 @@ class HostingTest {
             Duration.ofMillis(200)),
         store,
         followed,
+        lineages::watch,
         presentation,
         online,
         volume -> told.add(volume.name().value()),
-        lookEvery);
+        lookEvery,
+        Integer.MAX_VALUE);
   }
 
   private void removeWithoutMark(String path) throws Exception {

@@ -110,7 +110,7 @@ public final class StorageServer implements AutoCloseable {
 
   public void open(Volume opened) throws Exception {
     volume = opener.open(opened);
-    disk = opener.open(volume, new Disk(opened, null));
+    disk = opener.open(volume, new OnlineDisk(new Disk(opened, null)));
   }
 
   OpenLineage volume() {

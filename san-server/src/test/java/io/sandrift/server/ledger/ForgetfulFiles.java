@@ -2,6 +2,7 @@ package io.sandrift.server.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -80,8 +81,9 @@ final class ForgetfulFiles implements LedgerFiles {
     }
 
     @Override
-    public byte[] readAll() {
-      return Arrays.copyOf(cache, size);
+    public byte[] read(long position, int lengthBytes) {
+      return Arrays.copyOfRange(
+          cache, (int) Math.min(size, position), (int) Math.min(size, position + lengthBytes));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,23 @@ class LedgerFilesTest {
         Durably.mark(partition(ledger, number), 300);
       }
       ledger.closeAfterStore();
+    }
+  }
+
+  @Test
+  void thousandsOfRecordsAreReadBack() throws IOException {
+    try (Ledger ledger = open()) {
+      VolumeLedger large = ledger.volume(VOLUME, 5000);
+      IntStream.range(0, 5000)
+          .mapToObj(p -> Durably.saving(large.partition(p), new ReplicaRecord(p + 1, 0, false)))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    flip("records.a", 3000 * Table.ROW_BYTES + 27);
+
+    try (Ledger ledger = open()) {
+      VolumeLedger read = ledger.volume(VOLUME, 5000);
+      assertThat(IntStream.range(0, 5000)).allMatch(p -> read.record(p).member() == p + 1);
     }
   }
 

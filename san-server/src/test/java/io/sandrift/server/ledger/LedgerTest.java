@@ -109,6 +109,39 @@ class LedgerTest {
   }
 
   @Test
+  void aPackedVolumeKeepsItsRecordsAndMarkedPieces() throws IOException {
+    saveAndMark();
+    Durably.save(partition(1), RECORD);
+
+    ledger.pack(VOLUME);
+
+    assertThat(partition(0).marks().stream()).containsExactly(300);
+    assertThat(partition(1).record()).isEqualTo(RECORD);
+  }
+
+  @Test
+  void packingUnmarksRegionsWithoutMarkedPieces() throws IOException {
+    saveAndMark();
+    clear(1);
+
+    ledger.pack(VOLUME);
+    reboot();
+
+    assertThat(partition(0).marks().stream()).isEmpty();
+  }
+
+  @Test
+  void thePackedRecordsOfADeletedVolumeAreErased() throws IOException {
+    Durably.save(partition(0), RECORD);
+    ledger.pack(VOLUME);
+
+    ledger.delete(VOLUME);
+    reboot();
+
+    assertThat(partition(0).record()).isEqualTo(ReplicaRecord.NONE);
+  }
+
+  @Test
   void aRegionStaysMarkedForSomeClearings() {
     saveAndMark();
     clear(Span.STICKY_CLEARINGS);

@@ -110,6 +110,40 @@ final class ReplicaSimulation {
     }
   }
 
+  /** A schedule in which replicas are also closed and opened again. */
+  static Optional<String> violationWithClosings(long seed, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, Rule.Book.ALL, isRecorded);
+    simulation.nextClosing();
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed "
+                    + seed
+                    + ": "
+                    + end
+                    + "\n"
+                    + String.join("\n", isRecorded ? simulation.world.lines() : List.of()));
+  }
+
+  /** The clients rest, and about when they begin again some servers close a partition. */
+  private void nextClosing() {
+    long rest = world.random(World.SECOND, 5 * World.SECOND);
+    if (world.now() + rest < TROUBLE) {
+      clients.forEach(client -> client.rest(rest));
+      for (PartitionId partition : partitions) {
+        for (SimulatedServer server : world.servers()) {
+          if (world.happens(0.7)) {
+            world.after(
+                rest + world.random(0, 30 * World.MILLI),
+                () -> server.reopenAfter(partition, world.random(0, 20 * World.MILLI)));
+          }
+        }
+      }
+      world.after(rest + world.random(0, World.SECOND), this::nextClosing);
+    }
+  }
+
   /** All that happens in a schedule, in readable lines. */
   static String story(long seed, Rule.Book rules) {
     ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, true);

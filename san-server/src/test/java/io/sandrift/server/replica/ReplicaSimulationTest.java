@@ -27,4 +27,14 @@ class ReplicaSimulationTest {
           .isEmpty();
     }
   }
+
+  @Test
+  void closingAndResumingReplicasLosesNothing() {
+    for (long seed = FIRST; seed < FIRST + SCHEDULES / 2; seed++) {
+      long tried = seed;
+      assertThat(ReplicaSimulation.violationWithClosings(seed, false))
+          .withFailMessage(() -> ReplicaSimulation.violationWithClosings(tried, true).orElseThrow())
+          .isEmpty();
+    }
+  }
 }

@@ -3,6 +3,7 @@ package io.sandrift.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,34 @@ class ReplicaTest {
   private final Scene scene = new Scene(2, Rule.Book.ALL);
   private final SimulatedServer a = scene.a;
   private final SimulatedServer b = scene.b;
+
+  @Test
+  void aPrimaryWithoutMarksResumesAtOnceAndKeepsItsSet() {
+    scene.pass(5000);
+    PartitionEntry before = scene.entry();
+
+    scene.reopen(b);
+    scene.reopen(a);
+    scene.pass(500);
+
+    assertThat(scene.leading(a)).isNotNull();
+    assertThat(scene.entry()).isEqualTo(before.next(before.inSync()));
+  }
+
+  @Test
+  void aSecondaryWithAWriteThatTheResumedPrimaryLacksIsTakenOut() {
+    Scene three = new Scene(3, Rule.Book.ALL);
+    three.pass(5000);
+    three.writeAtAllBut(three.world.servers().get(2));
+    three.giveUpWrite();
+
+    three.a.kill();
+    three.a.start();
+    three.reopen(three.a);
+    three.pass(400);
+
+    assertThat(three.entry().inSync()).hasSize(2).doesNotContain(three.b.id);
+  }
 
   @Test
   void aFlushIsAnsweredThoughTheDiskCantEvenRecordItsFailure() {

@@ -94,6 +94,10 @@ final class Scene {
     world.servers().forEach(other -> server.isCutFrom.add(other.id));
   }
 
+  void reopen(SimulatedServer server) {
+    server.reopenAfter(PARTITION, 0);
+  }
+
   void tellEntry(SimulatedServer server) {
     server.hear(PARTITION, entry());
   }

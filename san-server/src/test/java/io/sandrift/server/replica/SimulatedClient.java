@@ -41,6 +41,7 @@ final class SimulatedClient {
   private long requests;
   private int shared;
   private boolean isStopped;
+  private long restUntil;
   private boolean isBusy;
 
   SimulatedClient(World world, Check check, int number, List<PartitionId> partitions) {
@@ -61,7 +62,16 @@ final class SimulatedClient {
     return isBusy;
   }
 
+  /** Sends nothing for so long, so that marks are cleared. */
+  void rest(long time) {
+    restUntil = world.now() + time;
+  }
+
   void next() {
+    if (world.now() < restUntil) {
+      world.after(restUntil - world.now(), this::next);
+      return;
+    }
     isBusy = false;
     if (isStopped) {
       return;

@@ -11,6 +11,7 @@ final class SimulatedCustody {
   private PartitionEntry entry;
   private Replica replica;
   private boolean isErasing;
+  private boolean isClosed;
 
   SimulatedCustody(SimulatedServer server, PartitionId partition, PartitionEntry entry) {
     this.server = server;
@@ -28,7 +29,7 @@ final class SimulatedCustody {
     if (heard.epoch() > entry.epoch()) {
       entry = heard;
     }
-    if (isErasing) {
+    if (isErasing || isClosed) {
       return;
     }
     boolean isPlaced = entry.replicas().contains(server.id);
@@ -41,6 +42,30 @@ final class SimulatedCustody {
       replica = server.replicas().add(partition, copy, entry);
     } else if (!copy.record().isNone()) {
       erase();
+    }
+  }
+
+  /** Closes the replica, whatever it is doing, and opens it again after that time. */
+  void reopenAfter(World world, long time) {
+    Replica closed = replica;
+    if (closed == null) {
+      return;
+    }
+    long run = server.run();
+    replica = null;
+    isClosed = true;
+    copy.takeBack();
+    world.say(() -> server.id + " closes " + partition.number());
+    server
+        .replicas()
+        .remove(closed, () -> world.after(time, () -> server.run(run, () -> open(world))));
+  }
+
+  private void open(World world) {
+    isClosed = false;
+    follow(world.entry(partition));
+    if (replica != null) {
+      replica.resume();
     }
   }
 

@@ -81,6 +81,10 @@ final class SimulatedServer implements Surroundings {
     custodies.get(partition.number()).follow(entry);
   }
 
+  void reopenAfter(PartitionId partition, long time) {
+    run(run, () -> custodies.get(partition.number()).reopenAfter(world, time));
+  }
+
   /** Whether this process has answered all that clients have asked of it. */
   boolean hasAnsweredAll() {
     return underWay.isEmpty() && flushes == 0;

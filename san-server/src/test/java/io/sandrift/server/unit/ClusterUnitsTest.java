@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.scsi.disk.Initiator;
 import io.sandrift.server.scsi.disk.Reply;
 import io.sandrift.server.unit.SimulatedCluster.Server;
+import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -328,6 +331,40 @@ class ClusterUnitsTest {
     cluster.runUntil(() -> cluster.servers().stream().allMatch(s -> s.unit().isSettled()));
     cluster.runFor(Duration.ofSeconds(5));
     cluster.servers().forEach(server -> assertThat(keys(server)).isZero());
+  }
+
+  @Test
+  void registrationsOfAClosedUnitSurviveARollingRestart() {
+    register(a.login("one"), 1);
+    cluster.servers().forEach(Server::closeUnit);
+    for (Server server : cluster.servers()) {
+      server.kill();
+      server.start();
+      server.closeUnit();
+      cluster.runFor(Duration.ofSeconds(1));
+    }
+
+    a.kill();
+    a.start();
+    cluster.runFor(Duration.ofSeconds(5));
+
+    assertThat(keys(a)).isEqualTo(1);
+  }
+
+  @Test
+  void aPreemptionIsFencedAtAServerWhoseUnitIsClosed() {
+    Initiator one = a.login("one");
+    register(one, 1);
+    register(a.login("two"), 2);
+    List<VolumeId> fenced = new ArrayList<>();
+    b.closeUnit();
+    b.units()
+        .fenceOthersBy(
+            volume -> CompletableFuture.runAsync(() -> fenced.add(volume), Runnable::run));
+
+    assertThat(out(one, PREEMPT_AND_ABORT, 1, 2, 0)).isEqualTo("GOOD");
+
+    assertThat(fenced).hasSize(1);
   }
 
   @Test

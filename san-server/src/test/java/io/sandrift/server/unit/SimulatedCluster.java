@@ -1,6 +1,7 @@
 package io.sandrift.server.unit;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.Entry;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.peer.PeerCalls;
@@ -249,6 +250,10 @@ final class SimulatedCluster {
       units.start();
     }
 
+    void closeUnit() {
+      units.close(VOLUME);
+    }
+
     void kill() {
       isAlive = false;
       process++;
@@ -271,7 +276,7 @@ final class SimulatedCluster {
       after(
           nanos,
           () -> {
-            if (process == current) {
+            if (isAlive && process == current) {
               if (isPaused) {
                 deferred.add(action);
               } else {

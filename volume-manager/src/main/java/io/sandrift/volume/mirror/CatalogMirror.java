@@ -25,10 +25,7 @@ import org.apache.curator.framework.CuratorFramework;
  * the thread {@code catalog} once the copy has the change, and must not block.
  */
 public final class CatalogMirror implements AutoCloseable {
-  /** A start outlasts an election in the ensemble, which drops all connections. */
-  private static final int LOAD_ATTEMPTS = 5;
 
-  private static final Duration LOAD_LIMIT = Duration.ofSeconds(20);
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final Contents contents = new Contents();
@@ -50,16 +47,7 @@ public final class CatalogMirror implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void start() {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        catchUp(LOAD_LIMIT);
-        return;
-      } catch (CatalogException e) {
-        if (attempt == LOAD_ATTEMPTS) {
-          throw e;
-        }
-      }
-    }
+    watch.load();
   }
 
   /**

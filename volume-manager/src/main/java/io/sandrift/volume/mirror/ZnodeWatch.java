@@ -35,13 +35,18 @@ import org.slf4j.LoggerFactory;
  * after a sync only the paths heard of need reading, however large the trees are. Events are lost
  * while the connection is down; then everything is read again.
  */
-final class ZnodeWatch implements AutoCloseable {
+public final class ZnodeWatch implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZnodeWatch.class);
+
+  /** A start outlasts an election in the ensemble, which drops all connections. */
+  private static final int LOAD_ATTEMPTS = 5;
+
+  private static final Duration LOAD_LIMIT = Duration.ofSeconds(20);
   private static final Duration RETRY_AFTER = Duration.ofMillis(250);
   private static final Duration SYNC_LIMIT = Duration.ofSeconds(10);
 
   /** Reads on the thread, and throws {@link CatalogException} if ZooKeeper doesn't answer. */
-  interface Reader {
+  public interface Reader {
     void readAll();
 
     /** Reads znodes that were created, changed or deleted. */
@@ -81,7 +86,7 @@ final class ZnodeWatch implements AutoCloseable {
   /** The session that has the watches. */
   private volatile @Nullable ZooKeeper watching;
 
-  ZnodeWatch(CuratorFramework zookeeper, List<String> roots, Reader reader) {
+  public ZnodeWatch(CuratorFramework zookeeper, List<String> roots, Reader reader) {
     this.zookeeper = zookeeper;
     this.roots = roots;
     this.reader = reader;
@@ -101,6 +106,24 @@ final class ZnodeWatch implements AutoCloseable {
       throw e.getCause() instanceof CatalogException explained ? explained : unavailable(e);
     } catch (Exception e) {
       throw unavailable(e);
+    }
+  }
+
+  /**
+   * Reads everything, and follows from then on.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void load() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        catchUp(LOAD_LIMIT);
+        return;
+      } catch (CatalogException e) {
+        if (attempt == LOAD_ATTEMPTS) {
+          throw e;
+        }
+      }
     }
   }
 

@@ -10,11 +10,16 @@ import java.util.Optional;
 public interface DiskDirectory {
 
   /**
-   * The disk that a designator names, or empty if none of this system does.
+   * The disk that a designator names, or empty if none that is open does.
    *
    * @param type the designator type (SPC-4, device identification VPD page)
    */
   Optional<CopyDisk> find(int type, byte[] designator);
+
+  /** Has a disk opened that {@link #find} didn't give; false if there is none. */
+  default boolean beginOpening(int type, byte[] designator) {
+    return false;
+  }
 
   /** What a copy needs of a disk. */
   interface CopyDisk {

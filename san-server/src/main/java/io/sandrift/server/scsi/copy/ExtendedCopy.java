@@ -86,6 +86,9 @@ public final class ExtendedCopy extends SteppedWork {
     List<CopyDisk> disks = new ArrayList<>();
     for (CopyRequest.CopyTarget target : request.targets()) {
       Optional<CopyDisk> disk = directory.find(target.type(), target.designator());
+      if (disk.isEmpty() && directory.beginOpening(target.type(), target.designator())) {
+        return new Begun.Refused(Response.of(ScsiStatus.BUSY));
+      }
       if (disk.isEmpty()) {
         return new Begun.Refused(
             asked.check(CopyRequest.aborted(AdditionalSense.COPY_TARGET_DEVICE_NOT_REACHABLE)));

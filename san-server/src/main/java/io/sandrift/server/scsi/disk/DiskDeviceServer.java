@@ -59,9 +59,7 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
       DiskDirectory directory,
       Executor executor) {
     this.identity = identity;
-    this.directory =
-        (type, designator) ->
-            isDesignatedBy(type, designator) ? Optional.of(this) : directory.find(type, designator);
+    this.directory = withItself(directory);
     this.shared = shared;
     shared.deliverTo(new Attached());
     BlockLimits limits = new BlockLimits(blockBytes, device.unitBytes());
@@ -220,5 +218,21 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
     public boolean isHere(NexusId id) {
       return nexuses.stream().anyMatch(nexus -> nexus.id().equals(id));
     }
+  }
+
+  private DiskDirectory withItself(DiskDirectory others) {
+    return new DiskDirectory() {
+      @Override
+      public Optional<CopyDisk> find(int type, byte[] designator) {
+        return isDesignatedBy(type, designator)
+            ? Optional.of(DiskDeviceServer.this)
+            : others.find(type, designator);
+      }
+
+      @Override
+      public boolean beginOpening(int type, byte[] designator) {
+        return others.beginOpening(type, designator);
+      }
+    };
   }
 }

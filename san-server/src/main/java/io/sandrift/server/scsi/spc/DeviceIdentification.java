@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.UUID;
 
 /**
  * The device identification VPD page, 83h (SPC-4): designation descriptors of the logical unit, of
@@ -45,7 +46,7 @@ public final class DeviceIdentification {
             .ascii(identity.vendor(), 8)
             .bytes(identity.serialNumber().getBytes(StandardCharsets.US_ASCII))
             .toArray());
-    descriptor(page, BINARY, LOGICAL_UNIT | UUID, uuid(identity));
+    descriptor(page, BINARY, LOGICAL_UNIT | UUID, uuid(identity.volume()));
     descriptor(
         page,
         BINARY,
@@ -70,19 +71,24 @@ public final class DeviceIdentification {
    * bits) names this disk's logical unit.
    */
   public static boolean designates(DiskIdentity identity, int type, byte[] designator) {
+    return designates(identity.volume(), type, designator);
+  }
+
+  /** The same of the disk with that id. */
+  public static boolean designates(UUID volume, int type, byte[] designator) {
     return switch (type) {
-      case NAA -> Arrays.equals(designator, identity.naaDesignator());
-      case UUID -> Arrays.equals(designator, uuid(identity));
+      case NAA -> Arrays.equals(designator, DiskIdentity.naaDesignator(volume));
+      case UUID -> Arrays.equals(designator, uuid(volume));
       default -> false;
     };
   }
 
-  private static byte[] uuid(DiskIdentity identity) {
+  private static byte[] uuid(UUID volume) {
     return ByteBuffer.allocate(18)
         .put((byte) 0x10)
         .put((byte) 0)
-        .putLong(identity.volume().getMostSignificantBits())
-        .putLong(identity.volume().getLeastSignificantBits())
+        .putLong(volume.getMostSignificantBits())
+        .putLong(volume.getLeastSignificantBits())
         .array();
   }
 

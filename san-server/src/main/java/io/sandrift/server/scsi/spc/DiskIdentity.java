@@ -55,6 +55,10 @@ public record DiskIdentity(
    * take instead depends on what else is installed there.
    */
   public byte[] naaDesignator() {
+    return naaDesignator(volume);
+  }
+
+  static byte[] naaDesignator(UUID volume) {
     long first = volume.getMostSignificantBits();
     long last = volume.getLeastSignificantBits();
     return volume.version() == 8

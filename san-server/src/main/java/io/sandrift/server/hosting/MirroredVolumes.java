@@ -1,0 +1,100 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.Extents;
+import io.sandrift.server.hosted.KnownVolume;
+import io.sandrift.server.hosted.KnownVolumes;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.lineage.Carriers;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The lineages as the copy of the catalog and the store have them. Keeps nothing itself. */
+record MirroredVolumes(CatalogMirror mirror, ExtentStore store) implements KnownVolumes {
+
+  @Override
+  public Optional<KnownVolume> find(VolumeId id) {
+    List<Volume> members = mirror.volumesOf(id);
+    return mirror
+        .map(id)
+        .filter(map -> !members.isEmpty())
+        .map(
+            map ->
+                new KnownVolume(
+                    carrier(members),
+                    map,
+                    lineageOrPlain(id),
+                    store.find(id).map(Extents.class::cast)));
+  }
+
+  private static Volume carrier(List<Volume> members) {
+    return members.size() == 1 && !members.get(0).isClone()
+        ? members.get(0)
+        : Carriers.of(members).get(0);
+  }
+
+  /** Background work leaves a plain lineage alone, which suits one that can't be read. */
+  private Lineage lineageOrPlain(VolumeId id) {
+    try {
+      return lineage(id);
+    } catch (CatalogException unreadable) {
+      return Lineage.plain(id);
+    }
+  }
+
+  @Override
+  public boolean contains(VolumeId id) {
+    return mirror.map(id).isPresent();
+  }
+
+  @Override
+  public Lineage lineage(VolumeId id) {
+    return mirror.lineage(id);
+  }
+
+  @Override
+  public List<VolumeId> ids() {
+    return mirror.volumes().stream().map(Volume::lineage).distinct().toList();
+  }
+
+  @Override
+  public Set<ServerId> holders() {
+    return mirror.holders();
+  }
+
+  @Override
+  public void watch(Consumer<VolumeId> listener) {
+    mirror.watchMaps(map -> listener.accept(map.volume()));
+    mirror.watchLineages(lineage -> listener.accept(lineage.id()));
+    mirror.watch(
+        new VolumeListener() {
+          @Override
+          public void added(Volume volume) {
+            listener.accept(volume.lineage());
+          }
+
+          @Override
+          public void changed(Volume before, Volume now) {
+            listener.accept(now.lineage());
+          }
+
+          @Override
+          public void removed(Volume volume) {
+            listener.accept(volume.lineage());
+          }
+        });
+  }
+
+  @Override
+  public void catchUp() {
+    mirror.catchUp();
+  }
+}

@@ -1,0 +1,74 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.Lineage;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A volume or a published snapshot that initiators can log in to, whether it is open or not.
+ * Changed on {@link VolumeFollower}'s thread; asked on any.
+ */
+final class OnlineDisk {
+
+  /**
+   * For how long logins are told of a rollback. Those that it has ended come back at any server,
+   * and some under another ISID, so they can't be told from new ones.
+   */
+  private static final Duration ROLLBACK_TOLD = Duration.ofMinutes(10);
+
+  private static final long NO_VIEW = -1;
+
+  private volatile Disk disk;
+  private volatile @Nullable OpenDisk open;
+
+  /** Guarded by this, like the next. */
+  private long viewNumber = NO_VIEW;
+
+  private long rollbackToldUntilNanos = System.nanoTime();
+
+  OnlineDisk(Disk disk) {
+    this.disk = disk;
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  /** The volume that it is, or is a snapshot of. */
+  Volume volume() {
+    return disk.volume();
+  }
+
+  void become(Disk changed) {
+    disk = changed;
+  }
+
+  Optional<OpenDisk> opened() {
+    return Optional.ofNullable(open);
+  }
+
+  void setOpen(@Nullable OpenDisk opened) {
+    open = opened;
+  }
+
+  /**
+   * Takes up a rollback, and returns the newest view. A deleted volume keeps its last one, which
+   * owners refuse.
+   */
+  synchronized long follow(Lineage lineage) {
+    long now = disk.viewNumber(lineage).orElse(viewNumber);
+    if (now > viewNumber) {
+      if (viewNumber != NO_VIEW) {
+        rollbackToldUntilNanos = System.nanoTime() + ROLLBACK_TOLD.toNanos();
+      }
+      viewNumber = now;
+    }
+    return now;
+  }
+
+  synchronized boolean wasRolledBackLately() {
+    return rollbackToldUntilNanos - System.nanoTime() > 0;
+  }
+}
