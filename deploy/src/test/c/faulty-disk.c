@@ -6,6 +6,7 @@
  *
  *   full     writes fail with ENOSPC, overwrites too, and no block is free
  *   failed   reads, writes and syncs fail with EIO
+ *   slow     reads take 10 ms each, one after the other
  *   undo/    has a log for each inode, of what pwrite has replaced since the last sync
  *
  * Mapped memory, and functions that are looked up in libc itself, pass it by.
@@ -15,6 +16,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -23,6 +25,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 struct undo_record {
@@ -122,8 +125,28 @@ ssize_t pwrite64(int fd, const void *bytes, size_t length, off64_t offset) {
   return syscall(SYS_pwrite64, fd, bytes, length, offset);
 }
 
+static void wait_for_turn(void) {
+  static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+  static int64_t free_at_micros;
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  int64_t now = time.tv_sec * 1000000 + time.tv_nsec / 1000;
+  pthread_mutex_lock(&lock);
+  int64_t done_at = free_at_micros = (free_at_micros > now ? free_at_micros : now) + 10000;
+  pthread_mutex_unlock(&lock);
+  usleep(done_at - now);
+}
+
 ssize_t pread64(int fd, void *bytes, size_t length, off64_t offset) {
-  return holds(fd) && fails_if("failed", EIO) ? -1 : syscall(SYS_pread64, fd, bytes, length, offset);
+  if (holds(fd)) {
+    if (fails_if("failed", EIO)) {
+      return -1;
+    }
+    if (is_set("slow")) {
+      wait_for_turn();
+    }
+  }
+  return syscall(SYS_pread64, fd, bytes, length, offset);
 }
 
 int statvfs64(const char *path, struct statvfs64 *status) {

@@ -8,9 +8,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +30,7 @@ final class CuttableProxy implements AutoCloseable {
   private final Map<Socket, String> greetings = new ConcurrentHashMap<>();
 
   private volatile boolean isCut;
+  private volatile Duration delay = Duration.ZERO;
   private final Set<String> unwanted = ConcurrentHashMap.newKeySet();
   private final Set<String> stalled = ConcurrentHashMap.newKeySet();
 
@@ -86,6 +89,11 @@ final class CuttableProxy implements AutoCloseable {
    */
   synchronized void stall(String caller) {
     stalled.add(caller);
+  }
+
+  /** Has all bytes arrive so much later. */
+  void delay(Duration time) {
+    delay = time;
   }
 
   private synchronized void awaitPassage(String greeting) throws InterruptedException {
@@ -148,6 +156,7 @@ final class CuttableProxy implements AutoCloseable {
           }
         }
         awaitPassage(greetings.getOrDefault(isFirstToSpeak ? from : to, ""));
+        TimeUnit.NANOSECONDS.sleep(delay.toNanos());
         out.write(buffer, 0, count);
         out.flush();
       }

@@ -74,7 +74,12 @@ final class FaultyDisk {
     Files.createFile(control.resolve("failed"));
   }
 
+  void slowDown() throws IOException {
+    Files.createFile(control.resolve("slow"));
+  }
+
   void mend() throws IOException {
+    Files.deleteIfExists(control.resolve("slow"));
     Files.deleteIfExists(control.resolve("full"));
     Files.deleteIfExists(control.resolve("failed"));
   }

@@ -431,6 +431,11 @@ final class RunningCluster implements AutoCloseable {
     peerProxies.get("server-" + other).stall("server-" + one);
   }
 
+  /** Delays what servers send each other. */
+  void delayLinks(Duration time) {
+    peerProxies.values().forEach(proxy -> proxy.delay(time));
+  }
+
   void mendLink(int one, int other) {
     peerProxies.get("server-" + one).mend();
     peerProxies.get("server-" + other).mend();

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param views the answers of those that gave one
  * @param missing the others: {@code [{"server": ..., "reason": ...}]}
  */
-record Gathered(List<JsonNode> views, ArrayNode missing) {
+public record Gathered(List<JsonNode> views, ArrayNode missing) {
 
   /** Asks all members, this server among them; waits no longer than {@link Shares#PATIENCE}. */
   static Gathered ask(ServerStatus status, PeerQuestions peers, String topic, JsonNode question) {
@@ -24,7 +24,7 @@ record Gathered(List<JsonNode> views, ArrayNode missing) {
             status.members().stream().map(Member::id).toList(), topic, question, Shares.PATIENCE));
   }
 
-  static Gathered from(Map<ServerId, PeerQuestions.Reply> replies) {
+  public static Gathered from(Map<ServerId, PeerQuestions.Reply> replies) {
     List<JsonNode> views = new ArrayList<>();
     ArrayNode missing = JsonNodeFactory.instance.arrayNode();
     replies.forEach(

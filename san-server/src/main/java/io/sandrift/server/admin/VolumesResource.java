@@ -41,6 +41,15 @@ public final class VolumesResource implements AdminResource {
   private final Redundancies redundancies;
   private final Families families;
   private final VolumeCreation creations;
+  private MoreFields more = volumes -> volume -> JsonNodeFactory.instance.objectNode();
+
+  /** Fields that another feature adds to the views of volumes. */
+  @FunctionalInterface
+  public interface MoreFields {
+    /** Called once for all volumes of an answer; may ask other servers. */
+    Function<Volume, ObjectNode> of(List<Volume> volumes);
+  }
+
   private Supplier<List<String>> warnings = List::of;
 
   public VolumesResource(
@@ -70,6 +79,12 @@ public final class VolumesResource implements AdminResource {
     return this;
   }
 
+  /** Has each volume shown with these fields too; to be called before the server starts. */
+  public VolumesResource showing(MoreFields fields) {
+    more = fields;
+    return this;
+  }
+
   @Override
   public void routes(AdminRoutes routes) {
     String[] live = fields(VolumeProperties.LIVE).toArray(String[]::new);
@@ -96,6 +111,9 @@ public final class VolumesResource implements AdminResource {
       schemas.withObject("/VolumeSpec/properties").set(property.field(), property.schema());
       schemas.withObject("/Volume/properties").set(property.field(), property.schema());
     }
+    for (VolumeProperty property : VolumeProperties.LIMITS) {
+      schemas.withObject("/Limits/properties").set(property.field(), property.schema());
+    }
     for (VolumeProperty property : VolumeProperties.LIVE) {
       schemas.withObject("/LiveProperties/properties").set(property.field(), property.schema());
     }
@@ -110,6 +128,7 @@ public final class VolumesResource implements AdminResource {
     List<Volume> matching = selection.matching(volumes);
     Slice<Volume> page = selection.page(matching, familyOf);
     Redundancies.Survey survey = redundancies.survey(page.elements());
+    Function<Volume, ObjectNode> moreOf = more.of(page.elements());
     Map<VolumeId, Shares.Share> totals =
         shares.totals(page.elements().stream().map(Volume::id).toList());
     exchange.answer(
@@ -119,10 +138,11 @@ public final class VolumesResource implements AdminResource {
             matching.size(),
             volume ->
                 view(
-                    volume,
-                    familyOf.apply(volume),
-                    survey,
-                    Objects.requireNonNull(totals.get(volume.id())))));
+                        volume,
+                        familyOf.apply(volume),
+                        survey,
+                        Objects.requireNonNull(totals.get(volume.id())))
+                    .setAll(moreOf.apply(volume))));
   }
 
   private void create(Exchange exchange) {
@@ -265,10 +285,11 @@ public final class VolumesResource implements AdminResource {
 
   private ObjectNode view(Volume volume) {
     return view(
-        volume,
-        families.of(volume),
-        redundancies.survey(List.of(volume)),
-        Shares.total(shares.of(volume.id()).values()));
+            volume,
+            families.of(volume),
+            redundancies.survey(List.of(volume)),
+            Shares.total(shares.of(volume.id()).values()))
+        .setAll(more.of(List.of(volume)).apply(volume));
   }
 
   private ObjectNode view(
@@ -296,7 +317,7 @@ public final class VolumesResource implements AdminResource {
    *
    * @throws Problem 404
    */
-  static Volume find(Exchange exchange, VolumeCatalog catalog) {
+  public static Volume find(Exchange exchange, VolumeCatalog catalog) {
     return find(exchange.path("name"), catalog);
   }
 

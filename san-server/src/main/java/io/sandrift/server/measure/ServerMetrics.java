@@ -294,6 +294,54 @@ public final class ServerMetrics {
           null,
           "Times that this server has taken a partition over from another one.");
 
+  // ---- Limits, and the use of the 500 busiest volumes that have sessions here.
+
+  public static final Metric VOLUME_COMMANDS =
+      counter(
+          "sandrift_volume_commands",
+          "",
+          "volume",
+          "Commands of the volume that this server has answered; the 500 busiest volumes.");
+
+  public static final Metric VOLUME_TRANSFERRED =
+      counter(
+          "sandrift_volume_transferred_bytes",
+          "bytes",
+          "volume",
+          "Bytes that those commands have read and written.");
+
+  public static final Metric VOLUME_LIMITED =
+      counter(
+          "sandrift_volume_limited_seconds",
+          "seconds",
+          "volume",
+          "Time that the volume's commands have waited for its limit at this server.");
+
+  public static final Metric VOLUME_MAX_IOPS =
+      gauge(
+          "sandrift_volume_max_iops",
+          "",
+          "volume",
+          "The volume's limit of reads and writes a second, over all servers; 0 for none.");
+
+  public static final Metric VOLUME_MAX_BANDWIDTH =
+      gauge(
+          "sandrift_volume_max_bytes_per_second",
+          "",
+          "volume",
+          "The volume's limit of bandwidth, over all servers; 0 for none.");
+
+  public static final Metric VOLUME_MIN_IOPS =
+      gauge(
+          "sandrift_volume_min_iops", "", "volume", "The volume's guaranteed minimum; 0 for none.");
+
+  public static final Metric GUARANTEED_IOPS =
+      gauge(
+          "sandrift_guaranteed_iops",
+          "",
+          null,
+          "The sum of the minimums of the volumes that have sessions at this server.");
+
   // ---- Gossip.
 
   public static final Metric GOSSIP_WRITES =

@@ -40,10 +40,15 @@ import io.sandrift.server.alert.AlertsResource;
 import io.sandrift.server.alert.VolumeFindings;
 import io.sandrift.server.capacity.CapacityResource;
 import io.sandrift.server.changes.ChangeStamps;
+import io.sandrift.server.diagnosis.watch.Watches;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.measure.PrometheusPage;
 import io.sandrift.server.measure.RedundancyGauges;
 import io.sandrift.server.measure.ServerMetrics;
+import io.sandrift.server.qos.Qos;
+import io.sandrift.server.qos.api.LimitsResource;
+import io.sandrift.server.qos.api.VolumeUse;
+import io.sandrift.server.qos.api.WhyResource;
 import io.sandrift.server.repartition.Repartitioner;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
@@ -139,6 +144,11 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     snapshots.requireRoomBy(new SnapshotRoom(volumes.online(), shares)::require);
 
     Families families = new Families(catalog, mirror);
+    Qos qos = volumes.qos();
+    VolumeUse use = new VolumeUse(qos, cluster::servers, questions);
+    Watches watches =
+        parts.add(new Watches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
+    watches.start();
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, shares, link, redundancies),
@@ -156,6 +166,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
                     redundancies,
                     families,
                     snapshots::clone)
+                .showing(use::fieldsOf)
                 .warningOf(history::warnings),
             new SnapshotsResource(
                 snapshots,
@@ -164,6 +175,8 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
                 volumes.hosting(),
                 new Mounts(distribution.lists()),
                 link),
+            new LimitsResource(catalog, qos.classes(), use, link),
+            new WhyResource(catalog, qos.classes(), watches, cluster::servers, link),
             new SchedulesResource(catalog, volumes.schedules(), link, clock),
             new SessionsResource(distribution, moves, catalog, status),
             new OperationsResource(repartitioner, distribution, removal, moves),
@@ -182,7 +195,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             new DashboardResource(),
             new MetricsResource(
                 new PrometheusPage(
-                    load.measurements(), () -> RedundancyGauges.of(redundancies.all()))),
+                    load.measurements(), () -> qos.addTo(RedundancyGauges.of(redundancies.all())))),
             new HealthResource(status::obstacles),
             new ClusterResource(
                     status,

@@ -38,7 +38,12 @@ record Balance(
         parts.add(
             new Distribution(
                 new NodeDistribution(
-                    ground.self(), cluster.membership(), load, volumes.targets(), volumes.online()),
+                    ground.self(),
+                    cluster.membership(),
+                    load,
+                    volumes.targets(),
+                    volumes.online(),
+                    volumes.qos()),
                 cluster.portals().targets(),
                 ground.zookeeper(),
                 cluster.peers().calls(),

@@ -8,6 +8,7 @@ import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.measure.MeasuredResource;
 import io.sandrift.server.measure.MeasuredServer;
 import io.sandrift.server.measure.MeasuredSession;
+import io.sandrift.server.qos.Qos;
 import io.sandrift.server.session.Session;
 import io.sandrift.server.session.SessionCounters;
 import io.sandrift.server.store.ExtentStore;
@@ -28,6 +29,7 @@ final class MeasuredNode implements MeasuredServer {
   private final TargetPortals portals;
   private final VolumeTargets targets;
   private final HostedVolumes volumes;
+  private final Qos qos;
   private volatile StoreUsage lastUsage = new StoreUsage(0, 0, 0);
 
   MeasuredNode(
@@ -35,12 +37,14 @@ final class MeasuredNode implements MeasuredServer {
       ExtentStore store,
       TargetPortals portals,
       VolumeTargets targets,
-      HostedVolumes volumes) {
+      HostedVolumes volumes,
+      Qos qos) {
     this.self = self;
     this.store = store;
     this.portals = portals;
     this.targets = targets;
     this.volumes = volumes;
+    this.qos = qos;
   }
 
   @Override
@@ -74,6 +78,11 @@ final class MeasuredNode implements MeasuredServer {
       }
     }
     return resources;
+  }
+
+  @Override
+  public long guaranteedIops() {
+    return qos.guaranteedIops();
   }
 
   @Override

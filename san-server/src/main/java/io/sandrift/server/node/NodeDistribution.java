@@ -14,6 +14,7 @@ import io.sandrift.server.distribution.Surroundings;
 import io.sandrift.server.hosted.HostedVolumes;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.portal.PortalGroup;
+import io.sandrift.server.qos.Qos;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.partition.PartitionMap;
 import java.io.IOException;
@@ -39,18 +40,21 @@ final class NodeDistribution implements Surroundings {
   private final NodeLoad load;
   private final VolumeTargets targets;
   private final HostedVolumes volumes;
+  private final Qos qos;
 
   NodeDistribution(
       ServerId self,
       Membership membership,
       NodeLoad load,
       VolumeTargets targets,
-      HostedVolumes volumes) {
+      HostedVolumes volumes,
+      Qos qos) {
     this.self = self;
     this.membership = membership;
     this.load = load;
     this.targets = targets;
     this.volumes = volumes;
+    this.qos = qos;
   }
 
   @Override
@@ -133,6 +137,11 @@ final class NodeDistribution implements Surroundings {
   @Override
   public CompletableFuture<Optional<NodeIntake>> enterInNode(IntakeClaim claim) {
     return load.enter(claim);
+  }
+
+  @Override
+  public int minIops(String volume) {
+    return qos.limitsOf(volume).minIops();
   }
 
   @Override

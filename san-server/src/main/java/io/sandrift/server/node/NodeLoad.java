@@ -24,6 +24,7 @@ import io.sandrift.server.measure.MeasuredServer;
 import io.sandrift.server.measure.Measurements;
 import io.sandrift.server.measure.SamplerOptions;
 import io.sandrift.server.measure.ServerSampler;
+import io.sandrift.server.qos.Qos;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
@@ -59,6 +60,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final MeasuredServer server;
   private final @Nullable ServiceReporter reporter;
   private final ServerSampler sampler;
+  private final Qos qos;
   private volatile Availability availability = Availability.EVERYTHING;
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
   private volatile @Nullable LoadMonitor monitor;
@@ -71,12 +73,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       TargetPortals portals,
       VolumeTargets targets,
       HostedVolumes volumes,
+      Qos qos,
       Clock clock)
       throws StartupException {
     this.self = self;
     this.clock = clock;
     this.store = store;
-    this.server = new MeasuredNode(self, store, portals, targets, volumes);
+    this.qos = qos;
+    this.server = new MeasuredNode(self, store, portals, targets, volumes, qos);
     this.reporter = reporter(settings);
     CommandMeasure commands = new CommandMeasure(measurements);
     portals.server().measureBy(commands);
@@ -129,7 +133,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
             zookeeper,
             membership,
             self,
-            sampler,
+            this::sample,
             PressureFormula.DEFAULT,
             new Availability() {
               @Override
@@ -146,6 +150,11 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     nodes = new NodeDirectory(zookeeper);
     LoadGauges.tell(measurements, self, sampler, server, made);
     monitor = made;
+  }
+
+  private Sample sample() {
+    qos.measure();
+    return sampler.sample();
   }
 
   /** Begins to measure and to talk. */

@@ -17,6 +17,7 @@ import io.sandrift.server.login.Authentication;
 import io.sandrift.server.measure.ServerMetrics;
 import io.sandrift.server.mending.Mender;
 import io.sandrift.server.portal.PortalGroup;
+import io.sandrift.server.qos.Qos;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.rewind.RewindGuard;
@@ -59,7 +60,8 @@ record Volumes(
     Replication replication,
     Snapshots snapshots,
     RewindGuard rewind,
-    Mender mender) {
+    Mender mender,
+    Qos qos) {
 
   static Volumes open(
       NodeSettings settings,
@@ -90,10 +92,18 @@ record Volumes(
             abandoned,
             portals::addresses,
             cluster.longWork());
+    Qos qos =
+        parts.add(
+            new Qos(
+                mirror::volume,
+                ground.zookeeper(),
+                cluster.peers().calls(),
+                () -> cluster.servers().stream().filter(id -> !id.equals(ground.self())).toList()));
     OnlineVolumes online = new OnlineVolumes(mirror, ground.store());
     NodeLoad load =
         parts.add(
-            new NodeLoad(settings, ground.self(), ground.store(), portals, targets, online, clock));
+            new NodeLoad(
+                settings, ground.self(), ground.store(), portals, targets, online, qos, clock));
     Replication replication =
         parts.add(
             new Replication(
@@ -181,6 +191,9 @@ record Volumes(
     snapshots.start();
     Mender mender = parts.add(new Mender(ground.store(), online, replication, catalog));
     portals.server().inPortalGroup(PortalGroup.of(ground.self()));
+    qos.start();
+    mirror.watch(qos);
+    portals.server().watchSessions(qos);
     portals.listen();
     Schedules schedules = parts.add(new Schedules(ground.zookeeper()));
     schedules.start();
@@ -199,7 +212,8 @@ record Volumes(
         replication,
         snapshots,
         rewind,
-        mender);
+        mender,
+        qos);
   }
 
   /**

@@ -356,6 +356,8 @@ class AdminServerTest {
     described.fieldNames().forEachRemaining(names::add);
     // Said only of figures that lack somebody's, and of clones and their relatives.
     names.removeAll(List.of("missing", "origin", "relatives", "countedAt"));
+    // Added by features that only a whole server has.
+    names.removeAll(List.of("limits", "use", "warnings"));
     assertThat(names).containsExactlyInAnyOrderElementsOf(fields);
   }
 

@@ -39,6 +39,17 @@ public final class VolumeProperties {
 
   private VolumeProperties() {}
 
+  /**
+   * @throws IllegalArgumentException if no service class can have this name
+   */
+  public static String serviceClass(String name) {
+    return read(
+            FixedProperties.class,
+            FIXED,
+            JsonNodeFactory.instance.objectNode().put("serviceClass", name))
+        .serviceClass();
+  }
+
   /** All that a volume is asked to be, its name aside. */
   public static ObjectNode write(VolumeSpec spec) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();

@@ -45,6 +45,17 @@ final class PropertyOptions {
     }
   }
 
+  /** Gives a command the options for limits. */
+  static final class OfLimits implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec command) {
+      for (VolumeProperty property : VolumeProperties.LIMITS) {
+        command.addOption(option(property).description(property.words() + ".").build());
+      }
+      return command;
+    }
+  }
+
   static List<VolumeProperty> changeable() {
     return VolumeProperties.LIVE.stream()
         .filter(property -> !property.field().equals("sizeBytes"))

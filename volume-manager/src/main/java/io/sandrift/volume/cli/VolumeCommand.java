@@ -19,6 +19,8 @@ import picocli.CommandLine.Spec;
       VolumeMapCommand.class,
       VolumeResizeCommand.class,
       VolumeSetCommand.class,
+      VolumeLimitCommand.class,
+      VolumeWhyCommand.class,
       VolumeReplicasCommand.class,
       VolumeRecoverCommand.class,
       VolumeDeleteCommand.class
@@ -53,6 +55,6 @@ public final class VolumeCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: create, list, show, map, resize, set, replicas, recover or delete");
+        "say what to do: create, list, show, map, resize, set, limit, why, replicas, recover or delete");
   }
 }

@@ -45,6 +45,7 @@ final class VolumeViews {
         .filter(property -> volume.has(property.field()) && !property.isLimit())
         .forEach(
             property -> table.row(property.title(), property.shown(volume.path(property.field()))));
+    LimitViews.addTo(table, volume);
     redundancy(table, volume.path("redundancy"))
         .row("Created", volume.path("created").asText())
         .row("Id", volume.path("id").asText())

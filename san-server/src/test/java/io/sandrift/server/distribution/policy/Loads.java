@@ -32,6 +32,7 @@ final class Loads {
   private int sessions;
   private double knee = 32;
   private double cpu;
+  private long guaranteed;
   private double gcPause;
   private Instant at = NOW;
   private boolean sampled = true;
@@ -51,6 +52,11 @@ final class Loads {
 
   Loads part(Part part, double value) {
     parts.put(part, value);
+    return this;
+  }
+
+  Loads guaranteeing(long iops) {
+    guaranteed = iops;
     return this;
   }
 
@@ -139,7 +145,8 @@ final class Loads {
             0,
             1L << 40,
             List.of(),
-            clients);
+            clients,
+            guaranteed);
     return new ServerLoad(
         server,
         liveness,

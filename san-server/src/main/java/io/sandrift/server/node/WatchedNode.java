@@ -1,0 +1,82 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.server.diagnosis.watch.WatchedServer;
+import io.sandrift.server.session.Session;
+import io.sandrift.server.session.SessionIdentity;
+import io.sandrift.server.store.DiskTimes;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Branch;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Shows a diagnosis this server's sessions, store and volumes. */
+record WatchedNode(Ground ground, Cluster cluster, Volumes volumes) implements WatchedServer {
+
+  @Override
+  public ServerId self() {
+    return ground.self();
+  }
+
+  @Override
+  public List<Session> sessions() {
+    return cluster.portals().server().listSessions().stream()
+        .filter(session -> !session.identity().isDiscovery())
+        .toList();
+  }
+
+  @Override
+  public Map<ServerId, Long> requestsByOwner(Session session) {
+    SessionIdentity identity = session.identity();
+    return volumes
+        .targets()
+        .operations(
+            Objects.requireNonNull(identity.targetName()), identity.nexusId().name(), self());
+  }
+
+  @Override
+  public DiskTimes diskTimes() {
+    return ground.store().times();
+  }
+
+  @Override
+  public Optional<Volume> volume(VolumeName name) {
+    return volumes.mirror().volume(name);
+  }
+
+  @Override
+  public String nameOf(VolumeId id, long viewNumber) {
+    Lineage lineage = volumes.mirror().lineage(id);
+    Optional<VolumeId> present =
+        lineage.branches().stream()
+            .filter(branch -> branch.number() == viewNumber)
+            .findAny()
+            .map(Branch::volume);
+    return lineage
+        .point(viewNumber)
+        .map(point -> nameOf(point.volume()) + ":" + point.name())
+        .orElseGet(() -> nameOf(present.orElse(id)));
+  }
+
+  private String nameOf(VolumeId id) {
+    return volumes.mirror().volume(id).map(volume -> volume.name().value()).orElse(id.toString());
+  }
+
+  @Override
+  public List<PartitionEntry> partitionsOf(VolumeId lineage) {
+    return volumes.mirror().map(lineage).map(map -> map.unpack().entries()).orElse(List.of());
+  }
+
+  @Override
+  public Optional<Sample> sample() {
+    return Optional.ofNullable(volumes.load().get().find(self())).map(ServerLoad::sample);
+  }
+}
