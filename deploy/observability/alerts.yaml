@@ -202,3 +202,13 @@ groups:
           summary: "{{ $labels.instance }} can't tell or read load in ZooKeeper"
           description: "It decides on old numbers meanwhile; mounted volumes are served."
           runbook: docs/troubleshooting.md#zookeeper-is-away
+
+      - alert: SandriftCatalogOutdated
+        expr: max by (job) (sandrift_alerts{alert="CatalogOutdated"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "ZooKeeper is older than the data of some volumes"
+          description: "They are not opened, and nothing of them is freed. 'sandrift cluster status' says what to do."
+          runbook: docs/troubleshooting.md#zookeeper-is-away

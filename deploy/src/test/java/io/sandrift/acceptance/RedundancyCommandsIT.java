@@ -83,7 +83,9 @@ class RedundancyCommandsIT {
   void aServerThatIsGoneIsRemovedOnceItsOnlyCopiesAreGivenUp() throws Exception {
     eventually("cluster status", "server-3 +gone");
     eventually("audit --kind server", "server-3 was (stopped|lost)");
-    assertThat(run(0, "audit --kind server")).containsOnlyOnce("server-3 was");
+    assertThat(run(0, "audit"))
+        .containsOnlyOnce("server-3 was")
+        .contains("server-3 isn't running, and keeps");
     assertThat(run(4, "server remove server-3")).contains("all the data of lone;");
     assertThat(run(0, "volume recover lone --from server-2 --is-off server-3 --accept-loss --yes"))
         .contains("reads as zeros");

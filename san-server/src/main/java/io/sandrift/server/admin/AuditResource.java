@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.audit.AuditQuery;
 import io.sandrift.server.audit.Kind;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * {@code /v1/audit}: what happened in the cluster. Each server keeps its own log; whichever is
@@ -23,9 +25,22 @@ public final class AuditResource implements AdminResource {
   private final AuditLog log;
   private final ServerStatus status;
   private final PeerQuestions peers;
+  private final Function<Instant, List<String>> goneSince;
 
   /** Answers the others from now on. */
   public AuditResource(AuditLog log, ServerStatus status, PeerQuestions peers) {
+    this(log, status, peers, since -> List.of());
+  }
+
+  /**
+   * @param goneSince gives the servers that ran since a time, and don't now
+   */
+  public AuditResource(
+      AuditLog log,
+      ServerStatus status,
+      PeerQuestions peers,
+      Function<Instant, List<String>> goneSince) {
+    this.goneSince = goneSince;
     this.log = Objects.requireNonNull(log);
     this.status = Objects.requireNonNull(status);
     this.peers = Objects.requireNonNull(peers);
@@ -51,6 +66,19 @@ public final class AuditResource implements AdminResource {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode shown = answer.putArray("entries");
     shown.addAll(query.choose(gathered.elements().stream()));
+    if (query.kinds().contains(Kind.CHANGE) || query.kinds().contains(Kind.LOGIN)) {
+      for (String server : goneSince.apply(query.since())) {
+        gathered
+            .missing()
+            .addObject()
+            .put("server", server)
+            .put(
+                "reason",
+                "server "
+                    + server
+                    + " isn't running, and keeps the changes and logins that went to it");
+      }
+    }
     answer.set("missing", gathered.missing());
     exchange.answer(answer);
   }

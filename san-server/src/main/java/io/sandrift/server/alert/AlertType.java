@@ -3,8 +3,8 @@ package io.sandrift.server.alert;
 import java.time.Duration;
 
 /**
- * The alerts that servers raise. Prometheus's rule for the same trouble has {@code Sandrift} before
- * the name.
+ * The alerts that servers raise. Where Prometheus has a rule for the same trouble, it has {@code
+ * Sandrift} before the name.
  */
 public enum AlertType {
   VOLUME_UNREACHABLE("VolumeUnreachable", "critical", Duration.ofSeconds(10)),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.Coordination;
 import io.sandrift.server.audit.AuditQuery;
 import io.sandrift.server.audit.AuditTrail;
 import io.sandrift.server.audit.Kind;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,15 @@ import org.jspecify.annotations.Nullable;
  * method says otherwise.
  */
 public final class Alerts implements AutoCloseable {
+  private static final Finding AWAY =
+      new Finding(
+          AlertType.ZOOKEEPER_AWAY,
+          "ZooKeeper can't be reached, so other alerts are neither raised nor cleared; check that it runs");
+
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final Membership membership;
+  private final Coordination coordination;
   private final AuditTrail trail;
   private final InstantSource clock;
   private final BoardZnode board;
@@ -40,12 +48,14 @@ public final class Alerts implements AutoCloseable {
   public Alerts(
       ServerId self,
       CuratorFramework zookeeper,
+      Coordination coordination,
       Membership membership,
       AuditTrail trail,
       InstantSource clock) {
     this.self = self;
     this.zookeeper = zookeeper;
     this.membership = membership;
+    this.coordination = coordination;
     this.trail = trail;
     this.clock = clock;
     this.board = new BoardZnode(zookeeper);
@@ -63,12 +73,32 @@ public final class Alerts implements AutoCloseable {
    * doesn't block.
    */
   public List<Alert> open() {
-    return board.known().alerts().stream()
-        .filter(
-            alert ->
-                alert.server().isEmpty()
-                    || membership.find(new ServerId(alert.server())).isPresent())
+    return Stream.concat(
+            coordination
+                .awaySince()
+                .map(Instant::toEpochMilli)
+                .map(since -> Alert.of(AWAY, "", since, since))
+                .stream(),
+            board.known().alerts().stream()
+                .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
         .toList();
+  }
+
+  /** The servers that ran at some time since then, and don't now. On any thread; doesn't block. */
+  public List<String> goneSince(Instant since) {
+    return board.known().servers().entrySet().stream()
+        .filter(
+            each ->
+                each.getValue().state() == Board.State.RUNNING
+                    || each.getValue().sinceMillis() >= since.toEpochMilli())
+        .map(Map.Entry::getKey)
+        .filter(server -> !isRunning(server))
+        .sorted()
+        .toList();
+  }
+
+  private boolean isRunning(String server) {
+    return membership.find(new ServerId(server)).isPresent();
   }
 
   /** Reports all that is wrong with this server now. */

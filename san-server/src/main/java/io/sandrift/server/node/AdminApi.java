@@ -126,7 +126,8 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
     AuditLog audit = AdminDoor.audit(ground.directory().audit());
-    History history = History.open(settings, ground, cluster, volumes, audit.trail(), clock, parts);
+    History history =
+        History.open(settings, ground, cluster, volumes, link, audit.trail(), clock, parts);
     HistoryRounds rounds =
         parts.add(
             new HistoryRounds(
@@ -180,10 +181,10 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             new SchedulesResource(catalog, volumes.schedules(), link, clock),
             new SessionsResource(distribution, moves, catalog, status),
             new OperationsResource(repartitioner, distribution, removal, moves),
-            new AuditResource(audit, status, questions),
+            new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(history.trends(), ground.self(), history::keepers, questions, clock),
             new CapacityResource(history.capacity(), history::keepers, questions),
-            new AlertsResource(history.alerts(), link),
+            new AlertsResource(history.alerts()),
             new PoliciesResource(distribution, cluster.portals().targets()),
             new ServersResource(distribution, status, removal, gone, redundancies),
             new RepartitionResource(repartitioner, catalog),

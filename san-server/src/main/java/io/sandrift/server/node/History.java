@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.Coordination;
 import io.sandrift.server.alert.Alert;
 import io.sandrift.server.alert.AlertType;
 import io.sandrift.server.alert.Alerts;
@@ -32,6 +33,7 @@ record History(
       Ground ground,
       Cluster cluster,
       Volumes volumes,
+      Coordination link,
       AuditTrail trail,
       Clock clock,
       OpenParts parts) {
@@ -41,7 +43,7 @@ record History(
     volumes.mirror().watchMaps(promises::placed);
     volumes.mirror().watch(promises);
     Alerts alerts =
-        parts.add(new Alerts(self, ground.zookeeper(), cluster.membership(), trail, clock));
+        parts.add(new Alerts(self, ground.zookeeper(), link, cluster.membership(), trail, clock));
     Capacity capacity =
         new Capacity(
             self,

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +33,11 @@ public final class TrendFile {
   private static final Ring MINUTES = new Ring(60, 0, 24 * 60);
   private static final Ring HOURS = new Ring(3600, MINUTES.rows(), 31 * 24);
   private static final int ROWS = MINUTES.rows() + HOURS.rows();
+  private static final List<Duration> ROUND_STEPS =
+      Stream.concat(
+              Stream.of(1, 2, 5, 10, 30).map(Duration::ofMinutes),
+              Stream.of(1, 2, 6, 12, 24, 2 * 24, 7 * 24).map(Duration::ofHours))
+          .toList();
 
   private final Path path;
 
@@ -64,14 +70,20 @@ public final class TrendFile {
     }
   }
 
-  /** The shortest step that is kept as far back as {@code since} and gives about so many points. */
+  /**
+   * The shortest round step that is kept as far back as {@code since} and gives about so many
+   * points.
+   */
   static Duration stepFor(Instant since, Instant until, Instant now, int points) {
     long age = Duration.between(since, now).toSeconds();
     long finest =
         (age < MINUTES.spanSeconds() + HOURS.stepSeconds() ? MINUTES : HOURS).stepSeconds();
     long span =
         Math.min(HOURS.spanSeconds(), Math.max(0, Duration.between(since, until).toSeconds()));
-    return Duration.ofSeconds(finest * (1 + span / (finest * points)));
+    return ROUND_STEPS.stream()
+        .filter(step -> step.toSeconds() >= finest && step.toSeconds() * points >= span)
+        .findFirst()
+        .orElse(Duration.ofSeconds(HOURS.spanSeconds()));
   }
 
   /** Adds a reading to its minute and its hour. */

@@ -149,6 +149,14 @@ class AdminSecurityTest {
   }
 
   @Test
+  void aWrongTokenIsWrittenDownAsARefusedLogin() throws Exception {
+    send("GET", "/look", "hush-hush-hush-hush-hush", null);
+    assertThat(audit.newest(AuditQuery.newest(9, Kind.LOGIN)).toString())
+        .contains("login to the admin API refused")
+        .doesNotContain("hush");
+  }
+
+  @Test
   void aDeletedUsersTokenIsWorthless() throws Exception {
     String token = create("ann", "viewer");
     assertThat(send("DELETE", "/v1/users/ann", FIRST, null).statusCode()).isEqualTo(204);

@@ -242,4 +242,11 @@ final class AdminClient {
     // It may quote what others named or wrote.
     return new CommandFailure(code, Visible.line(detail));
   }
+
+  /** A further query parameter; nothing for an empty value. */
+  static String parameter(String name, String value) {
+    return value.isEmpty()
+        ? ""
+        : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+  }
 }

@@ -1,8 +1,6 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +66,9 @@ public final class AuditCommand implements Runnable {
         ask(
             "/v1/audit?limit="
                 + limit
-                + parameter("user", user)
-                + parameter("action", action)
-                + parameter("volume", volume)
+                + AdminClient.parameter("user", user)
+                + AdminClient.parameter("action", action)
+                + AdminClient.parameter("volume", volume)
                 + period.parameters());
     shared.print(audit, () -> table(audit));
     if (shared.format() == OutputFormat.table && audit.path("entries").size() == limit) {
@@ -83,7 +81,7 @@ public final class AuditCommand implements Runnable {
     AdminClient server = shared.connect();
     try {
       return server.get(
-          path + parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)));
+          path + AdminClient.parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)));
     } catch (CommandFailure e) {
       if (kinds.isEmpty() && String.valueOf(e.getMessage()).contains("unknown parameter 'kind'")) {
         // An older server, which knows changes only.
@@ -91,12 +89,6 @@ public final class AuditCommand implements Runnable {
       }
       throw e;
     }
-  }
-
-  static String parameter(String name, String value) {
-    return value.isEmpty()
-        ? ""
-        : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
   private static TextTable table(JsonNode audit) {

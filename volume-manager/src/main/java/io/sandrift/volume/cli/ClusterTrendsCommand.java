@@ -53,7 +53,7 @@ final class ClusterTrendsCommand implements Runnable {
             .get(
                 "/v1/trends?points="
                     + points
-                    + AuditCommand.parameter("server", server)
+                    + AdminClient.parameter("server", server)
                     + period.parameters());
     shared.print(trends, () -> table(trends));
   }
