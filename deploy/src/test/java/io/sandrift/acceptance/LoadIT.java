@@ -5,6 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
 import io.sandrift.server.measure.Metric;
 import io.sandrift.server.measure.ServerMetrics;
 import java.io.IOException;
@@ -163,7 +167,16 @@ class LoadIT {
               + (isCounter ? "_total " : " ")
               + metric.type().name().toLowerCase(Locale.ROOT));
     }
-    HttpResponse<String> page = get("/metrics");
+    // Some metrics are only there for volumes that have limits and sessions.
+    Sandrift.runHere(server.admin(), 0, "volume limit --class default --min-iops 1");
+    HttpResponse<String> page;
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice mounted = initiator.open(DeviceUrl.parse(server.url()))) {
+      page =
+          await()
+              .atMost(SOON)
+              .until(() -> get("/metrics"), answer -> answer.body().contains("_min_iops{"));
+    }
     assertThat(page.statusCode()).isEqualTo(200);
     assertThat(page.headers().firstValue("Content-Type").orElse("")).startsWith("text/plain");
     Set<String> exported = new TreeSet<>();
