@@ -21,8 +21,8 @@ import javax.management.remote.JMXServiceURL;
 
 /** Times requests to the admin API and counts what they ask of ZooKeeper; run by {@code lists}. */
 public final class ListBench {
-  private static final int WARM_UP = 20;
-  private static final int ROUNDS = 15;
+  private static final int WARM_UP = 10;
+  private static final int ROUNDS = 9;
   private static final int VOLUMES_IN_USE = 10;
   private static final int LOGINS_AT_ONCE = 64;
   private static final List<String> PATHS =
@@ -59,8 +59,11 @@ public final class ListBench {
   /** API, the process with ZooKeeper inside, the format of the volumes' URLs, SESSIONS. */
   public static void main(String[] arguments) throws Exception {
     ListBench bench = new ListBench(arguments[0], arguments[1]);
-    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {
+    InitiatorOptions quiet =
+        InitiatorOptions.DEFAULT.withKeepAlive(Duration.ofHours(1), Duration.ofHours(1));
+    try (Initiator initiator = new Initiator(quiet)) {
       logIn(initiator, arguments[2], Integer.parseInt(arguments[3]));
+      System.err.println("All sessions are logged in.");
       bench.run();
       // Thousands of logouts would take longer than the measurement.
       System.exit(0);

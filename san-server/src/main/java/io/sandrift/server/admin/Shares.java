@@ -65,8 +65,9 @@ public final class Shares {
           ArrayNode pairs = JsonNodeFactory.instance.arrayNode();
           Figure figure = Figure.valueOf(question.path("figure").asText());
           for (Volume volume : volumes.get()) {
-            ServedVolumes.Served here = served.served(volume.id());
-            long value = figure == Figure.SESSIONS ? here.sessions() : here.allocatedBytes();
+
+            long value =
+                figure == Figure.SESSIONS ? served.sessions(volume) : served.allocatedBytes(volume);
             if (value > 0) {
               pairs.add(volume.id().toString()).add(value);
             }

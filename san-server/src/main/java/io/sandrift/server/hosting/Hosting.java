@@ -215,6 +215,16 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online.find(name).map(this::served).orElse(Served.NOT);
   }
 
+  @Override
+  public int sessions(Volume volume) {
+    return online.find(volume.id()).flatMap(OnlineDisk::opened).map(OpenDisk::sessions).orElse(0);
+  }
+
+  @Override
+  public long allocatedBytes(Volume volume) {
+    return store.allocatedBytes(volume.lineage());
+  }
+
   private Served served(OnlineDisk disk) {
     Optional<OpenDisk> open = disk.opened();
     return new Served(

@@ -12,6 +12,16 @@ public interface ServedVolumes {
   /** How this server serves the volume now. */
   Served served(VolumeId id);
 
+  /** That one figure of {@link #served}, cheap enough to ask of every volume. */
+  default int sessions(Volume volume) {
+    return served(volume.id()).sessions();
+  }
+
+  /** Likewise. */
+  default long allocatedBytes(Volume volume) {
+    return served(volume.id()).allocatedBytes();
+  }
+
   /** How it serves the snapshot now: online while that is published here. */
   Served served(SnapshotName name);
 

@@ -102,8 +102,12 @@ public final class VolumeProperties {
 
   private static <P extends Record> P read(
       Class<P> type, List<VolumeProperty> properties, JsonNode object) {
-    Class<?>[] types = properties.stream().map(VolumeProperty::type).toArray(Class<?>[]::new);
-    Object[] values = properties.stream().map(property -> property.read(object)).toArray();
+    Class<?>[] types = new Class<?>[properties.size()];
+    Object[] values = new Object[types.length];
+    for (int i = 0; i < types.length; i++) {
+      types[i] = properties.get(i).type();
+      values[i] = properties.get(i).read(object);
+    }
     try {
       return type.getDeclaredConstructor(types).newInstance(values);
     } catch (InvocationTargetException e) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** One property of volumes: its field in JSON, and what is told of it. */
 public final class VolumeProperty {
@@ -22,16 +23,14 @@ public final class VolumeProperty {
   private final Described described;
   private final Pattern form;
 
-  /** Missing if it has none. */
-  private final JsonNode defaultValue;
+  private final @Nullable Object defaultValue;
 
   VolumeProperty(RecordComponent component) {
     this.component = component;
     this.described =
         Objects.requireNonNull(component.getAnnotation(Described.class), component.getName());
     this.form = Pattern.compile(described.form());
-    this.defaultValue =
-        byDefault().isEmpty() ? JsonNodeFactory.instance.missingNode() : parse(byDefault());
+    this.defaultValue = byDefault().isEmpty() ? null : checked(parse(byDefault()));
   }
 
   /** Its name in JSON, such as {@code stripeUnitBytes}. */
@@ -186,9 +185,10 @@ public final class VolumeProperty {
    */
   Object read(JsonNode object) {
     JsonNode value = object.path(field());
-    if (value.isMissingNode()) {
-      value = defaultValue;
-    }
+    return value.isMissingNode() && defaultValue != null ? defaultValue : checked(value);
+  }
+
+  private Object checked(JsonNode value) {
     Class<?> type = component.getType();
     if (type == boolean.class && value.isBoolean()) {
       return value.booleanValue();

@@ -151,10 +151,7 @@ final class Contents {
 
   private void putMap(PackedMap map, Differences differences) {
     PackedMap before = maps.get(map.volume());
-    boolean isKnown =
-        before != null
-            && before.version() == map.version()
-            && before.isMigrated() == map.isMigrated();
+    boolean isKnown = before != null && before.isSameAs(map);
     if (isKnown || !byLineage.containsKey(map.volume())) {
       return;
     }

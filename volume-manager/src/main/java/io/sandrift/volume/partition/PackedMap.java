@@ -4,6 +4,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +46,12 @@ public final class PackedMap {
     isMigrated = stored.isById();
     Map<PartitionEntry, Integer> distinct = new LinkedHashMap<>();
     entryIndexes = new char[map.size()];
+    // Equal entries of a decoded map are one object, which is quicker to look up.
+    IdentityHashMap<PartitionEntry, Character> seen = new IdentityHashMap<>();
 
     for (int partition = 0; partition < map.size(); partition++) {
-      entryIndexes[partition] = indexIn(distinct, map.entry(partition));
+      entryIndexes[partition] =
+          seen.computeIfAbsent(map.entry(partition), entry -> indexIn(distinct, entry));
     }
     Map<ServerId, Integer> named = new LinkedHashMap<>();
     lists = pack(distinct.keySet(), named);
@@ -136,6 +141,17 @@ public final class PackedMap {
   /** How many partitions there are. */
   public int size() {
     return entryIndexes.length;
+  }
+
+  /** Compares the entries too, since a ZooKeeper restored from a backup uses versions again. */
+  public boolean isSameAs(PackedMap other) {
+    return volume.equals(other.volume)
+        && version == other.version
+        && isMigrated == other.isMigrated
+        && servers.equals(other.servers)
+        && Arrays.equals(entryIndexes, other.entryIndexes)
+        && Arrays.equals(epochs, other.epochs)
+        && Arrays.equals(lists, other.lists);
   }
 
   private List<ServerId> nextList(CharBuffer packed) {

@@ -1,5 +1,7 @@
 package io.sandrift.volume.partition;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -8,13 +10,17 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
+import java.nio.LongBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.curator.framework.recipes.cache.ChildData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link PartitionMap} as JSON. Servers are named once, in a list, and entries give their numbers
@@ -34,6 +40,9 @@ final class PartitionMapJson {
 
   /** What ZooKeeper accepts as one znode's data by default (jute.maxbuffer). */
   static final int MAX_BYTES = 0xfffff;
+
+  /** Room for the numbers of an entry with three replicas. */
+  private static final int USUAL_ROW = 10;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -109,26 +118,30 @@ final class PartitionMapJson {
    * @throws CatalogException if the bytes are no partition map, or one of a newer format
    */
   static StoredMap decode(byte[] bytes, int znodeVersion) {
-    try {
-      JsonNode node = JSON.readTree(bytes);
-      int format = node.required("format").asInt();
-      if (format > FORMAT) {
-        throw new CatalogException(
-            "a partition map has format "
-                + format
-                + ", this version reads up to "
-                + FORMAT
-                + "; run the version that wrote it, or a newer one");
+    try (JsonParser parser = JSON.createParser(bytes)) {
+      // Entries are streamed, and equal ones built once: a starting server reads all maps.
+      ObjectNode node = JSON.createObjectNode();
+      List<LongBuffer> rows = new ArrayList<>();
+      expect(JsonToken.START_OBJECT, parser.nextToken());
+      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+        JsonToken value = parser.nextToken();
+        if (field.equals("entries")
+            && value == JsonToken.START_ARRAY
+            && node.path("format").asInt() <= FORMAT) {
+          while (parser.nextToken() != JsonToken.END_ARRAY) {
+            rows.add(row(parser));
+          }
+        } else {
+          node.set(field, JSON.<JsonNode>readTree(parser));
+        }
       }
+      requireKnown(node.required("format").asInt());
       List<ServerId> servers = new ArrayList<>();
       node.required("servers").forEach(server -> servers.add(new ServerId(server.asText())));
-      List<PartitionEntry> entries = new ArrayList<>();
-      for (JsonNode entry : node.required("entries")) {
-        entries.add(
-            new PartitionEntry(
-                entry.required(0).asLong(),
-                referenced(entry.required(1), servers),
-                referenced(entry.required(2), servers)));
+      Map<LongBuffer, PartitionEntry> built = new HashMap<>();
+      List<PartitionEntry> entries = new ArrayList<>(rows.size());
+      for (LongBuffer row : rows) {
+        entries.add(built.computeIfAbsent(row, first -> entry(row.duplicate(), servers)));
       }
       VolumeId volume = VolumeId.parse(node.required("volume").asText());
       int firstVersion = node.path("firstVersion").asInt();
@@ -141,9 +154,57 @@ final class PartitionMapJson {
     }
   }
 
-  private static List<ServerId> referenced(JsonNode numbers, List<ServerId> servers) {
-    List<ServerId> referenced = new ArrayList<>();
-    numbers.forEach(number -> referenced.add(servers.get(number.asInt(-1))));
-    return referenced;
+  private static void requireKnown(int format) {
+    if (format > FORMAT) {
+      throw new CatalogException(
+          "a partition map has format "
+              + format
+              + ", this version reads up to "
+              + FORMAT
+              + "; run the version that wrote it, or a newer one");
+    }
+  }
+
+  /** An entry's numbers: the epoch, then each of its two lists after its length. */
+  private static LongBuffer row(JsonParser parser) throws IOException {
+    expect(JsonToken.START_ARRAY, parser.currentToken());
+    expect(JsonToken.VALUE_NUMBER_INT, parser.nextToken());
+    long[] row = new long[USUAL_ROW];
+    int size = 0;
+    row[size++] = parser.getLongValue();
+    for (int list = 0; list < 2; list++) {
+      expect(JsonToken.START_ARRAY, parser.nextToken());
+      int lengthAt = size++;
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        if (size + 2 > row.length) {
+          row = Arrays.copyOf(row, 2 * row.length);
+        }
+        row[size++] = parser.getIntValue();
+        row[lengthAt]++;
+      }
+    }
+    // A newer version may add to an entry.
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      parser.skipChildren();
+    }
+    return LongBuffer.wrap(row, 0, size);
+  }
+
+  private static PartitionEntry entry(LongBuffer row, List<ServerId> servers) {
+    return new PartitionEntry(row.get(), referenced(row, servers), referenced(row, servers));
+  }
+
+  private static List<ServerId> referenced(LongBuffer row, List<ServerId> servers) {
+    ServerId[] referenced = new ServerId[(int) row.get()];
+    for (int i = 0; i < referenced.length; i++) {
+      referenced[i] = servers.get((int) row.get());
+    }
+    return List.of(referenced);
+  }
+
+  private static void expect(JsonToken wanted, @Nullable JsonToken found) {
+    if (found != wanted) {
+      throw new IllegalArgumentException("expected " + wanted + ", found " + found);
+    }
   }
 }

@@ -1,14 +1,18 @@
 package io.sandrift.volume.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.FixedProperties;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,13 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PackedMapTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 300})
-  void theLargestMapUnpacksAsItWas(int serverCount) {
+  void theLargestMapIsStoredAndPackedWithoutLoss(int serverCount) {
     Random random = new Random(serverCount);
     List<PartitionEntry> entries = new ArrayList<>();
     while (entries.size() < FixedProperties.MAX_PARTITIONS) {
       List<ServerId> replicas =
           random
-              .ints(3, 0, serverCount)
+              .ints(6, 0, serverCount)
               .distinct()
               .mapToObj(number -> new ServerId("s" + number))
               .toList();
@@ -34,7 +38,9 @@ class PackedMapTest {
     }
     PartitionMap map = new PartitionMap(VolumeId.random(), 7, entries);
 
-    PackedMap packed = PackedMap.of(map);
+    PackedMap packed =
+        PackedMap.of(
+            PartitionMapJson.decode(PartitionMapJson.encode(StoredMap.beneathName(map)), 7).map());
 
     assertThat(packed.unpack()).isEqualTo(map);
     assertThat(packed.servers())
@@ -43,5 +49,19 @@ class PackedMapTest {
             server ->
                 packed.replicasAt(server)
                     == entries.stream().filter(entry -> entry.replicas().contains(server)).count());
+  }
+
+  @Test
+  void aStoredMapThatIsCutOffAnywhereIsRefused() {
+    PartitionEntry entry = PartitionEntry.first(List.of(new ServerId("a"), new ServerId("b")));
+    byte[] whole =
+        PartitionMapJson.encode(
+            StoredMap.beneathName(new PartitionMap(VolumeId.random(), 0, List.of(entry, entry))));
+
+    for (int length = 0; length < whole.length; length++) {
+      byte[] cut = Arrays.copyOf(whole, length);
+      assertThatThrownBy(() -> PartitionMapJson.decode(cut, 0))
+          .isInstanceOf(CatalogException.class);
+    }
   }
 }
