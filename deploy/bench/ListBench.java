@@ -1,11 +1,15 @@
+import com.sun.management.ThreadMXBean;
 import com.sun.tools.attach.VirtualMachine;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,8 +93,9 @@ public final class ListBench {
         send(path, "");
       }
     }
-    System.out.println("| Request | Median | Fastest | ZooKeeper requests | Answer |");
-    System.out.println("|---|---|---|---|---|");
+    System.out.println(
+        "| Request | Median | Fastest | Processor time | ZooKeeper requests | Answer |");
+    System.out.println("|---|---|---|---|---|---|");
     for (String path : PATHS) {
       row("GET " + path, () -> send(path, ""));
     }
@@ -103,21 +108,33 @@ public final class ListBench {
     long[] nanos = new long[ROUNDS];
     long[] requests = new long[ROUNDS];
     int bytes = 0;
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(server, ThreadMXBean.class);
+    // The asked server's own threads, without those that answer JMX.
+    long[] own =
+        Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
+            .filter(thread -> thread != null && !thread.getThreadName().matches("(RMI|JMX).*"))
+            .mapToLong(ThreadInfo::getThreadId)
+            .toArray();
+    long[] used = new long[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
+      used[round] -= Arrays.stream(threads.getThreadCpuTime(own)).sum();
       long before = requests();
       long began = System.nanoTime();
       bytes = request.call();
       nanos[round] = System.nanoTime() - began;
       requests[round] = requests() - before;
+      used[round] += Arrays.stream(threads.getThreadCpuTime(own)).sum();
     }
     Arrays.sort(nanos);
+    Arrays.sort(used);
     Arrays.sort(requests);
     System.out.printf(
         Locale.ROOT,
-        "| `%s` | %.0f ms | %.0f ms | %d | %.1f KB |%n",
+        "| `%s` | %.0f ms | %.0f ms | %.0f ms | %d | %.1f KB |%n",
         title,
         nanos[ROUNDS / 2] / 1e6,
         nanos[0] / 1e6,
+        used[ROUNDS / 2] / 1e6,
         requests[ROUNDS / 2],
         bytes / 1e3);
   }
