@@ -139,7 +139,7 @@ class SettingsReaderTest {
     assertThat(problems(reader))
         .containsExactly(
             "limits.sessions = '65536' (option --limits-sessions) is not accepted; expected 1 to"
-                + " 65535 [sessions], such as 512");
+                + " 65535 [sessions], such as 16384");
   }
 
   @ParameterizedTest
