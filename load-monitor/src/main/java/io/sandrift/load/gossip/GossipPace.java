@@ -45,7 +45,7 @@ public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
 
   /** After how long a silence a server is suspect. */
   public Duration patience() {
-    Duration missed = heartbeat.multipliedBy(MISSED);
+    Duration missed = Duration.ofMillis(heartbeat.toMillis() * MISSED);
     return missed.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : missed;
   }
 }

@@ -175,7 +175,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
       boolean isAlone = members.equals(Set.of(self));
       if (rule.isDue(
           sample, formula.of(sample), isAlone ? pace().unheard() : pace(), clock.instant())) {
-        gossip.say(sample);
+        gossip.say(isAlone ? sample.totals() : sample);
       }
       trend.add(tracker.get());
       listeners.forEach(listener -> listener.accept(sample));

@@ -1,5 +1,7 @@
 package io.sandrift.server.isolation;
 
+import io.sandrift.load.idle.Rounds;
+import java.util.function.BooleanSupplier;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosted.HostedVolume;
@@ -37,7 +39,7 @@ public final class IsolationWatch implements AutoCloseable {
   private final TargetServer targets;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("isolation", true));
-  private volatile Verdict verdict = Verdict.SERVES;
+  private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round); private volatile BooleanSupplier isAlone = () -> false; private volatile boolean isStarted; private volatile Verdict verdict = Verdict.SERVES;
 
   /** They are listed until their I/O has ended. */
   private Set<Session> dropped = Set.of();
@@ -61,9 +63,12 @@ public final class IsolationWatch implements AutoCloseable {
 
   public void start() {
     probes.answer();
-    // Not at a fixed rate, which would make up for the rounds of a pause.
-    thread.scheduleWithFixedDelay(this::look, 0, Isolation.ROUND.toMillis(), TimeUnit.MILLISECONDS);
-  }
+    isStarted = true; wake(); }
+
+/** @param isAlone whether no other server runs or has a partition; {@link #wake} follows each change */
+public void sleepWhile(BooleanSupplier isAlone) { this.isAlone = isAlone; }
+
+public void wake() { if (isStarted) { rounds.wake(); } }
 
   public boolean standsAside() {
     return verdict != Verdict.SERVES;
@@ -88,8 +93,7 @@ public final class IsolationWatch implements AutoCloseable {
     return cause + ": replicated volumes aren't served here; check the network at peer.address";
   }
 
-  private void look() {
-    try {
+  private boolean round() {
       Set<ServerId> registered = servers.get();
       boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
       rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER);
@@ -97,9 +101,7 @@ public final class IsolationWatch implements AutoCloseable {
       if (standsAside()) {
         turnAway();
       }
-    } catch (RuntimeException e) {
-      LOG.error("Whether this server is cut off can't be told", e);
-    }
+    return needsOthers || !isAlone.getAsBoolean();
   }
 
   private Stream<PartitionEntry> partitions() {

@@ -1,5 +1,7 @@
 package io.sandrift.server.mending;
 
+import io.sandrift.load.idle.Rounds;
+import java.time.Duration;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosted.HostedVolumes;
@@ -35,7 +37,7 @@ public final class Mender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Mender.class);
 
   private static final int MOST_LOSSES = 100;
-  private static final long LOOK_MILLIS = 500;
+  private static final Duration LOOK = Duration.ofMillis(500);
   private static final long PATIENCE_SECONDS = 30;
   private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -70,7 +72,7 @@ public final class Mender implements AutoCloseable {
   }
 
   public void start() {
-    var unused = thread.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    Rounds looks = new Rounds(thread, LOOK, () -> { look(); return damage.blocks() > 0 || !last.equals(Round.NONE); }); damage.watch(looks::wake); looks.wake();
   }
 
   public DamageReport report() {

@@ -1,5 +1,7 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.membership.ServerId;
+import java.util.Set;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.isolation.IsolationWatch;
@@ -93,7 +95,7 @@ record Balance(
                 ground.zookeeper(),
                 volumes.online(),
                 cluster.portals().server()));
-    return new Balance(repartitioner, reconciler, distribution, isolation, view);
+    Set<ServerId> self = Set.of(ground.self()); isolation.sleepWhile(() -> cluster.membership().members().size() <= 1 && self.containsAll(volumes.mirror().holders())); cluster.onMembersChanged(isolation::wake); volumes.mirror().watchMaps(map -> isolation.wake()); return new Balance(repartitioner, reconciler, distribution, isolation, view);
   }
 
   /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */

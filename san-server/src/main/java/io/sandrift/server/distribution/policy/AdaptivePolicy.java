@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution.policy;
 
+import java.math.BigDecimal;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -116,14 +117,9 @@ final class AdaptivePolicy implements BalancingPolicy {
     numbers.put("predicted." + best.server(), predicted);
     numbers.put("locality." + best.server(), share);
     ledger.add(best.server(), arriving(best, request), now);
-    String reason =
-        String.format(
-            Locale.ROOT,
-            "%s is the best of %d: predicted pressure %.2f, %.0f%% of the blocks",
-            best.server(),
-            looked.size(),
-            predicted,
-            100 * share);
+    // Without String.format, which would cost more than the decision.
+String reason =
+        best.server() + " is the best of " + looked.size() + ": predicted pressure " + BigDecimal.valueOf(Math.round(100 * predicted), 2) + ", " + Math.round(100 * share) + "% of the blocks";
     return Optional.of(new Allocation(best.server(), reason, numbers));
   }
 
