@@ -56,6 +56,8 @@ def main(work, seconds, servers):
         worst = max(worst, percent)
         print(f"\n| Threads of {name} | % of a core | Wake-ups/s |\n|---|---|---|")
         print(f"| all | {percent:.3f} | {sum(wakeups.values()) / seconds:.1f} |")
+        own = [thread for thread in nanos if "Compiler" not in thread]
+        print(f"| all but Java's compilers | {sum(map(nanos.get, own)) / seconds / 1e7:.3f} | {sum(wakeups[each] for each in own) / seconds:.1f} |")
         for thread, used in nanos.most_common():
             print(f"| {thread} | {used / seconds / 1e7:.3f} | {wakeups[thread] / seconds:.1f} |")
         print(f"\nIts log grows by {logged / hours:.0f} bytes an hour.")

@@ -126,7 +126,11 @@ public final class TextPairs implements Iterable<TextPair> {
 
   private static String utf8(ByteBuf text, int start, int end) throws MalformedTextException {
     byte[] bytes = new byte[end - start];
-    text.getBytes(start, bytes); String lenient = new String(bytes, StandardCharsets.UTF_8); if (lenient.indexOf('\ufffd') < 0) { return lenient; }
+    text.getBytes(start, bytes);
+    String lenient = new String(bytes, StandardCharsets.UTF_8);
+    if (lenient.indexOf('\ufffd') < 0) {
+      return lenient;
+    }
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {

@@ -1,8 +1,7 @@
 package io.sandrift.server.isolation;
 
-import io.sandrift.load.idle.Rounds;
-import java.util.function.BooleanSupplier;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosting.OnlineVolumes;
@@ -18,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +38,10 @@ public final class IsolationWatch implements AutoCloseable {
   private final TargetServer targets;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("isolation", true));
-  private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round); private volatile BooleanSupplier isAlone = () -> false; private volatile boolean isStarted; private volatile Verdict verdict = Verdict.SERVES;
+  private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round);
+  private volatile BooleanSupplier isAlone = () -> false;
+  private volatile boolean isStarted;
+  private volatile Verdict verdict = Verdict.SERVES;
 
   /** They are listed until their I/O has ended. */
   private Set<Session> dropped = Set.of();
@@ -63,12 +65,23 @@ public final class IsolationWatch implements AutoCloseable {
 
   public void start() {
     probes.answer();
-    isStarted = true; wake(); }
+    isStarted = true;
+    wake();
+  }
 
-/** @param isAlone whether no other server runs or has a partition; {@link #wake} follows each change */
-public void sleepWhile(BooleanSupplier isAlone) { this.isAlone = isAlone; }
+  /**
+   * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
+   *     change
+   */
+  public void sleepWhile(BooleanSupplier isAlone) {
+    this.isAlone = isAlone;
+  }
 
-public void wake() { if (isStarted) { rounds.wake(); } }
+  public void wake() {
+    if (isStarted) {
+      rounds.wake();
+    }
+  }
 
   public boolean standsAside() {
     return verdict != Verdict.SERVES;
@@ -94,13 +107,13 @@ public void wake() { if (isStarted) { rounds.wake(); } }
   }
 
   private boolean round() {
-      Set<ServerId> registered = servers.get();
-      boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
-      rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER);
-      transition(rule.judge(partitions(), registered));
-      if (standsAside()) {
-        turnAway();
-      }
+    Set<ServerId> registered = servers.get();
+    boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
+    rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER);
+    transition(rule.judge(partitions(), registered));
+    if (standsAside()) {
+      turnAway();
+    }
     return needsOthers || !isAlone.getAsBoolean();
   }
 

@@ -297,7 +297,10 @@ public final class ServerSampler implements Sampler {
   /** Each owner's share of the window's requests; the earlier ones when there were none. */
   private static Map<ServerId, Double> locality(
       MeasuredSession now, MeasuredSession before, Map<ServerId, Double> earlier) {
-    if (now.operations() == before.operations() && now.underWay() == 0) { return earlier; } Map<ServerId, Long> grown = new HashMap<>();
+    if (now.operations() == before.operations() && now.underWay() == 0) {
+      return earlier;
+    }
+    Map<ServerId, Long> grown = new HashMap<>();
     now.operationsByOwner()
         .forEach(
             (owner, count) ->

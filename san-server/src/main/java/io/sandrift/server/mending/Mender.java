@@ -1,8 +1,7 @@
 package io.sandrift.server.mending;
 
-import io.sandrift.load.idle.Rounds;
-import java.time.Duration;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.hosted.HostedVolumes;
 import io.sandrift.server.replication.Replication;
@@ -16,6 +15,7 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.View;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,16 @@ public final class Mender implements AutoCloseable {
   }
 
   public void start() {
-    Rounds looks = new Rounds(thread, LOOK, () -> { look(); return damage.blocks() > 0 || !last.equals(Round.NONE); }); damage.watch(looks::wake); looks.wake();
+    Rounds looks =
+        new Rounds(
+            thread,
+            LOOK,
+            () -> {
+              look();
+              return damage.blocks() > 0 || !last.equals(Round.NONE);
+            });
+    damage.watch(looks::wake);
+    looks.wake();
   }
 
   public DamageReport report() {

@@ -1,7 +1,6 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
-import java.util.Set;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.isolation.IsolationWatch;
@@ -15,6 +14,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.repartition.PlanRecords;
 import java.time.Clock;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -95,7 +95,14 @@ record Balance(
                 ground.zookeeper(),
                 volumes.online(),
                 cluster.portals().server()));
-    Set<ServerId> self = Set.of(ground.self()); isolation.sleepWhile(() -> cluster.membership().members().size() <= 1 && self.containsAll(volumes.mirror().holders())); cluster.onMembersChanged(isolation::wake); volumes.mirror().watchMaps(map -> isolation.wake()); return new Balance(repartitioner, reconciler, distribution, isolation, view);
+    Set<ServerId> self = Set.of(ground.self());
+    isolation.sleepWhile(
+        () ->
+            cluster.membership().members().size() <= 1
+                && self.containsAll(volumes.mirror().holders()));
+    cluster.onMembersChanged(isolation::wake);
+    volumes.mirror().watchMaps(map -> isolation.wake());
+    return new Balance(repartitioner, reconciler, distribution, isolation, view);
   }
 
   /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */

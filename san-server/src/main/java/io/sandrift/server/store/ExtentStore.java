@@ -67,7 +67,8 @@ public final class ExtentStore implements AutoCloseable {
   private final FailureRun failures = new FailureRun();
   private final DiskSpace space;
   private final StoreLayers layers;
-  private final CheckedFiles checkedFiles; private final StoreDamage damage = new StoreDamage(this);
+  private final CheckedFiles checkedFiles;
+  private final StoreDamage damage = new StoreDamage(this);
   private final MarkClearer clearer;
   private final Scrubber scrubber;
   private final AtomicLong allocatedBytes = new AtomicLong();
@@ -110,7 +111,15 @@ public final class ExtentStore implements AutoCloseable {
     this.space = new DiskSpace(layer, directory, options.reserveBytes(), System.nanoTime());
     this.clearer = new MarkClearer(this::families, syncer, this::tendVolumes);
     this.checkedFiles =
-        new CheckedFiles(layer, hasLostPower, index::areSumsKept, space::hadRoom, () -> { clearer.wakeNow(); damage.mayHaveGrown(); });
+        new CheckedFiles(
+            layer,
+            hasLostPower,
+            index::areSumsKept,
+            space::hadRoom,
+            () -> {
+              clearer.wakeNow();
+              damage.mayHaveGrown();
+            });
     this.scrubber =
         new Scrubber(this::families, layer, directory.resolve("scrub"), InstantSource.system());
     AtomicInteger count = new AtomicInteger();

@@ -14,16 +14,21 @@ import org.rocksdb.RocksDBException;
 /** What reads and scrubs have found damaged in a store, and whose it is. Safe for all threads. */
 public final class StoreDamage {
 
-  private final ExtentStore store; private volatile Runnable listener = () -> {};
+  private final ExtentStore store;
+  private volatile Runnable listener = () -> {};
 
   StoreDamage(ExtentStore store) {
     this.store = store;
   }
 
-/** Tells one listener whenever there may be new damage; it must not block. */
-public void watch(Runnable onDamage) { listener = onDamage; }
+  /** Tells one listener whenever there may be new damage; it must not block. */
+  public void watch(Runnable onDamage) {
+    listener = onDamage;
+  }
 
-void mayHaveGrown() { listener.run(); }
+  void mayHaveGrown() {
+    listener.run();
+  }
 
   /** How many blocks were found damaged since the start. */
   public long foundBlocks() {

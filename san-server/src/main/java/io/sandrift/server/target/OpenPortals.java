@@ -63,7 +63,10 @@ final class OpenPortals {
   }
 
   private @Nullable Portal group(InetSocketAddress local) {
-    if (groups.isEmpty()) { return null; } return groups.entrySet().stream()
+    if (groups.isEmpty()) {
+      return null;
+    }
+    return groups.entrySet().stream()
         .filter(
             group -> group.getKey().equals(local) || isWildcard(group.getKey(), local.getPort()))
         .map(Map.Entry::getValue)

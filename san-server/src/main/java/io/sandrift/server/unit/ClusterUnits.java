@@ -79,6 +79,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   // Confined to the thread.
   private boolean isAsking;
+  private boolean maySkipRenewal;
   private Map<ServerId, Long> lastMembers = Map.of();
 
   /**
@@ -134,7 +135,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     peers.serve(UnitMessage.FENCE_TOPIC, this::handle);
     peers.serve(UnitMessage.TOPIC, this::handle);
     thread.scheduleWithFixedDelay(
-        repeatable(this::renew), 0, renewal.toMillis(), TimeUnit.MILLISECONDS);
+        repeatable(this::renewIfDue), 0, renewal.toMillis(), TimeUnit.MILLISECONDS);
     thread.scheduleWithFixedDelay(
         repeatable(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -163,7 +164,11 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   /** A server has become a member, or is one no longer. Any thread. */
   public void membersChanged() {
-    run(this::listMembers);
+    run(
+        () -> {
+          maySkipRenewal = false;
+          listMembers();
+        });
   }
 
   /** A volume's unit, until it is closed. Its state becomes known a moment later. */
@@ -303,6 +308,18 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   // ---- On the thread.
+
+  /** Half as often while no unit grants anything: no read or write depends on the lease then. */
+  private void renewIfDue() {
+    boolean skips =
+        maySkipRenewal
+            && lease.current() != 0
+            && units.values().stream().noneMatch(each -> each.unit().latest().grants());
+    maySkipRenewal = !skips;
+    if (!skips) {
+      renew();
+    }
+  }
 
   /** Asks ZooKeeper whether the membership stands, one question at a time. */
   private void renew() {

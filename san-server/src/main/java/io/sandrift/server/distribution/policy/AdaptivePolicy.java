@@ -1,6 +1,5 @@
 package io.sandrift.server.distribution.policy;
 
-import java.math.BigDecimal;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -8,6 +7,7 @@ import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.distribution.policy.ServerTrack.Temperature;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -118,8 +118,15 @@ final class AdaptivePolicy implements BalancingPolicy {
     numbers.put("locality." + best.server(), share);
     ledger.add(best.server(), arriving(best, request), now);
     // Without String.format, which would cost more than the decision.
-String reason =
-        best.server() + " is the best of " + looked.size() + ": predicted pressure " + BigDecimal.valueOf(Math.round(100 * predicted), 2) + ", " + Math.round(100 * share) + "% of the blocks";
+    String reason =
+        best.server()
+            + " is the best of "
+            + looked.size()
+            + ": predicted pressure "
+            + BigDecimal.valueOf(Math.round(100 * predicted), 2)
+            + ", "
+            + Math.round(100 * share)
+            + "% of the blocks";
     return Optional.of(new Allocation(best.server(), reason, numbers));
   }
 

@@ -311,7 +311,8 @@ public final class CheckedFile implements ExtentFile {
     for (int i = 0; i < after.length; i++) {
       if (Sum.isDamaged(before[i]) || Sum.isDamaged(after[i])) {
         meanwhile[i] = Sum.isDamaged(before[i]) ? before[i] : after[i];
-        damage.set(first + i, true); marks.askForUpkeep();
+        damage.set(first + i, true);
+        marks.askForUpkeep();
       }
     }
     marks.noteDamaged(damage);
@@ -323,7 +324,9 @@ public final class CheckedFile implements ExtentFile {
   private void noteChanged(int first, long[] after) {
     if (damage.isAnyIn(first, after.length)) {
       for (int i = 0; i < after.length; i++) {
-        if (damage.set(first + i, Sum.isDamaged(after[i]))) { marks.askForUpkeep(); }
+        if (damage.set(first + i, Sum.isDamaged(after[i]))) {
+          marks.askForUpkeep();
+        }
       }
     }
   }
