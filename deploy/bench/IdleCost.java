@@ -1,11 +1,14 @@
 import com.sun.tools.attach.VirtualMachine;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnectorFactory;
@@ -17,7 +20,17 @@ import javax.management.remote.JMXServiceURL;
  */
 public final class IdleCost {
 
-  private record Sample(long nanos, long processorNanos, long requests) {}
+  private record Sample(long nanos, Map<Long, Long> threadNanos, long requests) {
+
+    /** Leaves out the threads that have ended meanwhile. */
+    long processorNanosSince(Sample earlier) {
+      return threadNanos.entrySet().stream()
+          .mapToLong(
+              now ->
+                  Math.max(0, now.getValue() - earlier.threadNanos.getOrDefault(now.getKey(), 0L)))
+          .sum();
+    }
+  }
 
   public static void main(String[] arguments) throws Exception {
     List<MBeanServerConnection> servers = new ArrayList<>();
@@ -37,7 +50,7 @@ public final class IdleCost {
           Locale.ROOT,
           "%d %.2f %.1f%n",
           memory.getHeapMemoryUsage().getUsed(),
-          100 * (last.get(i).processorNanos - first.get(i).processorNanos) / nanos,
+          100 * last.get(i).processorNanosSince(first.get(i)) / nanos,
           1e9 * (last.get(i).requests - first.get(i).requests) / nanos);
     }
   }
@@ -50,17 +63,17 @@ public final class IdleCost {
           server.queryNames(new ObjectName("org.apache.ZooKeeperService:name0=*"), null)) {
         requests += (Long) server.getAttribute(zookeeper, "PacketsReceived");
       }
-      samples.add(new Sample(System.nanoTime(), processorNanos(server), requests));
+      samples.add(new Sample(System.nanoTime(), threadNanos(server), requests));
     }
     return samples;
   }
 
   /** Of the server's own threads: not the compiler's, nor those that answer this program. */
-  private static long processorNanos(MBeanServerConnection server) throws Exception {
+  private static Map<Long, Long> threadNanos(MBeanServerConnection server) throws Exception {
     ThreadMXBean threads = ManagementFactory.getPlatformMXBean(server, ThreadMXBean.class);
     return Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
         .filter(thread -> thread != null && !thread.getThreadName().matches("(RMI|JMX) .*"))
-        .mapToLong(thread -> threads.getThreadCpuTime(thread.getThreadId()))
-        .sum();
+        .map(ThreadInfo::getThreadId)
+        .collect(Collectors.toMap(id -> id, threads::getThreadCpuTime));
   }
 }

@@ -31,6 +31,7 @@ public final class SeedVolumes {
   private static final int PARTITIONS = 64;
   private static final int UNIT_BYTES = 1 << 20;
   private static final int OPERATIONS_AT_ONCE = 900;
+  private static final int RECORDS_AT_ONCE = 8000;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final int replicas;
@@ -130,6 +131,7 @@ public final class SeedVolumes {
             new Ledger.Store(storeId, store.volumes(), store::isHealthy));
     ReplicaRecord inSync = new ReplicaRecord(1, 1, false);
     Semaphore saved = new Semaphore(0);
+    List<VolumeId> unpacked = new ArrayList<>();
     int records = 0;
     for (VolumeId id : added) {
       store.replica(id, UNIT_BYTES);
@@ -139,6 +141,13 @@ public final class SeedVolumes {
           records++;
         }
       }
+      if (records >= RECORDS_AT_ONCE) {
+        saved.acquire(records);
+        records = 0;
+        unpacked.forEach(ledger::pack);
+        unpacked.clear();
+      }
+      unpacked.add(id);
     }
     saved.acquire(records);
     store.close();

@@ -72,20 +72,20 @@ public final class Sandrift implements Runnable {
     if (System.getProperty("logback.configurationFile") == null) {
       System.setProperty("logback.configurationFile", "sandrift-logging.xml");
     }
-    int exitCode = commandLine(System.getenv()).execute(arguments);
-    System.exit(exitCode);
+    // Building all commands would delay a server's start by most of a second.
+    boolean isServer = arguments.length > 0 && arguments[0].equals("server");
+    CommandLine line =
+        isServer
+            ? configured(new CommandLine(new Sandrift()).addSubcommand(server(System.getenv())))
+            : commandLine(System.getenv());
+    System.exit(line.execute(arguments));
   }
 
   /** The whole command line. */
   public static CommandLine commandLine(Map<String, String> environment) {
     CommandLine line = new CommandLine(new Sandrift());
     line.addSubcommand(DemoCommand.commandLine(version()));
-    line.addSubcommand(
-        ServerCommand.commandLine(version(), environment)
-            .addSubcommand(new ServerListCommand())
-            .addSubcommand(new ServerDrainCommand())
-            .addSubcommand(new ServerUndrainCommand())
-            .addSubcommand(new ServerRemoveCommand()));
+    line.addSubcommand(server(environment));
     line.addSubcommand(new ClusterCommand());
     line.addSubcommand(new StoreCommand());
     line.addSubcommand(new SessionCommand());
@@ -107,6 +107,18 @@ public final class Sandrift implements Runnable {
     line.addSubcommand(new SimulateCommand());
     line.addSubcommand(new CompletionCommand());
     line.addSubcommand(new HelpCommand());
+    return configured(line);
+  }
+
+  private static CommandLine server(Map<String, String> environment) {
+    return ServerCommand.commandLine(version(), environment)
+        .addSubcommand(new ServerListCommand())
+        .addSubcommand(new ServerDrainCommand())
+        .addSubcommand(new ServerUndrainCommand())
+        .addSubcommand(new ServerRemoveCommand());
+  }
+
+  private static CommandLine configured(CommandLine line) {
     line.setExecutionExceptionHandler(CommandFailure.handler());
     line.setParameterExceptionHandler(CommandFailure.usageHandler());
     line.setUsageHelpAutoWidth(true);

@@ -248,6 +248,7 @@ public record Ensemble(
         paths.add(left.pop());
       }
       List<String> others = new ArrayList<>();
+      List<String> parents = new ArrayList<>();
       for (CuratorEvent found : ask(paths, callback -> client.getACL().inBackground(callback))) {
         if (!found.getACLList().equals(wanted)) {
           others.add(found.getPath());
@@ -255,8 +256,12 @@ public record Ensemble(
         // A child that is made from now on has its access list already.
         int children = found.getStat().getNumChildren();
         if (children > 0 && children <= mostChildren) {
-          children(client, found.getPath()).forEach(left::push);
+          parents.add(found.getPath());
         }
+      }
+      for (CuratorEvent list :
+          ask(parents, callback -> client.getChildren().inBackground(callback))) {
+        list.getChildren().forEach(child -> left.push(list.getPath() + "/" + child));
       }
       changed +=
           ask(others, callback -> client.setACL().withACL(wanted).inBackground(callback)).size();
@@ -266,14 +271,6 @@ public record Ensemble(
           "{} znodes are for {} from now on", changed, isOpen ? "everybody" : identity + " alone");
     }
     return changed;
-  }
-
-  private static List<String> children(CuratorFramework client, String path) throws Exception {
-    try {
-      return client.getChildren().forPath(path).stream().map(child -> path + "/" + child).toList();
-    } catch (KeeperException.NoNodeException e) {
-      return List.of();
-    }
   }
 
   /**

@@ -103,6 +103,7 @@ public final class RecoveryResource implements AdminResource {
   }
 
   private Recovery plan(Volume volume, ServerId from) {
+    redundancies.open(volume);
     PartitionMap map = VolumeMapResource.find(volume, maps);
     Redundancies.Survey survey = redundancies.survey(List.of(volume));
     if (!survey.answering().contains(from)) {

@@ -150,6 +150,11 @@ public final class Redundancies {
     }
   }
 
+  /** Opens a volume at its servers, if they can: closed copies don't say how old they are. */
+  void open(Volume volume) {
+    volumes.open(volume.lineage()).exceptionally(failure -> null).join();
+  }
+
   /** Returns when the volume is so, or the time is over. */
   void await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();

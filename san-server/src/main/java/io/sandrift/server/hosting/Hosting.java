@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -138,7 +138,12 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   /** Opens a lineage at this server if it is closed, and keeps it open for so long. */
-  public CompletableFuture<HostedVolume> open(VolumeId id, Duration time) {
+  public CompletableFuture<ClosableVolume> open(VolumeId id, Duration time) {
+    if (online.hasFailedToOpen(id)) {
+      // The follower tries again at its own pace.
+      return CompletableFuture.failedFuture(
+          new CatalogException("the volume can't be opened; the server's log says why"));
+    }
     return online
         .lineage(id)
         .map(CompletableFuture::completedFuture)

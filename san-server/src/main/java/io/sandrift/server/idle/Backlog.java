@@ -33,7 +33,8 @@ final class Backlog {
   }
 
   /**
-   * Looks at the volumes that have changed, or at all if the servers, the plans or the disk have.
+   * Looks at the volumes that have changed or are being worked on, or at all if the servers, the
+   * plans or the disk have.
    */
   void follow(Set<VolumeId> changed, Outlook current, boolean isDiskFailed) {
     Set<VolumeId> concerned = new LinkedHashSet<>();
@@ -44,13 +45,17 @@ final class Backlog {
       concerned.addAll(volumes.known().ids());
     }
     concerned.addAll(changed);
+    volumes.allHosted().stream()
+        .map(open -> open.volume().id())
+        .filter(due::contains)
+        .forEach(concerned::add);
     concerned.forEach(id -> review(id, changed.contains(id)));
   }
 
   /** Looks at a volume again. */
   boolean needsWork(VolumeId id) {
     review(id, true);
-    return due.contains(id);
+    return due.contains(id) || volumes.known().find(id).filter(copies::hasLeftovers).isPresent();
   }
 
   /**
@@ -71,8 +76,10 @@ final class Backlog {
 
   private void review(VolumeId id, boolean mayHaveLeftovers) {
     KnownVolume volume = volumes.known().find(id).orElse(null);
-    if (mayHaveLeftovers) {
-      keep(withLeftovers, id, volume != null && copies.hasLeftovers(volume));
+    boolean isOpen = volumes.hosted(id).isPresent();
+    if (mayHaveLeftovers || isOpen) {
+      // The reconciler sweeps open volumes by itself.
+      keep(withLeftovers, id, !isOpen && volume != null && copies.hasLeftovers(volume));
     }
     if (volume == null) {
       due.remove(id);
@@ -82,8 +89,7 @@ final class Backlog {
     PackedMap map = volume.map();
     boolean isHolder = map.replicasAt(self) > 0;
     LocalCopies.Finding found =
-        copies.examine(
-            map, volumes.hosted(id).isPresent(), outlook.servers()::isPresent, hasDiskFailed);
+        copies.examine(map, isOpen, outlook.servers()::isPresent, hasDiskFailed);
     volumes.setUsable(id, found.isUsable());
     keep(
         due,

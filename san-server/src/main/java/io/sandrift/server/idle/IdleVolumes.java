@@ -125,8 +125,7 @@ public final class IdleVolumes implements AutoCloseable {
         OPEN,
         Open.class,
         (from, open) ->
-            hosting
-                .open(new VolumeId(open.lineage()), Duration.ofMillis(open.millis()))
+            openHere(new VolumeId(open.lineage()), Duration.ofMillis(open.millis()))
                 .thenApply(opened -> true));
     volumes.openBy(id -> openEverywhere(id, closeAfter));
     volumes
@@ -213,7 +212,7 @@ public final class IdleVolumes implements AutoCloseable {
 
   private CompletableFuture<HostedVolume> openEverywhere(VolumeId id, Duration time) {
     if (hosting.keepsAllOpen() && volumes.hosted(id).isPresent()) {
-      return hosting.open(id, time);
+      return hosting.open(id, time).thenApply(HostedVolume.class::cast);
     }
     Set<ServerId> others = new HashSet<>(volumes.mapOf(id).map(this::holders).orElse(Set.of()));
     others.remove(self);
@@ -228,10 +227,16 @@ public final class IdleVolumes implements AutoCloseable {
                         Boolean.class,
                         ANSWER_LIMIT))
             .toArray(CompletableFuture<?>[]::new);
-    return hosting
-        .open(id, time)
+    return openHere(id, time)
         .thenCombine(
             CompletableFuture.allOf(asked).exceptionally(silent -> null), (opened, told) -> opened);
+  }
+
+  /** Completes when its replicas are there, and tell their standings. */
+  private CompletableFuture<HostedVolume> openHere(VolumeId id, Duration time) {
+    return hosting
+        .open(id, time)
+        .thenCompose(opened -> opened.replicas().tellStandings().thenApply(told -> opened));
   }
 
   private void closeUnused() {

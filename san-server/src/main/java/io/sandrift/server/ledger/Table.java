@@ -1,5 +1,6 @@
 package io.sandrift.server.ledger;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -245,8 +246,15 @@ final class Table {
       if (owed.isEmpty()) {
         return;
       }
+      // Neighbouring rows go in one write.
+      ByteArrayOutputStream run = new ByteArrayOutputStream();
       for (Map.Entry<Integer, byte[]> row : owed.entrySet()) {
-        file.write((long) row.getKey() * ROW_BYTES, sealed(row.getKey(), row.getValue()));
+        run.writeBytes(sealed(row.getKey(), row.getValue()));
+        int next = row.getKey() + 1;
+        if (!owed.containsKey(next) || next % ROWS_PER_READ == 0) {
+          file.write((long) next * ROW_BYTES - run.size(), run.toByteArray());
+          run.reset();
+        }
       }
       file.sync();
       owed.clear();

@@ -26,6 +26,8 @@ public final class ServerProcess {
 
   private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
 
+  private static final int MOST_IN_BANNER = 100;
+
   private final NodeSettings settings;
   private final PrintWriter out;
   private final Node node;
@@ -126,9 +128,17 @@ public final class ServerProcess {
   private synchronized void banner(Running started) {
     greeting.banner(started).forEach(out::println);
     running = started;
-    for (Volume volume : started.catalog().list()) {
+    List<Volume> volumes = started.catalog().list();
+    for (Volume volume : volumes.subList(0, Math.min(MOST_IN_BANNER, volumes.size()))) {
       inBanner.add(volume.id());
       print(started, volume);
+    }
+    if (volumes.size() > MOST_IN_BANNER) {
+      out.println(
+          "  and "
+              + (volumes.size() - MOST_IN_BANNER)
+              + " more; 'sandrift volume list' shows them");
+      out.flush();
     }
   }
 

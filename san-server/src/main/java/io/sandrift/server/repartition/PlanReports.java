@@ -1,5 +1,6 @@
 package io.sandrift.server.repartition;
 
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.PlanRecord;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +40,8 @@ final class PlanReports implements AutoCloseable {
   /** Plans that this server has reported on. Touched by the thread only. */
   private final Set<Long> reported = new HashSet<>();
 
+  private final Rounds rounds = new Rounds(thread, INTERVAL, this::report);
+
   /**
    * @param progress how far this server is with a plan; empty if it has no part in it
    */
@@ -50,9 +52,9 @@ final class PlanReports implements AutoCloseable {
     this.progress = progress;
   }
 
-  void start() {
-    thread.scheduleWithFixedDelay(
-        this::report, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  /** Reports until no plan is left. */
+  void wake() {
+    rounds.wake();
   }
 
   @Override
@@ -60,7 +62,7 @@ final class PlanReports implements AutoCloseable {
     thread.shutdown();
   }
 
-  private void report() {
+  private boolean report() {
     try {
       Set<Long> active = new HashSet<>();
       for (PlanRecord plan : records.cached()) {
@@ -80,5 +82,6 @@ final class PlanReports implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.debug("no report could be made", e);
     }
+    return !reported.isEmpty() || !records.cached().isEmpty();
   }
 }

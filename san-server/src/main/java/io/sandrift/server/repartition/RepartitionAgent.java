@@ -112,7 +112,7 @@ public final class RepartitionAgent implements AutoCloseable {
 
     records.watch(this::heard);
     thread.start();
-    reports.start();
+    reports.wake();
   }
 
   @Override
@@ -144,6 +144,7 @@ public final class RepartitionAgent implements AutoCloseable {
   /** A plan, or a report on one, has changed. The thread may be waiting for ZooKeeper. */
   private void heard() {
     replicaMoves.follow(records.cached());
+    reports.wake();
     call();
   }
 

@@ -260,6 +260,11 @@ public final class ReplicatedVolume {
     }
   }
 
+  /** Brings the standings up to date, after all that the loop was given before. */
+  public CompletableFuture<Void> tellStandings() {
+    return CompletableFuture.runAsync(this::publishStandings, site.loop()::soon);
+  }
+
   /** Whether all replicas here may be closed. */
   public CompletableFuture<Readiness> readiness() {
     return CompletableFuture.supplyAsync(

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The background pass: frees what no volume and no snapshot shows any more. One round at a time.
  */
-final class Collector implements Runnable {
+final class Collector {
 
   private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
 
@@ -40,8 +40,8 @@ final class Collector implements Runnable {
     changed.add(id);
   }
 
-  @Override
-  public void run() {
+  /** Returns whether another round is needed. */
+  boolean round() {
     Set<VolumeId> ids = new HashSet<>(changed);
     ids.forEach(changed::remove);
     ids.addAll(times.keySet());
@@ -54,6 +54,7 @@ final class Collector implements Runnable {
       }
     }
     times = kept;
+    return !kept.isEmpty();
   }
 
   /** Returns whether the next round has to look again. A closed lineage needs no routine passes. */

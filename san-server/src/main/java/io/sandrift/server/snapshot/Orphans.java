@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Removes points that nobody is taking any more; each would keep its lineage from further
  * snapshots. One round at a time.
  */
-final class Orphans implements Runnable {
+final class Orphans {
 
   private static final Logger LOG = LoggerFactory.getLogger(Orphans.class);
 
@@ -39,8 +39,14 @@ final class Orphans implements Runnable {
     this.isBeingCutHere = isBeingCutHere;
   }
 
-  @Override
-  public void run() {
+  /** Returns whether another round is needed. */
+  boolean round() {
+    look();
+    return volumes.allHosted().stream()
+        .anyMatch(volume -> !volume.owned().lineageGate().lineage().beingTaken().isEmpty());
+  }
+
+  private void look() {
     Set<Point> taking =
         volumes.allHosted().stream()
             .map(volume -> volume.owned().lineageGate().lineage())

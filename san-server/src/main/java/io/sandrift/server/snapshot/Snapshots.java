@@ -1,6 +1,7 @@
 package io.sandrift.server.snapshot;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosted.HostedVolumes;
 import io.sandrift.server.peer.Mesh;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -69,6 +71,9 @@ public final class Snapshots implements AutoCloseable {
 
   private static final Duration ROUND = Duration.ofSeconds(2);
 
+  /** For volumes that were opened, which changes nothing in the catalog. */
+  private static final Duration ROUND_WITHOUT_CHANGE = Duration.ofSeconds(15);
+
   private final VolumeCatalog catalog;
   private final Lineages lineages;
   private final HostedLineages hosted;
@@ -77,9 +82,11 @@ public final class Snapshots implements AutoCloseable {
   private final Surveys surveys;
   private final Orphans orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
-  private final ScheduledExecutorService timer = threads("cuts", 1);
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cuts", true));
   private final ScheduledExecutorService surveying = threads("index-survey", 2);
-  private final ScheduledExecutorService housekeeping = threads("snapshots", 2);
+  private final ScheduledExecutorService housekeeping = threads("snapshots", 1);
+  private final ScheduledExecutorService collecting = threads("snapshots", 1);
   private volatile Consumer<Volume> roomCheck = volume -> {};
   private volatile Consumer<Lineage> guard = lineage -> {};
 
@@ -104,18 +111,25 @@ public final class Snapshots implements AutoCloseable {
   }
 
   private static ScheduledExecutorService threads(String name, int count) {
-    return Executors.newScheduledThreadPool(count, new DefaultThreadFactory(name, true));
+    ScheduledThreadPoolExecutor threads =
+        new ScheduledThreadPoolExecutor(count, new DefaultThreadFactory(name, true));
+    threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return threads;
   }
 
   /** Answers other servers, and frees what was deleted, from now on. */
   public void start() {
     new Holds(hosted, timer).serve(mesh);
     new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
-    Collector collector = new Collector(hosted, guard, () -> !housekeeping.isShutdown());
+    Collector collector = new Collector(hosted, guard, () -> !collecting.isShutdown());
     hosted.volumes().known().watch(collector::changed);
-    for (Runnable round : List.of(orphans, collector)) {
+    for (Rounds rounds :
+        List.of(
+            new Rounds(housekeeping, ROUND, orphans::round),
+            new Rounds(collecting, ROUND, collector::round))) {
+      hosted.volumes().known().watch(id -> rounds.wake());
       housekeeping.scheduleWithFixedDelay(
-          round, ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
+          rounds::wake, 0, ROUND_WITHOUT_CHANGE.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -332,7 +346,7 @@ public final class Snapshots implements AutoCloseable {
   /** Interrupts nothing: that would close the store's files. */
   @Override
   public void close() {
-    List<ExecutorService> all = List.of(timer, surveying, housekeeping);
+    List<ExecutorService> all = List.of(timer, surveying, housekeeping, collecting);
     all.forEach(ExecutorService::shutdown);
     try {
       for (ExecutorService threads : all) {
