@@ -77,9 +77,10 @@ final class StoreStartBench {
     for (int number = 0; number < volumes; number++) {
       store.replica(id(number), UNIT);
     }
-    for (int number = 0; number < volumes; number++) {
+    // Backwards, so that new tables overlap few older ones and RocksDB has little to compact.
+    for (int number = volumes - 1; number >= 0; number--) {
       VolumeSummary volume = store.index().summary().volume(id(number));
-      for (int unit = 0; unit < units; unit += UNITS_AT_ONCE) {
+      for (int unit = units - units % UNITS_AT_ONCE; unit >= 0; unit -= UNITS_AT_ONCE) {
         int first = unit;
         store.index().writer().write(batch -> enter(batch, volume, first));
       }

@@ -7,9 +7,8 @@ import io.sandrift.server.block.IoStatus;
 import java.nio.ByteBuffer;
 
 /**
- * The requests to a volume of which no other one may see a part: all their units are locked alone,
- * and read and written one after the other. Done on the calling thread, which waits for the locks
- * and perhaps for the disk.
+ * Atomic requests: all their units are locked exclusively, then read and written in turn. Runs on
+ * the calling thread, which may wait for the locks and the disk.
  */
 @SuppressWarnings("try") // a held lock is there to be closed
 final class AtomicRequests {

@@ -29,7 +29,7 @@ final class Collector {
 
   private static final int BATCH_PIECES = 2048;
 
-  /** Little, since clients' flushes wait for it too, and a full disk lends it from the reserve. */
+  /** Small, since clients' flushes wait for it and a full disk takes it from the reserve. */
   private static final int BATCH_BYTES = 8 << 20;
 
   /**

@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a second process off a store's directory. The operating system lets go of it when the
- * process ends, however.
+ * Keeps a second process out of a store's directory. The operating system releases the lock when
+ * the process ends.
  */
 final class DirectoryLock implements AutoCloseable {
 
@@ -22,7 +22,9 @@ final class DirectoryLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes the lock, and writes this process's id into the file for whoever comes too late. */
+  /**
+   * Takes the lock, and writes this process's id into the file for another process's error message.
+   */
   static DirectoryLock take(Path file) throws StoreException {
     FileChannel channel = null;
     try {

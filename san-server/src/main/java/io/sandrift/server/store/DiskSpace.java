@@ -12,20 +12,19 @@ import org.slf4j.LoggerFactory;
  * Whether the file system has room beyond the reserve, which is there for the extent index, the
  * ZooKeeper inside and the logs. Safe for all threads; time comes in as {@link System#nanoTime}.
  *
- * <p>Each write asks, so that an answer must cost next to nothing. The file system is looked at by
- * the first who asks after a while, which is shorter than anybody takes to write into the reserve,
- * and a second at most. The others go by what was found last.
+ * <p>Every write asks, so the answer is cached: for a second at most, and never long enough for
+ * writes to reach the reserve.
  */
 final class DiskSpace {
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
-  /** Nobody fills a disk faster, nor copies memory at this pace; in bytes a nanosecond. */
+  /** Upper bound of the write rate, in bytes a nanosecond. */
   private static final int FASTEST = 8;
 
   private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Near the reserve, and within it, where somebody may make room at any time. */
+  /** Minimum time between checks, used near and within the reserve. */
   private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final FileLayer layer;

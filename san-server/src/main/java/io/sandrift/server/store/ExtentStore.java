@@ -188,7 +188,7 @@ public final class ExtentStore implements AutoCloseable {
     return Set.copyOf(volumes.keySet());
   }
 
-  /** Frees all that a volume has here, durably. What is not known is deleted already. */
+  /** Frees all that a volume has here, durably. Does nothing for an unknown volume. */
   public void delete(VolumeId id) throws StoreException {
     LocalVolume volume;
     synchronized (this) {
@@ -264,7 +264,7 @@ public final class ExtentStore implements AutoCloseable {
     return space.hasRoom(System.nanoTime());
   }
 
-  /** What the store has done and owes, for the load monitor; once it is closed, nothing. */
+  /** Flush counts and unflushed bytes, for the load monitor. */
   public synchronized StoreActivity activity() {
     if (isClosed) {
       return new StoreActivity(0, syncer.syncs(), syncer.syncNanos(), false);

@@ -83,7 +83,7 @@ final class IndexDatabase implements AutoCloseable {
   private final WriteOptions unsynced;
   private final Options options;
 
-  /** Held alone by who opens or closes the database, and together by those who use it. */
+  /** Exclusive to open or close the database, shared to use it. */
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
   /** Guarded by the lock. */
@@ -292,8 +292,8 @@ final class IndexDatabase implements AutoCloseable {
     } finally {
       lock.readLock().unlock();
     }
-    // One thread is told that there is no space, and all others no more than that "the writer has
-    // a previous error": so this waits for whoever is inside to say what he was told.
+    // Only one thread is told that there is no space; the others get "the writer has a previous
+    // error". So wait until that thread has noted the outage.
     lock.writeLock().lock();
     try {
       throw outage != null || database != used ? noSpace(failure) : failure;

@@ -10,9 +10,8 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Looks for what keeps RocksDB from ever ending to read a log: a record said to be of a log that
- * was used again. It takes such a one for another log's, and looks at it anew without end. This
- * software never uses logs again, so that a damaged byte has made it.
+ * Finds a damaged record type that would make RocksDB read a log forever: that of a recycled log.
+ * Sandrift never recycles logs, so such a type is always damage.
  *
  * <p>A log is made of blocks of 32 KiB, and they of records: checksum (4), length (2), type (1),
  * content. A record that isn't whole ends its block, here as there.
@@ -60,7 +59,7 @@ final class LogFrames {
     return -1;
   }
 
-  /** Turned and moved, as RocksDB stores it. */
+  /** Rotated and offset, as RocksDB stores it. */
   private static int checksum(byte[] block, int from, int to) {
     CRC32C checksum = new CRC32C();
     checksum.update(block, from, to - from);

@@ -26,10 +26,7 @@ final class Reclaimer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
 
-  /**
-   * How many zeros one round of syncs serves: little, as a sync hands all that is dirty to the disk
-   * at once, and holds a processor meanwhile. Holes are nothing to hand over.
-   */
+  /** Maximum zeros written for one sync, to keep the sync short. Holes don't count. */
   private static final int MOST_ZEROS_BYTES = 8 << 20;
 
   /** After a round that failed. */
@@ -38,7 +35,7 @@ final class Reclaimer implements AutoCloseable {
   private static final int HOLE_BYTES = 16 << 20;
   private static final int ZEROS_BYTES = 64 << 10;
 
-  /** A shorter one is over before the thread has begun to wait for its end. */
+  /** Shorter rests are added up, since a thread can't sleep that briefly. */
   private static final long SHORTEST_REST_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -137,9 +134,8 @@ final class Reclaimer implements AutoCloseable {
   }
 
   /**
-   * Clears slots piece by piece, as many as one sync may serve, and rests for twice as long as that
-   * takes at least: whoever writes to the same file waits for a piece, and whoever wants the
-   * processor too, for no more than that.
+   * Clears as many slots as one sync may serve, in small pieces. Rests twice as long as it works,
+   * so that clients wait for one piece at most.
    */
   private void clear(SlotFamily slots, BitSet freed, BitSet cleared) throws IOException {
     int slotBytes = slots.slotBytes();

@@ -153,7 +153,7 @@ public final class Scrubber {
     }
   }
 
-  /** What was in use when the power went doesn't wait for its turn. */
+  /** Regions that lost their sums in a power cut come first. */
   private void sumForgotten(CheckedFile file, ByteBuffer scratch) throws IOException {
     for (int region = file.upkeep().takeForgotten();
         region >= 0;

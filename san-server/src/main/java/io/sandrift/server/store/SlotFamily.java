@@ -54,13 +54,13 @@ final class SlotFamily implements Closeable {
   private final AtomicReferenceArray<DirtyRegions> dirtyRegions =
       new AtomicReferenceArray<>(MAX_FILES);
 
-  /** Those that nobody owns, and that may hold something. Guarded by this. */
+  /** Slots without an owner that may still hold data. Guarded by this. */
   private final BitSet freed = new BitSet();
 
   /** How many of them there are, with those that are being cleared. Guarded by this. */
   private long freedSlots;
 
-  /** From where on the next ones to clear are looked for. Guarded by this. */
+  /** Where the search for slots to clear goes on. Guarded by this. */
   private int nextFreed;
 
   /** Those that read as zeros and may be taken. Guarded by this. */
@@ -72,7 +72,7 @@ final class SlotFamily implements Closeable {
   /** The first slot that was never used. Guarded by this. */
   private long fresh;
 
-  /** Until the file system has refused to make a hole, as it's asked to for each file opened. */
+  /** True until the file system refuses to punch a hole. Tried for each file that is opened. */
   private volatile boolean hasHoles = true;
 
   /** No file from this one on is open. Written under this. */

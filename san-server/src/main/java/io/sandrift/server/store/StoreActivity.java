@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 /**
- * What a store has done since it was opened, and what it owes.
+ * A store's flushes since it was opened, and its unflushed bytes.
  *
  * @param dirtyBytes written since the last flush of their volume; what the operating system has
  *     written back by itself meanwhile is not taken off

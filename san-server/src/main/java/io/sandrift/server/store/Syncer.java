@@ -24,10 +24,9 @@ import org.slf4j.LoggerFactory;
  * its next round: one {@code fdatasync} for each file that any of their volumes wrote to, then one
  * sync of the index's log.
  *
- * <p>The round of a {@link LoneWriter} runs on its own thread.
+ * <p>The round of a {@link LoneWriter} runs on the thread that asks for it.
  *
- * <p>An index that finds no space is no such failure: what it was told it still has, and the next
- * flush tries again.
+ * <p>An index without space keeps its changes, and the next flush tries again.
  *
  * <p>A failed {@code fdatasync} is final. The kernel has dropped the pages that it couldn't write,
  * and would report success the next time; so from then on every flush of this store fails until it
@@ -245,7 +244,7 @@ final class Syncer implements AutoCloseable {
       mapped.forEach(volume -> volume.dirty().markMap());
       return isFailed ? IoStatus.MEDIUM_ERROR : IoStatus.NO_SPACE;
     } catch (RuntimeException | Error e) {
-      // Whoever waits for a flush must have an answer, and so must all after him.
+      // Every waiting flush needs an answer, and so do all later ones.
       failed(e);
       return IoStatus.MEDIUM_ERROR;
     }
@@ -300,7 +299,7 @@ final class Syncer implements AutoCloseable {
   }
 
   /**
-   * Makes the index durable, as {@link #syncFiles} does files; but for want of space, which ends.
+   * Makes the index durable. A failure is final as in {@link #syncFiles}, except for lack of space.
    */
   void syncIndex() throws RocksDBException {
     try {

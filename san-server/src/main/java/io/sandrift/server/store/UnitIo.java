@@ -67,8 +67,8 @@ final class UnitIo {
   }
 
   /**
-   * Whether a read or a write finds all that it needs to know in memory. Asked without the lock: a
-   * map that is evicted just then is loaded by the thread that was to be spared.
+   * Whether a read or a write needs no lookup in the index. Asked without the lock: if the map is
+   * evicted just then, the caller loads it itself.
    */
   boolean isAtHand(long unit, View view, boolean isWrite) {
     if (!records.isAtHand(unit)) {

@@ -2,6 +2,7 @@ package io.sandrift.server.store.writeback;
 
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntConsumer;
@@ -9,8 +10,8 @@ import java.util.function.IntConsumer;
 /**
  * An estimate of the disk requests that each region of a file still needs. Safe for all threads.
  *
- * <p>A region is <em>hot</em> when it has been written all over and is still being written. Writing
- * it back would be wasted.
+ * <p>A region is <em>hot</em> while it gets more than about 2 MiB a second. Writing it back then
+ * would be wasted, and would scatter new blocks over the disk that are about to get neighbours.
  */
 public final class DirtyRegions {
   static final int REGION_BYTES = 16 << 20;
@@ -25,10 +26,14 @@ public final class DirtyRegions {
   /** More writes than this only close the gaps between the others. */
   private static final int MAX_REQUESTS = REGION_BYTES / REQUEST_BYTES;
 
-  // A state has three fields: heat, blocks written, requests.
-  private static final int FIELD_BITS = 13;
-  private static final int FIELD = (1 << FIELD_BITS) - 1;
-  private static final int HEAT = 1 << (2 * FIELD_BITS);
+  /** The heat counts written blocks, and halves in this time. */
+  static final long HALF_LIFE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final int HOT = 128;
+
+  // A state has the heat in its upper half, and the requests in the lower.
+  private static final int HEAT_SHIFT = 16;
+  private static final int REQUESTS = (1 << HEAT_SHIFT) - 1;
 
   private final ExtentFile file;
   private final IntConsumer backlog;
@@ -50,13 +55,11 @@ public final class DirtyRegions {
     int after;
     do {
       before = states.get(region);
-      int blocks = Math.min(BLOCKS, blocksOf(before) + (length + BLOCK_BYTES - 1) / BLOCK_BYTES);
+      int heat = Math.min(BLOCKS, heatOf(before) + (length + BLOCK_BYTES - 1) / BLOCK_BYTES);
       after =
-          2 * HEAT
-              + (blocks << FIELD_BITS)
-              + Math.min(MAX_REQUESTS, (before & FIELD) + requestsFor(length));
+          (heat << HEAT_SHIFT) + Math.min(MAX_REQUESTS, (before & REQUESTS) + requestsFor(length));
     } while (after != before && !states.compareAndSet(region, before, after));
-    count((after & FIELD) - (before & FIELD));
+    count((after & REQUESTS) - (before & REQUESTS));
   }
 
   /** Called before a sync of the whole file. */
@@ -79,22 +82,25 @@ public final class DirtyRegions {
   }
 
   boolean isHot(int region) {
-    int state = states.get(region);
-    return state >= HEAT && blocksOf(state) == BLOCKS;
+    return heatOf(states.get(region)) >= HOT;
   }
 
-  /** No region stays hot over two of these calls without a write. */
+  /** To be called once in each half-life. */
   void cool() {
     for (int region = 0; region < REGIONS && !isClean(); region++) {
-      if (states.get(region) >= HEAT) {
-        states.updateAndGet(region, state -> state >= HEAT ? state - HEAT : state);
+      if (states.get(region) > REQUESTS) {
+        states.updateAndGet(
+            region, state -> ((heatOf(state) / 2) << HEAT_SHIFT) + (state & REQUESTS));
       }
     }
   }
 
   /** Returns a region's requests, and counts it as clean. */
   int take(int region) {
-    int taken = states.get(region) == 0 ? 0 : states.getAndSet(region, 0) & FIELD;
+    int taken =
+        (states.get(region) & REQUESTS) == 0
+            ? 0
+            : states.getAndUpdate(region, state -> state & ~REQUESTS) & REQUESTS;
     count(-taken);
     return taken;
   }
@@ -106,7 +112,7 @@ public final class DirtyRegions {
     }
   }
 
-  private static int blocksOf(int state) {
-    return (state >> FIELD_BITS) & FIELD;
+  private static int heatOf(int state) {
+    return state >> HEAT_SHIFT;
   }
 }

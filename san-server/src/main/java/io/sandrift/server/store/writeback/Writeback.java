@@ -36,8 +36,6 @@ public final class Writeback implements Runnable {
   /** Minimum time from one sweep to the next, so that neighbouring writes go together. */
   private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private static final long COOLING_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** So that a held write never looks like a disk that hangs. */
   private static final long MAX_HOLD_MILLIS = 200;
 
@@ -58,6 +56,7 @@ public final class Writeback implements Runnable {
   private final DiskPace pace = new DiskPace();
   private final List<Region> batch = new ArrayList<>();
   private int batchRequests;
+  private long cooled = System.nanoTime();
 
   /**
    * @param onFailure told when the disk has refused data; writeback ends then
@@ -101,19 +100,18 @@ public final class Writeback implements Runnable {
   @Override
   public void run() {
     thread = Thread.currentThread();
-    long cooled = System.nanoTime();
+    long swept = System.nanoTime();
     try {
       while (!isStopped) {
-        long began = System.nanoTime();
-        if (began - cooled >= COOLING_NANOS) {
-          files.forEach(DirtyRegions::cool);
-          cooled = began;
-        }
+
         if (backlog.get() < MIN_BACKLOG) {
           LockSupport.park();
+          swept = System.nanoTime();
         } else {
+          restUntil(swept + SWEEP_NANOS);
+          swept = System.nanoTime();
+          coolIfDue();
           sweep();
-          restUntil(began + SWEEP_NANOS);
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -165,6 +163,15 @@ public final class Writeback implements Runnable {
     release(isBehind() ? batchRequests / 2 : Integer.MAX_VALUE);
     batch.clear();
     batchRequests = 0;
+    coolIfDue();
+  }
+
+  private void coolIfDue() {
+    long elapsed = System.nanoTime() - cooled;
+    if (elapsed >= DirtyRegions.HALF_LIFE_NANOS) {
+      files.forEach(DirtyRegions::cool);
+      cooled += elapsed - elapsed % DirtyRegions.HALF_LIFE_NANOS;
+    }
   }
 
   /**

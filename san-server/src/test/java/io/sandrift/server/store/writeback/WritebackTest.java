@@ -53,19 +53,19 @@ class WritebackTest {
     await().until(() -> thread.getState() == Thread.State.WAITING);
 
     for (int i = 0; i < Writeback.MIN_BACKLOG; i++) {
-      file.wrote(i % 2 * 7L * REGION, 4096);
+      file.wrote(i % 64L * REGION, 4096);
     }
 
-    await()
-        .until(() -> written.equals(List.of(0L, 7L)) && thread.getState() == Thread.State.WAITING);
+    await().until(() -> written.size() == 64 && thread.getState() == Thread.State.WAITING);
   }
 
   @Test
-  void aRegionThatIsWrittenAllOverWaitsUntilItRests() throws Exception {
+  void aHotRegionWaitsUntilItHasCooled() throws Exception {
     fill(2);
-    file.cool();
+    for (int i = 0; i < 6; i++) {
+      file.cool();
+    }
     fill(1);
-    file.cool();
 
     writeback.sweep();
 
