@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.sandrift</groupId>
     <artifactId>sandrift</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>deploy</artifactId>
   <name>Sandrift: deploy</name>
@@ -78,11 +78,24 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The manual page, the completion script and the settings file: what the program says of itself. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Jars of an earlier version would otherwise stay on the class path, and be packaged. -->
+            <id>remove-old-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/sandrift/lib"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Generates the manual page, the completion script and the settings file. -->
             <id>pages</id>
             <phase>package</phase>
             <goals>

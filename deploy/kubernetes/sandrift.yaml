@@ -157,7 +157,7 @@ spec:
               mountPath: /run/sandrift
       containers:
         - name: server
-          image: sandrift:0.1.0
+          image: sandrift:0.2.0
           args: ["server"]
           env:
             - name: POD_NAME

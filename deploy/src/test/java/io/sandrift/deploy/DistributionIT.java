@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class DistributionIT {
 
-  private static final String VERSION = System.getProperty("sandrift.version", "0.1.0");
+  private static final String VERSION = System.getProperty("sandrift.version", "0.2.0");
   private static final Path TARGET = Path.of("target");
   private static final String NOBODY = "65534";
 
