@@ -10,6 +10,7 @@ import io.sandrift.client.InitiatorOptions;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +40,9 @@ class ClusterDemoIT {
 
   @BeforeAll
   static void start() throws Exception {
-    demo = RunningServer.startThree(data, "--restart-after", "3", "--volume-size", "64MiB");
+    demo =
+        RunningServer.startThree(
+            data.resolve("ann's data"), "--restart-after", "3", "--volume-size", "64MiB");
   }
 
   @AfterAll
@@ -116,6 +119,28 @@ class ClusterDemoIT {
 
   @Test
   @Order(5)
+  void thePrintedCommandAddsAServer() throws Exception {
+    String script = "exec \"$@\" " + printed("  sandrift (server .*)").get(0);
+    List<String> shell = new ArrayList<>(List.of("sh", "-c", script, "sh"));
+    shell.addAll(Sandrift.command());
+    Process added =
+        new ProcessBuilder(shell)
+            .redirectErrorStream(true)
+            .redirectOutput(data.resolve("added.log").toFile())
+            .start();
+    try {
+      await()
+          .atMost(DEADLINE)
+          .pollInterval(Duration.ofMillis(500))
+          .untilAsserted(
+              () -> assertThat(Sandrift.runHere(admin(), 0, "server list")).contains("server-4"));
+    } finally {
+      added.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  @Order(6)
   void noServerOutlivesTheDemo() throws Exception {
     List<ProcessHandle> servers = children();
     assertThat(demo.stop()).isZero();

@@ -3,7 +3,7 @@ package io.sandrift.deploy.demo;
 import io.sandrift.load.membership.Member;
 import io.sandrift.volume.catalog.VolumeName;
 
-/** The lines that a demo greets with. */
+/** The lines that a demo prints at startup. */
 final class Banner {
 
   private Banner() {}

@@ -21,14 +21,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** A demo of several servers: what it makes, and what it tells its visitor. */
+/** A demo of several servers: creates the volume and prints the instructions. */
 final class ClusterDemo implements VolumeListener {
 
   private static final int REPLICAS = 2;
   private static final Duration REPLICAS_LIMIT = Duration.ofSeconds(30);
 
   /**
-   * What the visitor has asked for.
+   * The options of the command.
    *
    * @param restartAfter for how long a server that has ended stays away
    */
@@ -45,7 +45,7 @@ final class ClusterDemo implements VolumeListener {
   private final DemoCluster cluster;
   private final PrintWriter out;
 
-  /** The volumes that have had their line. */
+  /** The volumes that have been printed. */
   private final Set<VolumeId> told = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable SkewedLoad clients;
@@ -58,7 +58,7 @@ final class ClusterDemo implements VolumeListener {
     this.out = out;
   }
 
-  /** Until the process ends. */
+  /** Runs until the process ends. */
   static void run(String version, DemoDirectory directory, Wishes wishes, PrintWriter out)
       throws IOException, InterruptedException, StartupException {
     if (!wishes.admin().resolve().getAddress().isLoopbackAddress()) {
@@ -143,7 +143,7 @@ final class ClusterDemo implements VolumeListener {
       lines.add("Volume " + name + " has one copy. Give it a second before you kill a server:");
       lines.add("  sandrift volume replicas " + name + " " + REPLICAS + at);
     } else if (!cluster.isRedundant(name)) {
-      lines.add("Volume " + name + " lacks copies still. Wait for them before you kill a server:");
+      lines.add("Volume " + name + " is still being copied. Wait before you kill a server:");
       lines.add("  sandrift volume show " + name + at);
     }
     lines.add(
@@ -152,7 +152,19 @@ final class ClusterDemo implements VolumeListener {
             + " s.");
     lines.add("  kill -9 " + cluster.servers().get(0).process().pid());
     lines.add("  sandrift cluster status" + at);
+    lines.addAll(howToAddAServer(at));
     return lines;
+  }
+
+  private List<String> howToAddAServer(String adminOption) {
+    int number = wishes.servers() + 1;
+    List<String> flags =
+        cluster.flags(number, group, wishes.portal().withPort(0), wishes.admin().withPort(0));
+    return List.of(
+        "",
+        "To add a server and give it data, run each of these in another terminal:",
+        "  sandrift server " + ShellCommand.of(flags),
+        "  sandrift repartition run --add " + DemoDirectory.idOf(number) + adminOption);
   }
 
   private String line(Volume volume) {

@@ -61,11 +61,7 @@ final class DemoCluster implements AutoCloseable {
       membership.watch();
       for (int number = 1; number <= count && !isClosed; number++) {
         List<String> flags =
-            new ArrayList<>(ZooKeeperAccess.flagsForInside(directory.withZooKeeper()));
-        flags.addAll(List.of("--zookeeper-connect", zookeeperAddress(), "--access-open"));
-        flags.addAll(List.of("--portals", Ports.after(portal, number).toString()));
-        flags.addAll(List.of("--portals-group", group.toString(), "--portals-group-mode", "none"));
-        flags.addAll(List.of("--admin-address", Ports.after(admin, number).toString()));
+            flags(number, group, Ports.after(portal, number), Ports.after(admin, number));
         servers.add(DemoServer.start(directory, number, flags));
       }
     }
@@ -74,7 +70,19 @@ final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** From now on starts each server that ends again, after a pause, and tells of it. */
+  /** The options of {@code sandrift server} for the server with this number. */
+  List<String> flags(int number, HostPort group, HostPort portal, HostPort admin) {
+    List<String> flags = new ArrayList<>(List.of("--server-id", DemoDirectory.idOf(number)));
+    flags.addAll(List.of("--data-dir", DemoDirectory.dataOf(directory.path(), number).toString()));
+    flags.addAll(ZooKeeperAccess.flagsForInside(directory.withZooKeeper()));
+    flags.addAll(List.of("--zookeeper-connect", zookeeperAddress(), "--access-open"));
+    flags.addAll(List.of("--portals", portal.toString()));
+    flags.addAll(List.of("--portals-group", group.toString(), "--portals-group-mode", "none"));
+    flags.addAll(List.of("--admin-address", admin.toString()));
+    return flags;
+  }
+
+  /** From now on, restarts each server that exits, after a pause, and reports it. */
   void revive(Duration pause, Consumer<String> tell) {
     ThreadFactory threads = new DefaultThreadFactory("demo-revival", true);
     servers.forEach(server -> threads.newThread(() -> revive(server, pause, tell)).start());
@@ -108,7 +116,7 @@ final class DemoCluster implements AutoCloseable {
     return List.copyOf(servers);
   }
 
-  /** What the banner says of it. */
+  /** The server's line in the banner. */
   String line(DemoServer server) throws IOException {
     Member member =
         membership
@@ -118,7 +126,7 @@ final class DemoCluster implements AutoCloseable {
     return Banner.server(member, server.process().pid());
   }
 
-  /** The admin APIs of those that run. */
+  /** The admin APIs of the running servers. */
   List<HostPort> admins() {
     return servers.stream()
         .filter(server -> server.process().isAlive())
@@ -135,7 +143,7 @@ final class DemoCluster implements AutoCloseable {
     return catalog;
   }
 
-  /** Whether the volume would bear the loss of any server. */
+  /** Whether the volume would survive the loss of any server. */
   boolean isRedundant(VolumeName volume) {
     return new PartitionMaps(client)
         .find(volume)
@@ -143,7 +151,7 @@ final class DemoCluster implements AutoCloseable {
         .isPresent();
   }
 
-  /** The servers first: they need ZooKeeper to stop in order. */
+  /** Stops the servers first, because a clean stop needs ZooKeeper. */
   @Override
   public synchronized void close() {
     isClosed = true;

@@ -52,7 +52,7 @@ final class DemoDirectory implements AutoCloseable {
     }
   }
 
-  /** Of server {@code number}, from 1. */
+  /** The id of server {@code number}, from 1. */
   static String idOf(int number) {
     return "server-" + number;
   }
@@ -69,7 +69,7 @@ final class DemoDirectory implements AutoCloseable {
     return path.resolve(idOf(number) + ".log");
   }
 
-  /** ZooKeeper's data are with the first server's, where that finds them when it runs alone. */
+  /** ZooKeeper uses the first server's directory, so that a one-server demo finds its data. */
   Path withZooKeeper() {
     return dataOf(path, 1);
   }

@@ -45,10 +45,7 @@ final class DemoServer {
         .filter(argument -> !argument.startsWith("-agentlib") && !argument.startsWith("-javaagent"))
         .forEach(command::add);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(
-        List.of("io.sandrift.deploy.Sandrift", "server", "--until-eof", "--server-id", id));
-    command.addAll(
-        List.of("--data-dir", DemoDirectory.dataOf(directory.path(), number).toString()));
+    command.addAll(List.of("io.sandrift.deploy.Sandrift", "server", "--until-eof"));
     command.addAll(flags);
     Path log = Files.writeString(directory.logOf(number), "");
     ProcessBuilder builder =
@@ -62,12 +59,12 @@ final class DemoServer {
     return id;
   }
 
-  /** Its latest. */
+  /** The most recently started process. */
   synchronized Process process() {
     return process;
   }
 
-  /** Once its process has ended; nothing happens after {@link #stop}. */
+  /** Call after the process has exited. Does nothing after {@link #stop}. */
   synchronized void startAgain() throws IOException {
     if (!isStopped) {
       logBegin = log.toFile().length();

@@ -12,12 +12,12 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 
-/** A demo of one server. Nobody could take over, so it is this process, with ZooKeeper inside. */
+/** A demo of one server. It runs in this process, with an embedded ZooKeeper. */
 record LoneDemo(String version, DemoDirectory directory) implements ServerProcess.Greeting {
 
   private static final Duration ONLINE_LIMIT = Duration.ofSeconds(10);
 
-  /** Until the process ends. */
+  /** Runs until the process ends. */
   void run(NodeSettings settings, VolumeSpec wanted, PrintWriter out) {
     new ServerProcess(settings, version, out, this).run(running -> create(running, wanted));
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /** The ports of a demo of several servers. */
 final class Ports {
 
-  /** Below those that systems hand out by themselves. */
+  /** Start of a range below the ephemeral ports. */
   private static final int FIRST_QUIET = 20_000;
 
   private static final int QUIET = 12_000;
@@ -22,8 +22,8 @@ final class Ports {
   }
 
   /**
-   * The group portal, which is free. For port 0 it has one that nobody is given by chance while it
-   * passes from one server to another.
+   * Finds a free group portal. Port 0 avoids ephemeral ports, which another program could take
+   * while the portal passes from one server to another.
    */
   static HostPort group(HostPort wanted) throws IOException {
     for (int tries = 1; ; tries++) {
