@@ -139,7 +139,12 @@ class GuidesTest {
   /** The pages that people read; the tests run in the deploy module. */
   private static Stream<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (Path directory : List.of(ROOT.resolve("docs"), ROOT.resolve("deploy/compose"), ROOT)) {
+    for (Path directory :
+        List.of(
+            ROOT.resolve("docs"),
+            ROOT.resolve("docs/decisions"),
+            ROOT.resolve("deploy/compose"),
+            ROOT)) {
       try (Stream<Path> files = Files.list(directory)) {
         files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
       }

@@ -32,7 +32,7 @@ class SecurityPageTest {
       List<String> cells = Stream.of(line.split("\\|", -1)).map(String::strip).toList();
       if (!line.startsWith("|")) {
         usual = null;
-      } else if (cells.get(1).equals("threat")) {
+      } else if (cells.get(1).equals("Threat")) {
         Matcher named = NAME.matcher(cells.get(3));
         usual = named.find() ? named.group(1) : "";
       } else if (usual != null && !cells.get(1).startsWith("--")) {

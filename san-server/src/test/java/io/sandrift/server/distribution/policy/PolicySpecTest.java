@@ -118,8 +118,8 @@ class PolicySpecTest {
   }
 
   @Test
-  void thePageOnDistributionListsAllParametersAsDeclared() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "distribution.md"));
+  void theReferencePageListsAllParametersAsDeclared() throws Exception {
+    String page = Files.readString(Path.of("..", "docs", "policy-parameters.md"));
     for (PolicyKind kind : PolicyCatalog.kinds()) {
       for (PolicyParameter each : kind.parameters()) {
         assertThat(page)
