@@ -37,7 +37,7 @@ tests:
             exp_annotations:
               summary: "s1:8480 doesn't answer"
               description: "Its metrics can't be read for a minute. If it is down, data that have no other copy are not served until it is back."
-              runbook: docs/troubleshooting.md#a-server-is-down
+              runbook: docs/operating.md#a-server-is-down
 
   - name: an idle cluster is not imbalanced, however the ratio looks
     interval: 1m
@@ -69,7 +69,7 @@ tests:
             exp_annotations:
               summary: "the busiest server has 2 times the mean pressure"
               description: "Moving sessions hasn't evened it out for a quarter of an hour: one volume may be the cause, or the policy doesn't move."
-              runbook: docs/troubleshooting.md#the-load-stays-uneven
+              runbook: docs/operating.md#the-load-stays-uneven
 
   - name: a store that fills is told before it is full, and one without a known capacity never
     interval: 1m
@@ -90,7 +90,7 @@ tests:
             exp_annotations:
               summary: "the store of s1:8480 is 90% full"
               description: "Volumes are thin and may grow beyond it. Free space, or add a server and repartition."
-              runbook: docs/troubleshooting.md#the-store-is-full
+              runbook: docs/operating.md#the-store-is-full
       - eval_time: 20m
         alertname: SandriftStoreFull
 
@@ -113,7 +113,7 @@ tests:
             exp_annotations:
               summary: "a flush takes 500ms at s1:8480"
               description: "The disk is slow to make writes durable: it may be failing, or others use it too."
-              runbook: docs/troubleshooting.md#it-is-slow
+              runbook: docs/operating.md#it-is-slow
 
   - name: volumes are told of by what they lack, and a single copy lacks nothing
     interval: 1m
@@ -140,7 +140,7 @@ tests:
             exp_annotations:
               summary: "data of volume lost can't be reached"
               description: "No copy in sync serves some of its partitions, and I/O there waits. Start the missing servers."
-              runbook: docs/troubleshooting.md#a-volume-is-unreachable
+              runbook: docs/operating.md#a-volume-is-unreachable
       - eval_time: 35m
         alertname: SandriftWritesWaiting
         exp_alerts:
@@ -148,7 +148,7 @@ tests:
             exp_annotations:
               summary: "writes to volume careful wait"
               description: "Fewer copies are in sync than its min-in-sync. Start the missing servers, or lower it."
-              runbook: docs/troubleshooting.md#a-volume-lacks-copies
+              runbook: docs/operating.md#a-volume-lacks-copies
       - eval_time: 35m
         alertname: SandriftCopiesMissing
         exp_alerts:
@@ -156,7 +156,7 @@ tests:
             exp_annotations:
               summary: "volume careful lacks copies: 1 in sync"
               description: "With one copy left, one more loss takes data away. 'sandrift volume show' tells what is being rebuilt, and until when."
-              runbook: docs/troubleshooting.md#a-volume-lacks-copies
+              runbook: docs/operating.md#a-volume-lacks-copies
       - eval_time: 35m
         alertname: SandriftRebuildStalled
         exp_alerts:
@@ -164,7 +164,7 @@ tests:
             exp_annotations:
               summary: "copies are missing, and none has been made for half an hour"
               description: "There may be no server with room for them, or too many servers are away."
-              runbook: docs/troubleshooting.md#a-volume-lacks-copies
+              runbook: docs/operating.md#a-volume-lacks-copies
 
   - name: rot that is mended at one server, and old damage that stays at another
     interval: 1m
@@ -208,7 +208,7 @@ tests:
             exp_annotations:
               summary: "volumes are promised more space than there is"
               description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
-              runbook: docs/troubleshooting.md#the-store-is-full
+              runbook: docs/operating.md#the-store-is-full
       - eval_time: 4m
         alertname: SandriftStoreFullSoon
         exp_alerts: []

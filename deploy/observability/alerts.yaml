@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Check: promtool check rules alerts.yaml; test: promtool test rules alerts-test.yaml.
-# Each names the part of docs/troubleshooting.md that says what to do.
+# Each names the part of docs/operating.md that says what to do.
 groups:
   - name: sandrift
     rules:
@@ -11,7 +11,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} doesn't answer"
           description: "Its metrics can't be read for a minute. If it is down, data that have no other copy are not served until it is back."
-          runbook: docs/troubleshooting.md#a-server-is-down
+          runbook: docs/operating.md#a-server-is-down
 
       - alert: SandriftVolumeUnreachable
         expr: max without (instance) (sandrift_volume_online) == 0
@@ -21,7 +21,7 @@ groups:
         annotations:
           summary: "data of volume {{ $labels.volume }} can't be reached"
           description: "No copy in sync serves some of its partitions, and I/O there waits. Start the missing servers."
-          runbook: docs/troubleshooting.md#a-volume-is-unreachable
+          runbook: docs/operating.md#a-volume-is-unreachable
 
       - alert: SandriftWritesWaiting
         expr: (max without (instance) (sandrift_volume_copies) > 0) < max without (instance) (sandrift_volume_min_in_sync)
@@ -31,7 +31,7 @@ groups:
         annotations:
           summary: "writes to volume {{ $labels.volume }} wait"
           description: "Fewer copies are in sync than its min-in-sync. Start the missing servers, or lower it."
-          runbook: docs/troubleshooting.md#a-volume-lacks-copies
+          runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftCopiesMissing
         expr: (max without (instance) (sandrift_volume_copies) > 0) < max without (instance) (sandrift_volume_copies_wanted)
@@ -41,7 +41,7 @@ groups:
         annotations:
           summary: "volume {{ $labels.volume }} lacks copies: {{ $value }} in sync"
           description: "With one copy left, one more loss takes data away. 'sandrift volume show' tells what is being rebuilt, and until when."
-          runbook: docs/troubleshooting.md#a-volume-lacks-copies
+          runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftRebuildStalled
         expr: max by (job) (sandrift_volumes{state=~"degraded|rebuilding"}) > 0 and sum by (job) (rate(sandrift_replica_copied_bytes_total[5m])) == 0
@@ -51,7 +51,7 @@ groups:
         annotations:
           summary: "copies are missing, and none has been made for half an hour"
           description: "There may be no server with room for them, or too many servers are away."
-          runbook: docs/troubleshooting.md#a-volume-lacks-copies
+          runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftServerSuspect
         expr: max without (instance) (sandrift_servers{liveness="suspect"}) > 0
@@ -61,7 +61,7 @@ groups:
         annotations:
           summary: "{{ $value }} servers are suspect"
           description: "They are registered, and haven't been heard of for some heartbeats: overloaded, paused, or cut off from ZooKeeper."
-          runbook: docs/troubleshooting.md#a-server-is-suspect
+          runbook: docs/operating.md#a-server-is-suspect
 
       - alert: SandriftSaturated
         expr: sandrift_pressure_ratio > 0.9
@@ -71,7 +71,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of what it can do"
           description: "The part with the largest value in sandrift_pressure_part_ratio says which resource it is."
-          runbook: docs/troubleshooting.md#it-is-slow
+          runbook: docs/operating.md#it-is-slow
 
       - alert: SandriftImbalanced
         expr: max without (instance) (sandrift_system_imbalance_ratio) > 1.5 and max without (instance) (sandrift_system_pressure_max_ratio) > 0.5
@@ -81,7 +81,7 @@ groups:
         annotations:
           summary: "the busiest server has {{ $value | humanize }} times the mean pressure"
           description: "Moving sessions hasn't evened it out for a quarter of an hour: one volume may be the cause, or the policy doesn't move."
-          runbook: docs/troubleshooting.md#the-load-stays-uneven
+          runbook: docs/operating.md#the-load-stays-uneven
 
       - alert: SandriftLatencyHigh
         expr: max without (kind) (sandrift_command_seconds{quantile="0.99"}) > 0.1
@@ -91,7 +91,7 @@ groups:
         annotations:
           summary: "one command in a hundred takes {{ $value | humanizeDuration }} at {{ $labels.instance }}"
           description: "Look at the disk, at the pressure's parts, and at the server's neighbours."
-          runbook: docs/troubleshooting.md#it-is-slow
+          runbook: docs/operating.md#it-is-slow
 
       - alert: SandriftOvercommitted
         expr: max by (job) (sandrift_alerts{alert="Overcommitted"}) > 0
@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: "volumes are promised more space than there is"
           description: "Writes will fail if the volumes fill up. 'sandrift cluster capacity' has the figures; store.overcommit sets the threshold."
-          runbook: docs/troubleshooting.md#the-store-is-full
+          runbook: docs/operating.md#the-store-is-full
 
       - alert: SandriftStoreFullSoon
         expr: max by (job) (sandrift_alerts{alert="StoreFullSoon"}) > 0
@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: "a store will be full within a week"
           description: "'sandrift cluster capacity' tells which, and when. Free space, or add a server and repartition."
-          runbook: docs/troubleshooting.md#the-store-is-full
+          runbook: docs/operating.md#the-store-is-full
 
       - alert: SandriftStoreFilling
         expr: sandrift_store_used_bytes / (sandrift_store_capacity_bytes > 0) > 0.85
@@ -121,7 +121,7 @@ groups:
         annotations:
           summary: "the store of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           description: "Volumes are thin and may grow beyond it. Free space, or add a server and repartition."
-          runbook: docs/troubleshooting.md#the-store-is-full
+          runbook: docs/operating.md#the-store-is-full
 
       - alert: SandriftStoreFull
         expr: sandrift_store_used_bytes / (sandrift_store_capacity_bytes > 0) > 0.97
@@ -131,7 +131,7 @@ groups:
         annotations:
           summary: "the store of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           description: "Writes that need space are about to fail, or fail already."
-          runbook: docs/troubleshooting.md#the-store-is-full
+          runbook: docs/operating.md#the-store-is-full
 
       - alert: SandriftFlushSlow
         expr: rate(sandrift_store_flush_seconds_total[5m]) / (rate(sandrift_store_flushes_total[5m]) > 0) > 0.25
@@ -141,7 +141,7 @@ groups:
         annotations:
           summary: "a flush takes {{ $value | humanizeDuration }} at {{ $labels.instance }}"
           description: "The disk is slow to make writes durable: it may be failing, or others use it too."
-          runbook: docs/troubleshooting.md#it-is-slow
+          runbook: docs/operating.md#it-is-slow
 
       - alert: SandriftBlocksDamaged
         expr: sandrift_store_damaged_blocks > 0
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: "the extent index holds writes back at {{ $labels.instance }}"
           description: "RocksDB can't keep up with new extents, mostly for want of disk throughput."
-          runbook: docs/troubleshooting.md#it-is-slow
+          runbook: docs/operating.md#it-is-slow
 
       - alert: SandriftScheduleFailing
         expr: max(sandrift_snapshot_schedules_failing) > 0
@@ -191,7 +191,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is short of Java heap"
           description: "Give it more by SANDRIFT_JAVA_OPTS=-Xmx..., or lower limits.sessions."
-          runbook: docs/tuning.md#memory
+          runbook: docs/operating.md#memory
 
       - alert: SandriftGossipFailing
         expr: rate(sandrift_gossip_failures_total[5m]) > 0.1
@@ -201,7 +201,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can't tell or read load in ZooKeeper"
           description: "It decides on old numbers meanwhile; mounted volumes are served."
-          runbook: docs/troubleshooting.md#zookeeper-is-away
+          runbook: docs/operating.md#zookeeper-is-away
 
       - alert: SandriftCatalogOutdated
         expr: max by (job) (sandrift_alerts{alert="CatalogOutdated"}) > 0
@@ -211,4 +211,4 @@ groups:
         annotations:
           summary: "ZooKeeper is older than the data of some volumes"
           description: "They are not opened, and nothing of them is freed. 'sandrift cluster status' says what to do."
-          runbook: docs/troubleshooting.md#zookeeper-is-away
+          runbook: docs/operating.md#zookeeper-is-away
