@@ -38,6 +38,7 @@ class GuidesTest {
 
   private static final Pattern INLINE = Pattern.compile("`sandrift ([^`]*)`");
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
+  private static final Pattern SCRIPT_VARIABLE = Pattern.compile("\\$[a-z]+");
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
   private static final Pattern VARIABLE = Pattern.compile("SANDRIFT_[A-Z0-9_]*[A-Z0-9]");
 
@@ -174,7 +175,7 @@ class GuidesTest {
 
   private static Optional<String> refusal(String command) {
     List<String> arguments = new ArrayList<>();
-    Matcher words = WORD.matcher(command);
+    Matcher words = WORD.matcher(SCRIPT_VARIABLE.matcher(command).replaceAll("value"));
     while (words.find()) {
       String word = words.group();
       if (word.startsWith("#") || word.matches("[|;&]|&&|\\|\\||[0-9]?>.*|<.*")) {
