@@ -87,6 +87,10 @@ final class OwnCopy {
     save(hasFailed && rules.has(Rule.FAILED_SYNCS_ARE_RECORDED) ? sure.unsure() : sure, then);
   }
 
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
   ReplicaRecord record() {
     return record;
   }

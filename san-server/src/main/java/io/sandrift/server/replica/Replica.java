@@ -169,7 +169,8 @@ public final class Replica {
   }
 
   public Readiness readiness() {
-    if (takeover != null || (leading != null && !leading.isIdle())) {
+    // A new replica would not know of a failed sync, and could record the copy as sure.
+    if (copy.hasFailed() || takeover != null || (leading != null && !leading.isIdle())) {
       return Readiness.BUSY;
     }
     boolean canBeCleared =

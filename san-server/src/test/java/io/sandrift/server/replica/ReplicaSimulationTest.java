@@ -37,4 +37,9 @@ class ReplicaSimulationTest {
           .isEmpty();
     }
   }
+
+  @Test
+  void closingDoesNotForgetAFailedSync() {
+    assertThat(ReplicaSimulation.violationWithClosings(627, false)).isEmpty();
+  }
 }

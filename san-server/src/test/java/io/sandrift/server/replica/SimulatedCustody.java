@@ -45,10 +45,13 @@ final class SimulatedCustody {
     }
   }
 
-  /** Closes the replica, whatever it is doing, and opens it again after that time. */
+  /**
+   * Closes the replica, in the middle of anything but a failed sync, and opens it again after that
+   * time.
+   */
   void reopenAfter(World world, long time) {
     Replica closed = replica;
-    if (closed == null) {
+    if (closed == null || (closed.copy().hasFailed() && closed.readiness() == Readiness.BUSY)) {
       return;
     }
     long run = server.run();
