@@ -1,5 +1,7 @@
 package io.sandrift.acceptance;
 
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Headless Chromium, driven through ChromeDriver by the W3C WebDriver protocol. */
 final class Browser implements AutoCloseable {
@@ -106,19 +109,26 @@ final class Browser implements AutoCloseable {
   }
 
   /** Waits until a script returns true. */
-  void await(String script) {
-    Awaitility.await(script)
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(200))
-        .ignoreExceptions()
-        .until(() -> script(script).asBoolean());
+  void await(String script) throws Exception {
+    try {
+      Awaitility.await(script)
+          .atMost(SOON)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(50))
+          .ignoreExceptions()
+          .until(() -> script(script).asBoolean());
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(
+          script + "\nThe page says: " + script("return document.body.innerText"), e);
+    }
   }
 
   /** Clicks what a selector finds, as a user would, once it is there. */
   void click(String css) {
     Awaitility.await(css)
         .atMost(SOON)
-        .pollInterval(Duration.ofMillis(200))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(50))
         .ignoreExceptions()
         .until(
             () -> {
@@ -138,7 +148,8 @@ final class Browser implements AutoCloseable {
     await("return document.getElementById('" + id + "') !== null");
     script(
         "const field = document.getElementById('%s'); field.value = '%s';".formatted(id, value)
-            + " field.dispatchEvent(new Event('change', {bubbles: true}));");
+            + " field.checked = field.value === 'true'; ['input', 'change'].forEach(name =>"
+            + " field.dispatchEvent(new Event(name, {bubbles: true})));");
   }
 
   void screenshot(Path file) throws Exception {

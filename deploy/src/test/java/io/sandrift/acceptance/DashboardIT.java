@@ -3,6 +3,7 @@ package io.sandrift.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,36 +30,70 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class DashboardIT {
 
-  private static final String LIVE =
-      "return document.getElementById('live').dataset.state === 'on'";
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration SOON = Duration.ofSeconds(120);
+  private static final String FITS =
+      "return document.documentElement.scrollWidth <= document.documentElement.clientWidth";
+  private static final List<String> PAGES =
+      List.of(
+          "/",
+          "/volumes",
+          "/volumes/shown",
+          "/volumes/shown/access",
+          "/volumes/shown/snapshots",
+          "/volumes/shown/replicas",
+          "/sessions",
+          "/servers",
+          "/servers/server-1",
+          "/load",
+          "/trends",
+          "/classes",
+          "/repartition",
+          "/history",
+          "/history/decisions");
 
   @TempDir static Path directory;
   private static RunningCluster cluster;
   private static Initiator initiator;
   private static BlockDevice device;
   private static Browser browser;
+  private static Dashboard dashboard;
 
   @BeforeAll
   static void start() throws Exception {
     Tool.require("chromedriver", "chromium-driver");
     cluster = RunningCluster.start(2, directory);
+    // A policy that moves no session by itself.
+    Sandrift.runHere(cluster.server(1).admin(), 0, "policy set default least-loaded");
     cluster.createVolume("shown", 64L << 20);
     cluster.join("server-3", "--admin-require-token");
     initiator = new Initiator(InitiatorOptions.DEFAULT);
     device = initiator.open(DeviceUrl.parse(cluster.server(1).url("shown")));
     browser = Browser.start(directory);
+    dashboard = new Dashboard(browser, cluster.server(2).admin());
   }
 
   @BeforeEach
-  void open() throws Exception {
-    // A session whose server was ended comes back when there is something to ask for.
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(90))
+  void awaitTheSession() throws Exception {
+    addressOfSession();
+    // Leaves the page of the test before, with all that it has read.
+    dashboard.open("/nowhere");
+  }
+
+  /** Waits for the one session. After it was ended, it comes back when it is used. */
+  private static String addressOfSession() {
+    return Awaitility.await()
+        .pollDelay(Duration.ZERO)
+        .atMost(SOON)
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(DashboardIT::isUsed);
-    browser.go("http://" + cluster.server(2).admin() + "/");
-    browser.await(LIVE);
-    browser.await("return document.querySelectorAll('#lanes [data-session]').length === 1");
+        .until(
+            () -> {
+              isUsed();
+              return get("/v1/sessions");
+            },
+            list -> list.path("sessions").size() == 1 && !list.has("missing"))
+        .at("/sessions/0/address")
+        .asText();
   }
 
   private static boolean isUsed() throws IOException {
@@ -82,172 +118,270 @@ class DashboardIT {
   @Test
   @Tag("S1")
   @Tag("S10")
-  void itShowsEveryServersLoadLive() {
-    browser.await("return document.querySelectorAll('#server-cards .card .parts').length === 3");
-    browser.await("return document.querySelectorAll('.charts canvas').length === 4");
-    browser.await("return document.querySelector('.health').dataset.health === 'ok'");
+  void itShowsEveryServersLoadLive() throws Exception {
+    dashboard.open("/servers");
+    dashboard.awaitCount(".card .pressure", 3);
+    dashboard.open("/");
+    dashboard.awaitCount("#health[data-health=ok]", 1);
   }
 
   @Test
   void everyChartIsATableAndASentence() throws Exception {
-    browser.await("return document.querySelectorAll('.charts canvas').length === 4");
+    dashboard.open("/load");
+    dashboard.awaitCount(".plot[aria-label^=Since] canvas", 4);
     browser.script("document.querySelectorAll('.as-table').forEach(each => each.open = true)");
-    browser.await(
-        "return [...document.querySelectorAll('.charts figure')].every(figure =>"
-            + " figure.querySelector('tbody tr') && figure.querySelector('[id$=summary]')"
-            + ".textContent.startsWith('Since'))");
+    dashboard.awaitCount(".as-table:has(td)", 4);
   }
 
   @Test
-  void aPlanIsLookedAtThenRunAndThePartitionsAreSeenToMove() throws Exception {
-    browser.await("return document.querySelectorAll('#volumes .cell').length === 64");
-    browser.click("[data-act=make-plan]");
-    browser.choose("plan-goal", "add");
-    browser.choose("plan-server", "server-3");
-    browser.click("#dialog-ok");
-    browser.await(
-        "return document.getElementById('dialog-title').textContent === 'Plan: add server-3'");
-    browser.click("#dialog-ok");
-    browser.await("return document.querySelector('#plans .badge.good') !== null");
-    browser.await("return document.querySelector('.cell[data-place=server-3]') !== null");
-    assertThat(browser.script("return document.querySelectorAll('#volumes .cell').length").asInt())
-        .isEqualTo(64);
+  void aVolumesActionsAndTheirCommandsDoTheSame() throws Exception {
+    dashboard.open("/volumes");
+    doBoth("create-volume", "name=clicked", "wanted=10 MB", "serviceClass=gold");
+    dashboard.open("/volumes/clicked");
+    Dashboard.Done grown = doBoth("grow", "wanted=0.5 GIB");
+    assertThat(List.of(grown.plan(), grown.outcome()))
+        .allMatch(text -> text.contains("Size 9.54 MiB 512 MiB"));
+    doBoth("limit-volume", "maxIops=5,000", "maxBytesPerSecond=200 MB/s", "burst=2x:60s");
+    dashboard.awaitText(".figures", "limit 5,000");
+    doBoth("limit-volume", "maxIops=");
+
+    dashboard.open("/volumes/clicked/access");
+    doBoth("close");
+    doBoth("allow", "initiator=iqn.2026-11.com.example:*", "network=10.1.0.0/16");
+    doBoth("forget");
+
+    dashboard.open("/volumes/clicked/snapshots");
+    doBoth("take", "name=monday");
+    dashboard.awaitCount(".moment[title^=monday][title$='frees 0 B']", 1);
+    dashboard.open("/volumes/clicked/snapshots?snapshot=monday");
+    doBoth("publish");
+    doBoth("unpublish");
+    doBoth("roll-back");
+    doBoth("delete-snapshot");
+
+    dashboard.open("/volumes/clicked/replicas");
+    doBoth("replicas", "replicas=2");
+    doBoth("delete-volume", "typed=clicked", "force=true");
+
+    dashboard.open("/history?volume=clicked");
+    dashboard.awaitText(".feed", "512MiB");
+  }
+
+  /** Acts on the volume "clicked", runs the command on "typed", and finds both changed alike. */
+  private static Dashboard.Done doBoth(String action, String... fields) throws Exception {
+    List<String> before = stateOf("clicked");
+    Dashboard.Done done = dashboard.act(action, fields);
+    dashboard.run(done.command().replace("clicked", "typed"));
+    Awaitility.await(done.command())
+        .pollDelay(Duration.ZERO)
+        .atMost(SOON)
+        .untilAsserted(
+            () -> assertThat(stateOf("clicked")).isNotEqualTo(before).isEqualTo(stateOf("typed")));
+    return done;
+  }
+
+  private static List<String> stateOf(String volume) throws Exception {
+    return List.of(
+        get("/v1/volumes/" + volume)
+            .retain("sizeBytes", "replicas", "serviceClass", "limits", "branch")
+            .toString(),
+        get("/v1/volumes/" + volume + "/access").retain("open", "rules").toString(),
+        get("/v1/snapshots?sizes=false&volume=" + volume).findValues("published").toString());
+  }
+
+  private static ObjectNode get(String path) throws Exception {
+    return (ObjectNode)
+        JSON.readTree(cluster.send(cluster.server(2), "GET", path, null).get().body());
   }
 
   @Test
-  void aPolicyIsSwitchedAndTheLogOfDesignationsSaysWhoTheIntakeIs() throws Exception {
-    browser.click("[data-act=policy][data-service=default]");
-    browser.choose("policy-kind", "intake");
-    browser.click("#dialog-ok");
-    browser.await(
-        "return document.querySelector('[data-class=default] .badge').textContent === 'intake'");
-    browser.await(
-        "return document.getElementById('designations').textContent"
-            + ".includes('intake of default')");
-    browser.await(
-        "return document.getElementById('designations').textContent"
-            + ".includes('won the election')");
-    browser.click("[data-act=policy][data-service=default]");
-    browser.choose("policy-kind", "least-loaded");
-    browser.click("#dialog-ok");
-    browser.await(
-        "return document.querySelector('[data-class=default] .badge').textContent"
-            + " === 'least-loaded'");
+  void aScheduledSnapshotIsCloned() throws Exception {
+    cluster.createVolume("golden", 1 << 20, 1);
+    dashboard.open("/volumes/golden/snapshots");
+    dashboard.run(dashboard.act("schedule", "every=1D", "keep=7").command());
+
+    dashboard.run(dashboard.act("clone", "name=copy").command());
+
+    assertThat(get("/v1/volumes/copy").at("/origin/name").asText()).startsWith("golden:");
   }
 
   @Test
-  void aSnapshotIsTakenShownOnTheTimeLineAndDeleted() throws Exception {
-    browser.click("[data-act=take]");
-    browser.choose("snapshot-name", "monday");
-    browser.click("#dialog-ok");
-    browser.await(
-        "return document.querySelector('.moment').title.match(/^monday.*frees 0 B/) !== null");
+  void promisingMoreThanThereIsGivesAWarningFirst() throws Exception {
+    dashboard.open("/volumes");
+    dashboard.plan("create-volume", "name=huge", "wanted=64 TiB", "replicas=3");
 
-    browser.click("[data-act=delete-snapshot]");
-    browser.click("#dialog-ok");
-
-    browser.await("return document.querySelector('#snapshots .empty') !== null");
+    assertThat(dashboard.text("#plan .notice.warn")).contains("192TiB");
   }
 
   @Test
-  void aServerIsDrainedAfterAQuestion() throws Exception {
-    String card = "#server-cards [data-server=server-3]";
-    browser.click(card + " [data-act=drain]");
-    browser.await("return document.getElementById('dialog').open");
-    browser.click("#dialog-ok");
-    browser.await("return document.querySelector('" + card + " .badge.warn') !== null");
-    browser.await("return !document.getElementById('dialog').open");
-    browser.click(card + " [data-act=drain]");
-    browser.click("#dialog-ok");
-    browser.await("return document.querySelector('" + card + " .badge.good') !== null");
+  void aVolumeIsNotDeletedUnlessItsNameIsTyped() throws Exception {
+    dashboard.open("/volumes/shown");
+    dashboard.plan("delete-volume", "typed=other", "force=true");
+
+    assertThat(dashboard.submit()).contains("Type the volume's name");
+    assertThat(get("/v1/volumes/shown").has("id")).isTrue();
   }
 
   @Test
-  void whoHasNoTokenIsAskedForOneAndAViewerIsOfferedNoChange() throws Exception {
-    String user = cluster.sandrift("user", "create", "looker", "--role", "viewer", "-o", "json");
-    browser.go("http://" + cluster.server(3).admin() + "/");
-    browser.await("return document.getElementById('token') !== null");
-    browser.choose("token", new ObjectMapper().readTree(user).path("token").asText());
-    browser.click("#dialog-ok");
-    browser.await(LIVE);
-    browser.await("return document.querySelectorAll('#server-cards .card .parts').length === 3");
-    assertThat(browser.script("return document.getElementById('who').textContent").asText())
-        .isEqualTo("looker (viewer)");
+  void theListIsSearchedAndSortedByTheServerAndFollowsChanges() throws Exception {
+    dashboard.open("/volumes?page=9");
+    dashboard.awaitText("td.name", "shown");
+    browser.script("performance.clearResourceTimings()");
+    browser.choose("search", "LISTED");
+    dashboard.awaitText("#page", "No volume matches");
+
+    cluster.createVolume("listed-a", 1 << 20, 1);
+    cluster.createVolume("listed-b", 2 << 20, 1);
+    dashboard.awaitText("td.name", "listed-a listed-b");
+    browser.click("[data-sort=size]");
+    dashboard.awaitText("td.name", "listed-b listed-a");
+
     assertThat(
-            browser.script(
-                "return document.querySelectorAll('[data-act=drain], [data-act=policy],"
-                    + " [data-act=make-plan], [data-act=take]').length"))
-        .hasToString("0");
-    browser.click("#lanes [data-session]");
-    browser.await("return document.getElementById('dialog').open");
-    assertThat(browser.script("return document.getElementById('move-to')").isNull()).isTrue();
+            browser
+                .script("return performance.getEntriesByType('resource').map(each => each.name)")
+                .toString())
+        .contains("/v1/volumes?search=LISTED&sort=-size&limit=50")
+        .doesNotContain("/v1/volumes/listed");
   }
 
   @Test
-  void aServerThatGoesAndComesBackIsFollowedAgain() throws Exception {
+  void aButtonTellsWhyAVolumeIsSlow() throws Exception {
+    dashboard.open("/volumes/shown");
+    browser.click("#why");
+
+    dashboard.awaitCount(".findings:has([data-cause])", 1);
+  }
+
+  @Test
+  void aPlanIsShownThenRunAndThePartitionsMove() throws Exception {
+    dashboard.open("/repartition");
+    assertThat(dashboard.act("make-plan", "goal=add", "server=server-3").command())
+        .startsWith("sandrift repartition run --add server-3");
+    dashboard.awaitText("td .badge", "done");
+
+    dashboard.open("/volumes/shown/replicas");
+    dashboard.awaitCount(".map:has([data-place=server-3]) .cell", 64);
+  }
+
+  @Test
+  void aPolicyIsSwitchedAndTheIntakeIsNamed() throws Exception {
+    dashboard.open("/classes");
+    String command = dashboard.act("policy", "policy=intake").command();
+    dashboard.awaitText("[data-key=default] .badge", "intake");
+    dashboard.awaitText(".feed", "intake of default");
+    dashboard.awaitText(".feed", "won the election");
+
+    dashboard.run(command.replace("intake", "least-loaded"));
+    dashboard.awaitText("[data-key=default] .badge", "least-loaded");
+  }
+
+  @Test
+  void aDrainSaysWhatAStopMeansForData() throws Exception {
+    dashboard.open("/servers/server-1");
+    assertThat(dashboard.act("drain").plan()).containsPattern("only copy of data in .*shown");
+    dashboard.awaitText(".page-head .badge", "drained");
+
+    dashboard.run(dashboard.act("undrain").command());
+    dashboard.awaitText(".page-head .badge", "alive");
+  }
+
+  @Test
+  void aViewerSignsInAndIsOfferedNoChange() throws Exception {
+    String token =
+        JSON.readTree(
+                cluster.sandrift("user", "create", "looker", "--role", "viewer", "-o", "json"))
+            .path("token")
+            .asText();
+    Dashboard guarded = new Dashboard(browser, cluster.server(3).admin());
+    guarded.open("/volumes/shown");
+    browser.choose("token", token);
+    browser.click(".sign-in button");
+    guarded.awaitText("#who, h1", "looker (viewer) shown");
+
+    for (String page : PAGES) {
+      guarded.open(page);
+      assertThat(guarded.count("[data-action]")).as(page).isZero();
+    }
+  }
+
+  @Test
+  void aServerThatIsGoneHasNoPressureAndCannotBeDrained() throws Exception {
+    dashboard.open("/servers");
+    cluster.server(2).stop();
+    try {
+      dashboard.awaitText("#live", "reconnecting");
+      browser.click("#troubles a[href*='" + cluster.server(1).admin() + "']");
+      dashboard.awaitText("[data-key=server-2] .badge", "gone");
+
+      assertThat(dashboard.count("[data-key=server-2] :is(.pressure, [data-action=drain])"))
+          .isZero();
+    } finally {
+      cluster.server(2).restart();
+    }
+    dashboard.awaitCount(".card .pressure", 3);
+  }
+
+  @Test
+  void aServerThatComesBackIsFollowedAgain() throws Exception {
+    dashboard.open("/servers");
     cluster.server(2).kill();
-    browser.await("return document.getElementById('live').textContent === 'reconnecting'");
-    browser.await(
-        "return document.querySelector('#health-body a[href*=\""
-            + cluster.server(1).admin()
-            + "\"]') !== null");
+    dashboard.awaitText("#live", "reconnecting");
     cluster.server(2).restart();
-    browser.await(LIVE);
+    dashboard.awaitText("#live", "live");
   }
 
   @Test
   @Tag("S8")
   @Tag("S9")
-  void aSessionIsMovedByAFewClicksAndSeenToMove() throws Exception {
-    String from =
-        browser
-            .script(
-                "return document.querySelector('[data-session]').closest('.lane').dataset.server")
-            .asText();
-    browser.click("#lanes [data-session]");
-    browser.await("return document.getElementById('move-to') !== null");
-    String to = browser.script("return document.getElementById('move-to').value").asText();
-    assertThat(to).isNotEqualTo(from);
+  void aSessionIsMovedAndSeenInItsNewLane() throws Exception {
+    dashboard.open("/sessions");
+    dashboard.plan("move");
+    String to = browser.script("return document.getElementById('field-to').value").asText();
     browser.click("#dialog-ok");
     // The initiator follows as soon as it has something to ask for.
-    String isThere =
-        "return document.querySelector('.lane[data-server=\""
-            + to
-            + "\"] [data-session]') !== null";
-    Awaitility.await(isThere)
-        .atMost(Duration.ofSeconds(120))
-        .pollInterval(Duration.ofMillis(200))
-        .until(() -> isUsed() && browser.script(isThere).asBoolean());
-    browser.await("return !document.getElementById('dialog').open");
-    browser.await("return document.getElementById('log-rows').textContent.includes('" + to + "')");
+    Awaitility.await().atMost(SOON).until(() -> isUsed() && dashboard.count("#outcome") == 1);
+
+    dashboard.open("/load");
+    dashboard.awaitCount(".lane[data-key=" + to + "] .chip", 1);
+    dashboard.awaitText(".feed", "asked for on the dashboard");
   }
 
   @Test
-  void nothingIsCutOffOnANarrowScreen() throws Exception {
-    awaitThatThePageFits();
+  void aSessionIsDisconnectedByButtonAndByCommand() throws Exception {
+    String first = addressOfSession();
+    dashboard.open("/volumes/shown/access");
+
+    String command = dashboard.act("disconnect").command();
+    String second = addressOfSession();
+    assertThat(second).isNotEqualTo(first);
+
+    assertThat(dashboard.run(command)).contains(second);
+    assertThat(addressOfSession()).isNotEqualTo(second);
   }
 
   @Test
-  void theLongestNameOfAnInitiatorDoesNotWidenThePage() throws Exception {
+  void disconnectingAnUnknownSessionSaysWhereTheIdsAre() {
+    assertThat(Sandrift.runHere(cluster.server(1).admin(), 3, "session disconnect 000000000000"))
+        .contains("sandrift session list");
+  }
+
+  @Test
+  void everyPageFitsANarrowScreenEvenWithTheLongestName() throws Exception {
     String prefix = "iqn.2026-11.com.example:";
     IscsiName name = new IscsiName(prefix + "w".repeat(223 - prefix.length()));
     try (Initiator named = new Initiator(InitiatorOptions.DEFAULT.withInitiatorName(name));
         BlockDevice its = named.open(DeviceUrl.parse(cluster.server(1).url("shown")))) {
       its.write(0, ByteBuffer.allocate(4096));
-      browser.await(
-          "return ['lanes', 'log-rows'].every(id =>"
-              + " document.getElementById(id).textContent.includes('wwww'))");
-      awaitThatThePageFits();
+      dashboard.open("/sessions");
+      dashboard.awaitText("td.name", "wwww");
+      browser.await(FITS);
+      browser.resize(390, 800);
+      for (String page : PAGES) {
+        dashboard.open(page);
+        browser.await(FITS);
+      }
+    } finally {
+      browser.resize(1280, 1400);
     }
-  }
-
-  private static void awaitThatThePageFits() throws Exception {
-    browser.await("return document.querySelectorAll('.charts canvas').length === 4");
-    for (int width : new int[] {1280, 390}) {
-      browser.resize(width, 1400);
-      browser.await(
-          "return document.documentElement.scrollWidth <= document.documentElement.clientWidth");
-    }
-    browser.resize(1280, 1400);
   }
 }

@@ -67,6 +67,9 @@ public final class PoliciesResource implements AdminResource {
                 view.putObject("master")
                     .put("server", master.getKey().value())
                     .put("epoch", master.getValue()));
+    Map<String, Integer> volumeCounts = new TreeMap<>();
+    targets.list().forEach(target -> volumeCounts.merge(target.service(), 1, Integer::sum));
+    volumeCounts.forEach(view.putObject("volumeCounts")::put);
     var kinds = view.putArray("kinds");
     PolicyCatalog.kinds().forEach(kind -> kinds.add(view(kind)));
     exchange.answer(view);

@@ -96,6 +96,11 @@ public final class ReplicaAdmission {
     }
   }
 
+  /** How many replicas a volume gets now if its request names no number. */
+  int byDefault() {
+    return limits().byDefault(setting);
+  }
+
   private static void require(ReplicaLimits limits, int replicas, String origin) {
     Optional<String> obstacle = limits.obstacle(replicas);
     if (obstacle.isPresent()) {

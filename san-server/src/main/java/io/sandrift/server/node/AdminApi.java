@@ -7,6 +7,7 @@ import io.sandrift.server.admin.AuditLog;
 import io.sandrift.server.admin.AuditResource;
 import io.sandrift.server.admin.ClusterResource;
 import io.sandrift.server.admin.DashboardResource;
+import io.sandrift.server.admin.DisconnectResource;
 import io.sandrift.server.admin.EventsResource;
 import io.sandrift.server.admin.Families;
 import io.sandrift.server.admin.GoneServers;
@@ -33,6 +34,7 @@ import io.sandrift.server.admin.SnapshotRoom;
 import io.sandrift.server.admin.SnapshotSizes;
 import io.sandrift.server.admin.SnapshotsResource;
 import io.sandrift.server.admin.UsersResource;
+import io.sandrift.server.admin.VolumeDefaultsResource;
 import io.sandrift.server.admin.VolumeMapResource;
 import io.sandrift.server.admin.VolumesResource;
 import io.sandrift.server.admin.ZooKeeperUsers;
@@ -180,6 +182,8 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             new WhyResource(catalog, qos.classes(), watches, cluster::servers, link),
             new SchedulesResource(catalog, volumes.schedules(), link, clock),
             new SessionsResource(distribution, moves, catalog, status),
+            new DisconnectResource(distribution),
+            new VolumeDefaultsResource(admission),
             new OperationsResource(repartitioner, distribution, removal, moves),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(history.trends(), ground.self(), history::keepers, questions, clock),

@@ -8,11 +8,16 @@ import picocli.CommandLine.Spec;
 /** {@code sandrift session}: who is served where, and why. */
 @Command(
     name = "session",
-    description = "List, show and move sessions.",
+    description = "List, show, move and disconnect sessions.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {SessionListCommand.class, SessionShowCommand.class, SessionMoveCommand.class},
+    subcommands = {
+      SessionListCommand.class,
+      SessionShowCommand.class,
+      SessionMoveCommand.class,
+      SessionDisconnectCommand.class
+    },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCode.OK_LINE,
@@ -36,6 +41,7 @@ public final class SessionCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say what to do: list, show or move");
+    throw new ParameterException(
+        spec.commandLine(), "say what to do: list, show, move or disconnect");
   }
 }

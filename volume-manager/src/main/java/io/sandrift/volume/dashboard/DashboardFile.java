@@ -3,16 +3,21 @@ package io.sandrift.volume.dashboard;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One file of the page.
  *
- * @param name as the page asks for it, such as {@code dashboard.js}
+ * @param name as the page asks for it, such as {@code pages/volumes.js}
  * @param contentType for HTTP
  * @param bytes its content
  */
@@ -21,26 +26,8 @@ public record DashboardFile(String name, String contentType, byte[] bytes) {
   /** The name of the page itself. */
   public static final String INDEX = "index.html";
 
-  private static final List<String> OWN =
-      List.of(
-          INDEX,
-          "dashboard.css",
-          "icon.svg",
-          "dashboard.js",
-          "api.js",
-          "data.js",
-          "view.js",
-          "charts.js",
-          "load.js",
-          "servers.js",
-          "sessions.js",
-          "volumes.js",
-          "past.js",
-          "snapshots.js",
-          "snapshot-acts.js",
-          "repartition.js",
-          "distribution.js",
-          "log.js");
+  /** How the page and its modules name their own files: a quoted path that begins with a dot. */
+  private static final Pattern REFERENCE = Pattern.compile("\"(\\.\\.?/[\\w./-]+)\"");
 
   /** The charts' library, as it comes from npm in a jar; the jar says which version it has. */
   private static final String UPLOT_VERSION =
@@ -55,14 +42,27 @@ public record DashboardFile(String name, String contentType, byte[] bytes) {
           "js", "text/javascript; charset=utf-8",
           "svg", "image/svg+xml");
 
-  /** All files. */
+  /** The page, and every file that it refers to, directly or through its modules. */
   public static List<DashboardFile> all() {
-    List<DashboardFile> all = new ArrayList<>();
-    OWN.forEach(name -> all.add(read(name, name)));
+    Map<String, DashboardFile> own = new LinkedHashMap<>();
+    collect(INDEX, own);
+    List<DashboardFile> all = new ArrayList<>(own.values());
     String version = uplotVersion();
     all.add(read("uplot.js", UPLOT.formatted(version, "uPlot.iife.min.js")));
     all.add(read("uplot.css", UPLOT.formatted(version, "uPlot.min.css")));
     return all;
+  }
+
+  private static void collect(String name, Map<String, DashboardFile> found) {
+    if (found.containsKey(name)) {
+      return;
+    }
+    DashboardFile file = read(name, name);
+    found.put(name, file);
+    Matcher reference = REFERENCE.matcher(new String(file.bytes, StandardCharsets.UTF_8));
+    while (reference.find()) {
+      collect(URI.create(name).resolve(reference.group(1)).getPath(), found);
+    }
   }
 
   private static String uplotVersion() {

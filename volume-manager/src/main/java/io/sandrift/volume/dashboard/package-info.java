@@ -1,7 +1,7 @@
 /**
- * The dashboard: a page of plain HTML, CSS and ES modules that asks the admin API, kept as
- * resources beside this package and served by every server. Each section is a module; what varies
- * over time is drawn by uPlot, which is served from its own jar.
+ * The dashboard: plain HTML, CSS and ES modules that asks the admin API, kept as resources beside
+ * this package and served by every server. Charts are drawn by uPlot, which is served from its own
+ * jar. docs/dashboard.md describes the folders.
  *
  * <p>Called by the admin server, on its threads. Imports nothing.
  */

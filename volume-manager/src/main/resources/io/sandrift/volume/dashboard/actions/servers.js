@@ -1,0 +1,128 @@
+// Drain, undrain and remove servers.
+import { get, send } from "../data/api.js";
+import { count, many } from "../ui/format.js";
+import { checkField } from "./fields.js";
+import { operationProgress } from "./progress.js";
+import { previewMoves } from "./repartition.js";
+
+/** What a stop of the server would mean for data, in sentences; none if nothing depends on it. */
+export function stopRisks({ id, onlyCopyOf, onlyCopyOfCount, neededForWritesOf, neededForWritesOfCount }) {
+  const some = (names, total) => `${many(total, "volume")} (${names.join(", ")}${total > names.length ? ", …" : ""})`;
+  return [
+    onlyCopyOfCount > 0 &&
+      `${id} has the only copy of data in ${some(onlyCopyOf, onlyCopyOfCount)}. While it is stopped, those data can't be reached.`,
+    neededForWritesOfCount > 0 &&
+      `While ${id} is stopped, writes wait in ${some(neededForWritesOf, neededForWritesOfCount)}.`,
+  ].filter(Boolean);
+}
+
+async function planOnlyCopies(id) {
+  const { onlyCopyOf } = await get(`/v1/servers/${id}`);
+  // A request without volumes would mean all of them.
+  if (!onlyCopyOf.length) throw new Error(`${id} no longer has the only copy of any data.`);
+  return previewMoves({ remove: [id], volumes: onlyCopyOf });
+}
+
+export const drainServer = {
+  id: "drain",
+  label: "Drain",
+  role: "operator",
+  async open(id) {
+    const [server, { servers }] = await Promise.all([get(`/v1/servers/${id}?names=5`), get("/v1/servers")]);
+    const others = servers.filter((each) => each.id !== id && each.state === "alive" && !each.draining);
+    return {
+      title: `Drain ${id}`,
+      fields: [
+        server.onlyCopyOfCount > 0 &&
+          others.length > 0 &&
+          checkField("moveData", "Also move the data that have their only copy there"),
+      ],
+      async plan({ moveData }) {
+        const moves = moveData && (await planOnlyCopies(id));
+        const after = moves ? { ...server, onlyCopyOfCount: 0 } : server;
+        const risks = stopRisks(after);
+        return {
+          numbers: [
+            [`Sessions at ${id}`, count(server.sessions), count(others.length ? 0 : server.sessions)],
+            ["Servers that take sessions", others.length + (server.draining ? 0 : 1), others.length],
+            ["Volumes with their only copy there", count(server.onlyCopyOfCount), count(after.onlyCopyOfCount)],
+          ],
+          warnings: [...risks, !others.length && "No other server takes sessions: they have nowhere to go."],
+          notes: [
+            "Sessions move without an I/O error, and no new ones come.",
+            moves ? moves.summary : "Its data stay where they are.",
+            !risks.length && "Once that is done, it can be stopped and all data stay available.",
+          ],
+          command: ["server", "drain", id, { "move-data": moveData }],
+          async run() {
+            await send("POST", `/v1/servers/${id}/drain?names=5`);
+            const started =
+              moves &&
+              (await moves.start().catch((error) => {
+                throw new Error(`${id} is being drained, but its data are not being moved: ${error.message}`);
+              }));
+            return {
+              text: `${id} takes no new sessions.`,
+              warnings: risks,
+              live: () => [operationProgress(`drain-${id}`), started && operationProgress(`repartition-${started.id}`)],
+            };
+          },
+        };
+      },
+    };
+  },
+};
+
+export const undrainServer = {
+  id: "undrain",
+  label: "Undrain",
+  role: "operator",
+  open: (id) => ({
+    title: `Undrain ${id}`,
+    plan: () => ({
+      numbers: [["Takes new sessions", "no", "yes"]],
+      notes: ["Sessions that were moved away stay where they are until a policy moves them."],
+      command: ["server", "undrain", id],
+      async run() {
+        await send("POST", `/v1/servers/${id}/undrain?names=5`);
+        return { text: `${id} takes sessions again.` };
+      },
+    }),
+  }),
+};
+
+export const removeServer = {
+  id: "remove-server",
+  label: "Remove",
+  role: "operator",
+  isDangerous: true,
+  async open(id) {
+    const [server, { total }] = await Promise.all([
+      get(`/v1/servers/${id}?names=5`),
+      get(`/v1/volumes?server=${id}&limit=1`),
+    ]);
+    const moves = server.state === "gone" ? null : await previewMoves({ remove: [id] });
+    return {
+      title: `Remove ${id} from the cluster`,
+      plan: () => ({
+        numbers: [
+          ["Sessions", count(server.sessions), "0"],
+          ["Volumes with data there", count(total), "0"],
+          ...(moves?.numbers ?? []),
+        ],
+        notes: [
+          moves?.summary ??
+            "Its copies are given up, and made anew from the other replicas. That is refused if it has the only copy of any data.",
+        ],
+        command: ["server", "remove", id],
+        async run() {
+          await send("POST", `/v1/servers/${id}/remove?names=5`);
+          return {
+            text: `${id} is being emptied.`,
+            live: () => operationProgress(`${total ? "remove" : "drain"}-${id}`),
+          };
+        },
+      }),
+    };
+  },
+};

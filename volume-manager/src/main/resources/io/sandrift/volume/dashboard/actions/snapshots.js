@@ -1,0 +1,210 @@
+// Take, publish, roll back to, delete and schedule snapshots.
+import { get, send, withQuery } from "../data/api.js";
+import { ago, duration, parseCount, size, sum, time } from "../ui/format.js";
+import { volumeLink } from "../ui/widgets.js";
+import { checkField, textField } from "./fields.js";
+import { getVolume } from "./volumes.js";
+
+const pathOf = (name) => `/v1/snapshots/${name}`;
+const forceField = () => checkField("force", "Force: cut off hosts that have it mounted");
+
+export const takeSnapshot = {
+  id: "take",
+  label: "Take snapshot",
+  role: "operator",
+  async open(volume) {
+    const { snapshots } = await getVolume(volume);
+    const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
+    return {
+      title: `Take a snapshot of ${volume}`,
+      fields: [textField("name", "Name", { value: stamp })],
+      plan: ({ name }) => ({
+        numbers: [["Snapshots", snapshots, snapshots + 1]],
+        notes: [
+          "It holds every acknowledged write, but not what hosts still cache. It takes space only as the volume is overwritten.",
+        ],
+        command: ["snapshot", "create", `${volume}:${name}`],
+        async run() {
+          const [taken] = (await send("POST", "/v1/snapshots", { names: [`${volume}:${name}`] })).snapshots;
+          return { text: `${taken.name} was taken at ${time(taken.taken)}.`, next: volumeLink(taken.name) };
+        },
+      }),
+    };
+  },
+};
+
+export const deleteSnapshot = {
+  id: "delete-snapshot",
+  label: "Delete",
+  role: "admin",
+  isDangerous: true,
+  async open({ name }) {
+    const { ownBytes, sharedBytes, missing, published } = await get(pathOf(name));
+    return {
+      title: `Delete ${name}`,
+      fields: [published && forceField()],
+      plan: ({ force }) => ({
+        numbers: [
+          ["Its own data, in each copy", size(ownBytes), size(0)],
+          ["Shared data", size(sharedBytes), size(sharedBytes)],
+        ],
+        warnings: ["This can't be undone.", missing],
+        notes: ["Clones and other snapshots keep their data."],
+        command: ["snapshot", "delete", name, { yes: true, force }],
+        async run() {
+          await send("DELETE", withQuery(pathOf(name), { force }));
+          return {
+            text: `${name} is deleted.`,
+            notes: [!missing && `${size(ownBytes)} in each copy is freed in the background.`],
+          };
+        },
+      }),
+    };
+  },
+};
+
+export const publishSnapshot = {
+  id: "publish",
+  label: "Publish",
+  role: "operator",
+  open: ({ name, volume, sizeBytes }) => ({
+    title: `Publish ${name}`,
+    plan: () => ({
+      numbers: [["Target", "none", `${size(sizeBytes)}, read-only`]],
+      notes: [`Every host that may mount ${volume} may mount it too.`],
+      command: ["snapshot", "publish", name],
+      run: async () => ({ text: `It is published as ${(await send("PUT", `${pathOf(name)}/target`)).target}.` }),
+    }),
+  }),
+};
+
+export const unpublishSnapshot = {
+  id: "unpublish",
+  label: "Unpublish",
+  role: "operator",
+  async open({ name }) {
+    const { sessions = 0 } = await get(`${pathOf(name)}?sizes=false`);
+    return {
+      title: `Unpublish ${name}`,
+      fields: [forceField()],
+      plan: ({ force }) => ({
+        numbers: [
+          ["Target", "read-only", "none"],
+          ["Sessions", sessions, 0],
+        ],
+        command: ["snapshot", "unpublish", name, { force }],
+        async run() {
+          await send("DELETE", withQuery(`${pathOf(name)}/target`, { force }));
+          return { text: `${name} is no longer published. The snapshot stays.` };
+        },
+      }),
+    };
+  },
+};
+
+export const rollBack = {
+  id: "roll-back",
+  label: "Roll back",
+  role: "admin",
+  isDangerous: true,
+  async open({ name, volume, taken }) {
+    const { sessions, snapshots } = await getVolume(volume);
+    return {
+      title: `Roll ${volume} back to ${name}`,
+      fields: [forceField()],
+      plan: ({ force }) => ({
+        numbers: [
+          ["Data as of", "now", `${time(taken)}, ${ago(taken)}`],
+          ["Sessions", sessions, 0],
+          ["Snapshots", snapshots, snapshots + 1],
+        ],
+        notes: ["The present state is kept as a snapshot. Newer snapshots stay."],
+        warnings: [
+          sessions > 0 &&
+            "Log its hosts out first. One that comes back with its file system still mounted will damage it.",
+        ],
+        command: ["snapshot", "rollback", name, { force }],
+        async run() {
+          const { before } = await send("POST", withQuery(`${pathOf(name)}/rollback`, { force }));
+          return { text: `${volume} is rolled back. ${before.name} holds the state before.` };
+        },
+      }),
+    };
+  },
+};
+
+const UNIT_SECONDS = { m: 60, h: 3600, d: 86400, w: 604800 };
+
+function intervalSeconds(text) {
+  const [, number, unit] = /^(\d+)([mhdw])$/.exec(text) ?? [];
+  if (!unit) throw new Error(`'${text}' is not an interval. Write 15m, 1h, 1d or 2w.`);
+  return number * UNIT_SECONDS[unit];
+}
+
+function compared(before, after) {
+  const kept = (schedules) => sum(schedules, (each) => each.keep);
+  const reach = (schedules) =>
+    schedules.length ? duration(Math.max(...schedules.map((each) => each.keep * intervalSeconds(each.every)))) : "–";
+  return [
+    ["Scheduled snapshots kept", kept(before), kept(after)],
+    ["They reach back up to", reach(before), reach(after)],
+  ];
+}
+
+export const addSchedule = {
+  id: "schedule",
+  label: "Add schedule",
+  role: "admin",
+  async open(volume) {
+    const path = `/v1/volumes/${volume}/schedules`;
+    const { schedules } = await get(path);
+    return {
+      title: `Schedule snapshots of ${volume}`,
+      fields: [
+        textField("every", "Every", { value: "1h", hint: "For example 15m, 1h, 1d or 2w" }),
+        textField("keep", "Keep", { value: "24" }),
+      ],
+      plan(values) {
+        const wanted = { every: values.every.toLowerCase().replace(" ", ""), keep: parseCount(values.keep) };
+        const addedTo = (present) => [
+          ...present.filter((each) => each.everySeconds !== intervalSeconds(wanted.every)),
+          wanted,
+        ];
+        return {
+          numbers: compared(schedules, addedTo(schedules)),
+          notes: ["A schedule deletes the oldest of its own snapshots. It replaces a schedule with the same interval."],
+          command: ["snapshot", "schedule", volume, wanted],
+          async run() {
+            const after = await send("PUT", path, { schedules: addedTo((await get(path)).schedules) });
+            return { text: "The schedule is set.", numbers: compared(schedules, after.schedules) };
+          },
+        };
+      },
+    };
+  },
+};
+
+export const removeSchedule = {
+  id: "unschedule",
+  label: "Remove",
+  role: "admin",
+  async open({ volume, every }) {
+    const path = `/v1/volumes/${volume}/schedules`;
+    const { schedules } = await get(path);
+    return {
+      title: `Stop the snapshots of ${volume} every ${every}`,
+      plan: () => ({
+        numbers: compared(
+          schedules,
+          schedules.filter((each) => each.every !== every),
+        ),
+        notes: ["The snapshots that it took stay until you delete them."],
+        command: ["snapshot", "schedule", "remove", volume, { every }],
+        run: async () => ({
+          text: "The schedule is removed.",
+          numbers: compared(schedules, (await send("DELETE", `${path}/${every}`)).schedules),
+        }),
+      }),
+    };
+  },
+};

@@ -1,0 +1,255 @@
+// Create, clone, grow, replicate and delete volumes.
+import { get, send, withQuery } from "../data/api.js";
+import { classNames, usedBytesOf } from "../data/cluster.js";
+import { read } from "../data/queries.js";
+import { exactSize, many, parseSize, size } from "../ui/format.js";
+import { asChoices } from "../ui/table.js";
+import { link, row, stateBadge } from "../ui/widgets.js";
+import { checkField, choiceField, textField } from "./fields.js";
+
+const COPIES = asChoices([1, 2, 3]);
+const SIZE_RANGE = [2 ** 20, 2 ** 46];
+
+export const getVolume = (name) => get(`/v1/volumes/${name}`);
+
+/** What promising so many more bytes, or fewer, means for the cluster's space. */
+async function promising(bytes) {
+  const addBytes = Math.max(0, bytes);
+  const { promisedBytes, capacityBytes, warnings } = await get(withQuery("/v1/capacity", { addBytes }));
+  const before = promisedBytes - addBytes;
+  return {
+    promised: [`Promised, of ${size(capacityBytes)} capacity`, size(before), size(Math.max(0, before + bytes))],
+    warnings: bytes > 0 ? warnings : [],
+  };
+}
+
+function volumeSize(text, blockBytes) {
+  const bytes = parseSize(text, blockBytes);
+  const [least, most] = SIZE_RANGE;
+  if (bytes < least || bytes > most)
+    throw new Error(`A volume has ${size(least)} to ${size(most)}, not ${size(bytes)}.`);
+  return bytes;
+}
+
+const nameField = (value) => textField("name", "Name", { value, hint: "Lower-case letters, digits and hyphens." });
+
+async function classField(value) {
+  const suggestions = classNames(await get("/v1/policies"));
+  return textField("serviceClass", "Service class", { value, suggestions, hint: "It can't be changed later." });
+}
+
+async function create(spec) {
+  // The API answers a repeated creation with the volume that exists, which is not what a person means here.
+  if (await getVolume(encodeURIComponent(spec.name)).catch(() => null))
+    throw new Error(`Volume ${spec.name} exists already. Choose another name.`);
+  const { name, sizeBytes, replicas, warnings } = await send("POST", "/v1/volumes", spec);
+  const { open } = await get(`/v1/volumes/${name}/access`);
+  return {
+    text: `Volume ${name} is created: ${size(sizeBytes)}, ${many(replicas, "replica")}.`,
+    notes: [open ? "Every host may mount it." : "No host may mount it until you allow one."],
+    warnings,
+    next: open ? link(`#/volumes/${name}`, `Open ${name}`) : link(`#/volumes/${name}/access`, "Allow a host"),
+  };
+}
+
+export const createVolume = {
+  id: "create-volume",
+  label: "Create volume",
+  role: "operator",
+  open: async () => ({
+    title: "Create a volume",
+    fields: [
+      nameField(),
+      textField("wanted", "Size", { value: "10 GiB", hint: "It takes space only as it is written." }),
+      choiceField("replicas", "Replicas", COPIES, {
+        value: (await get("/v1/volume-defaults")).replicas,
+        hint: "Copies, each on another server.",
+      }),
+      await classField("default"),
+      checkField("open", "Open it to every host"),
+      checkField("multipath", "Its hosts run multipathing"),
+    ],
+    async plan({ name, wanted, replicas, serviceClass, open, multipath }) {
+      const sizeBytes = volumeSize(wanted, 512);
+      const { promised, warnings } = await promising(sizeBytes * replicas);
+      const flags = {
+        size: exactSize(sizeBytes),
+        replicas,
+        "service-class": serviceClass !== "default" && serviceClass,
+        open,
+        multipath,
+      };
+      return {
+        numbers: [promised],
+        warnings,
+        notes: [replicas === "1" && "With one replica, the volume is unavailable while any of its servers is down."],
+        command: ["volume", "create", name, flags],
+        run: () =>
+          create({ name, sizeBytes, replicas: Number(replicas), serviceClass, multipath, ...(open && { open }) }),
+      };
+    },
+  }),
+};
+
+export const cloneSnapshot = {
+  id: "clone",
+  label: "Clone",
+  role: "operator",
+  async open(snapshot) {
+    const parent = await getVolume(snapshot.volume);
+    const { promised, warnings } = await promising(snapshot.sizeBytes * parent.replicas);
+    return {
+      title: `Clone ${snapshot.name}`,
+      fields: [nameField(snapshot.name.replace(":", "-")), await classField(parent.serviceClass)],
+      plan: ({ name, serviceClass }) => ({
+        numbers: [["Clones", snapshot.clones.length, snapshot.clones.length + 1], promised],
+        warnings,
+        notes: ["The clone is writable at once, and shares the snapshot's space. It has its own access list."],
+        command: [
+          "volume",
+          "create",
+          name,
+          { from: snapshot.name, "service-class": serviceClass !== parent.serviceClass && serviceClass },
+        ],
+        run: () => create({ name, from: snapshot.name, serviceClass }),
+      }),
+    };
+  },
+};
+
+export const growVolume = {
+  id: "grow",
+  label: "Grow",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    const sizes = (after) => ["Size", size(volume.sizeBytes), size(after)];
+    return {
+      title: `Grow ${name}`,
+      fields: [
+        textField("wanted", "New size", {
+          placeholder: `more than ${size(volume.sizeBytes)}`,
+          hint: "A volume can't shrink again.",
+        }),
+      ],
+      async plan({ wanted }) {
+        const sizeBytes = volumeSize(wanted, volume.blockBytes);
+        if (sizeBytes <= volume.sizeBytes) throw new Error(`Give more than the present ${size(volume.sizeBytes)}.`);
+        const { promised, warnings } = await promising((sizeBytes - volume.sizeBytes) * volume.replicas);
+        return {
+          numbers: [sizes(sizeBytes), promised],
+          warnings,
+          command: ["volume", "resize", name, { size: exactSize(sizeBytes) }],
+          async run() {
+            const grown = await send("PUT", `/v1/volumes/${name}/size`, { sizeBytes });
+            return {
+              text: `${name} has grown.`,
+              numbers: [sizes(grown.sizeBytes)],
+              warnings: grown.warnings,
+              notes: ["On its hosts, run iscsiadm -m session --rescan, then resize2fs or xfs_growfs."],
+            };
+          },
+        };
+      },
+    };
+  },
+};
+
+function replicaProgress(name) {
+  const redundancy = read(`/v1/volumes/${name}`, ["maps"], { seconds: 1 })?.redundancy;
+  return redundancy && row(stateBadge(redundancy.state), redundancy.summary);
+}
+
+export const setReplicas = {
+  id: "replicas",
+  label: "Change replicas",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    const counts = (after) => [
+      ["Replicas", volume.replicas, after.replicas],
+      ["Needed in sync for writes", volume.minInSync, after.minInSync],
+    ];
+    const data = usedBytesOf(volume.countedAt ? await getVolume(volume.countedAt) : volume);
+    return {
+      title: `Replicas of ${name}`,
+      fields: [
+        choiceField("replicas", "Replicas", COPIES, { value: volume.replicas }),
+        choiceField("minInSync", "Minimum in sync", COPIES, {
+          value: volume.minInSync,
+          hint: "Writes wait while fewer are in sync.",
+        }),
+      ],
+      async plan(values) {
+        const wanted = { replicas: Number(values.replicas), minInSync: Number(values.minInSync) };
+        if (wanted.minInSync > wanted.replicas) throw new Error("The minimum in sync can't be more than the replicas.");
+        const added = wanted.replicas - volume.replicas;
+        const { promised, warnings } = await promising(added * volume.sizeBytes);
+        return {
+          numbers: [
+            ...counts(wanted),
+            ["Used by all copies", size(data * volume.replicas), size(data * wanted.replicas)],
+            promised,
+          ],
+          notes: [added > 0 && `${size(added * data)} is copied while the volume stays in use.`],
+          warnings: [
+            ...warnings,
+            added < 0 && wanted.replicas === 1 && "With one replica, a lost disk means lost data.",
+            wanted.minInSync > volume.replicas && "Writes wait until the new copies are in sync.",
+            volume.relatives &&
+              `It shares its copies with ${many(volume.relatives.count, "related volume")}, which change with it.`,
+          ],
+          command: ["volume", "set", name, { replicas: wanted.replicas, "min-in-sync": wanted.minInSync }],
+          async run() {
+            const changed = await send("PATCH", `/v1/volumes/${name}`, wanted);
+            return {
+              text: `${name} is set to ${many(changed.replicas, "replica")}.`,
+              numbers: counts(changed),
+              warnings: changed.warnings,
+              live: () => replicaProgress(name),
+            };
+          },
+        };
+      },
+    };
+  },
+};
+
+export const deleteVolume = {
+  id: "delete-volume",
+  label: "Delete",
+  role: "admin",
+  isDangerous: true,
+  async open(name) {
+    const volume = await getVolume(name);
+    const { promised } = await promising(-volume.sizeBytes * volume.replicas);
+    const needsForce = Boolean(volume.sessions || volume.snapshots || volume.missing);
+    return {
+      title: `Delete ${name}`,
+      fields: [
+        textField("typed", `Type “${name}” to confirm`, { isOptional: true }),
+        needsForce && checkField("force", "Force: cut off its hosts, and delete its snapshots"),
+      ],
+      plan: ({ typed, force }) => ({
+        numbers: [
+          !volume.relatives && ["Used by all copies", size(volume.allocatedBytes), size(0)],
+          ["Sessions", volume.sessions, 0],
+          ["Snapshots", volume.snapshots, 0],
+          promised,
+        ],
+        warnings: ["All its data are deleted. This can't be undone.", volume.missing],
+        notes: [volume.relatives && "Related volumes stay, and keep the data that they share with it."],
+        obstacle:
+          typed !== name
+            ? "Type the volume's name to confirm."
+            : needsForce && !force && "It may be in use, or has snapshots. Tick “Force” to go on.",
+        command: ["volume", "delete", name, { yes: true, force }],
+        async run() {
+          await send("DELETE", withQuery(`/v1/volumes/${name}`, { force }));
+          const freed = !volume.relatives && `${size(volume.allocatedBytes)} is freed in the background.`;
+          return { text: `Volume ${name} is deleted.`, notes: [freed], leaveTo: "#/volumes" };
+        },
+      }),
+    };
+  },
+};

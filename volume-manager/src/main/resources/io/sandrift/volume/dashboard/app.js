@@ -1,0 +1,73 @@
+// The entry point: picks the page for the address, and draws it whenever something has changed.
+import { drawOutcome } from "./actions/dialog.js";
+import { connect, connection } from "./data/connection.js";
+import { onRedraw, redraw } from "./data/queries.js";
+import { route } from "./data/route.js";
+import { classesPage } from "./pages/classes.js";
+import { historyPage } from "./pages/history.js";
+import { loadPage } from "./pages/load.js";
+import { overviewPage } from "./pages/overview.js";
+import { repartitionPage } from "./pages/repartition.js";
+import { serverPage, serversPage } from "./pages/servers.js";
+import { sessionPage, sessionsPage } from "./pages/sessions.js";
+import { signInPage } from "./pages/sign-in.js";
+import { trendsPage } from "./pages/trends.js";
+import { volumePage } from "./pages/volume/page.js";
+import { volumesPage } from "./pages/volumes.js";
+import { sidebar, troubleNotices } from "./parts/shell.js";
+import { at, fill, make } from "./ui/dom.js";
+import { link, loading, notFound } from "./ui/widgets.js";
+
+/** By the first part of the address: the section's page, and the page of one thing in it. */
+const SECTIONS = new Map([
+  ["", { title: "Overview", page: overviewPage }],
+  ["volumes", { title: "Volumes", page: volumesPage, one: volumePage }],
+  ["sessions", { title: "Sessions", page: sessionsPage, one: sessionPage }],
+  ["servers", { title: "Servers", page: serversPage, one: serverPage }],
+  ["load", { title: "Load", page: loadPage }],
+  ["trends", { title: "Trends", page: trendsPage }],
+  ["classes", { title: "Service classes", page: classesPage }],
+  ["repartition", { title: "Repartition", page: repartitionPage }],
+  ["history", { title: "History", page: historyPage, one: historyPage }],
+]);
+
+/** Names from the address go into API paths and commands, so nothing else is taken. */
+const NAME = /^\w[\w.-]*$/;
+
+function content() {
+  if (connection.needsToken) return signInPage();
+  if (!connection.me) return loading();
+  const [first = "", name, tab] = route().parts;
+  const section = SECTIONS.get(first);
+  if (section && !name) return section.page();
+  if (section?.one && NAME.test(name)) return section.one(name, tab);
+  return notFound("There is no such page.", link("#/", "Go to the overview"));
+}
+
+let shownPath = null;
+
+onRedraw(() => {
+  const path = route().parts.join("/");
+  fill(at("sidebar"), sidebar(SECTIONS));
+  fill(at("page"), make("div", { class: "stack", "data-key": `/${path}` }, content()));
+  drawOutcome();
+  fill(at("troubles"), troubleNotices());
+  document.body.classList.toggle("stale", connection.silentSince !== null);
+  document.title = [document.querySelector("h1")?.textContent, "Sandrift"].filter(Boolean).join(" · ");
+  if (shownPath !== null && shownPath !== path) {
+    scrollTo(0, 0);
+    (document.querySelector(".tabs [aria-current]") ?? at("main")).focus({ preventScroll: true });
+  }
+  shownPath = path;
+});
+
+addEventListener("hashchange", redraw);
+
+addEventListener("keydown", (event) => {
+  if (event.key !== "/" || event.target.closest("input, select, dialog") || !at("search")) return;
+  event.preventDefault();
+  at("search").focus();
+});
+
+redraw();
+connect();

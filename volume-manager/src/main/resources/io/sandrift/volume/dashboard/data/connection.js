@@ -1,0 +1,59 @@
+// Who is signed in, and the event stream: the load each second, and news of changes.
+import { get, listen } from "./api.js";
+import { takeLoad } from "./load.js";
+import { redraw, refreshAll, refreshDue } from "./queries.js";
+
+const MOST_PAUSE_SECONDS = 15;
+const ROLES = ["viewer", "operator", "admin"];
+
+export const connection = { me: null, needsToken: false, isLive: false, silentSince: null };
+
+export const hasRole = (role) => ROLES.indexOf(connection.me?.role) >= ROLES.indexOf(role);
+
+let stream = null;
+let retry = 0;
+let pauseSeconds = 1;
+let stamps = {};
+
+function onEvent(name, data) {
+  if (!connection.isLive) {
+    Object.assign(connection, { isLive: true, silentSince: null });
+    pauseSeconds = 1;
+    redraw();
+  }
+  if (name === "changes") {
+    refreshDue(Object.keys(data).filter((topic) => data[topic] !== stamps[topic]));
+    stamps = data;
+  } else if (name === "load") {
+    takeLoad(data);
+    refreshDue();
+  }
+}
+
+/** Opens the stream anew. A hidden tab has none, and so asks for nothing. */
+export async function connect() {
+  clearTimeout(retry);
+  stream?.abort();
+  const mine = (stream = new AbortController());
+  if (document.hidden) return;
+  try {
+    Object.assign(connection, { me: await get("/v1/whoami"), needsToken: false });
+    stamps = {};
+    refreshAll();
+    redraw();
+    await listen("/v1/events?changes=true", mine, onEvent);
+  } catch (error) {
+    if (stream === mine && error.status === 401) Object.assign(connection, { me: null, needsToken: true });
+  }
+  if (stream === mine) onLoss();
+}
+
+function onLoss() {
+  connection.isLive = false;
+  connection.silentSince = connection.needsToken ? null : (connection.silentSince ?? new Date());
+  if (!connection.needsToken) retry = setTimeout(connect, pauseSeconds * 1000);
+  pauseSeconds = Math.min(MOST_PAUSE_SECONDS, pauseSeconds * 2);
+  redraw();
+}
+
+document.addEventListener("visibilitychange", connect);

@@ -1,0 +1,83 @@
+// The last minutes: how the load is spread, and sessions as they move between servers.
+import { readAssignments, readServers } from "../data/cluster.js";
+import { loadPoints } from "../data/load.js";
+import { read } from "../data/queries.js";
+import { chosen } from "../data/route.js";
+import { decisionList } from "../parts/decisions.js";
+import { imbalanceChart, ioChart, partsChart, pressureChart } from "../parts/live-charts.js";
+import { noSessions } from "../parts/sessions.js";
+import { box, make } from "../ui/dom.js";
+import { flying } from "../ui/flying.js";
+import { count, many, ratio, shortName } from "../ui/format.js";
+import { asChoices, filter } from "../ui/table.js";
+import { link, loading, pageHead, panel, row, serverLink, small, stateBadge } from "../ui/widgets.js";
+
+const RANGES = { 60: "Last minute", 300: "Last 5 minutes", 600: "Last 10 minutes" };
+const MOST_MARKS = 120;
+const MOST_MOVES = 6;
+
+function mark({ id, client, volume, server, movingTo }) {
+  return make(
+    "a",
+    {
+      class: movingTo ? "chip moving" : "chip",
+      href: `#/sessions/${id}`,
+      title: `${client} on ${volume}`,
+      "data-key": id,
+      "data-place": server,
+    },
+    shortName(client),
+    movingTo && ` → ${movingTo}`,
+  );
+}
+
+function lanesPanel(servers) {
+  // A session that has just moved is among the newest.
+  const list = read(`/v1/sessions?sort=-since&limit=${MOST_MARKS}`, ["sessions"]);
+  function lane({ id, state, load }) {
+    const here = list.sessions
+      .filter((session) => session.server === id)
+      .sort((a, b) => a.client.localeCompare(b.client));
+    return make(
+      "div",
+      { class: "lane", "data-key": id },
+      row(
+        serverLink(id),
+        state !== "alive" && stateBadge(state),
+        small(`${many(load.sessions, "session")}, pressure ${ratio(load.pressure)}`),
+      ),
+      row(here.map(mark)),
+    );
+  }
+  return panel(
+    "Who is served where",
+    list?.total > MOST_MARKS && [small(`The newest ${MOST_MARKS}`), link("#/sessions", `All ${count(list.total)}`)],
+    !list ? loading() : list.total ? flying("lanes", servers.map(lane)) : noSessions(),
+  );
+}
+
+export function loadPage() {
+  const servers = readServers()?.filter((server) => server.load);
+  const points = loadPoints(Number(chosen("seconds", RANGES, "300")));
+  const moves = readAssignments(100)
+    ?.filter((entry) => entry.kind.startsWith("move"))
+    .slice(0, MOST_MOVES);
+  const head = pageHead("Load", { actions: filter("seconds", "Time range", RANGES, "300") });
+  if (!servers?.length) return [head, loading()];
+  const ids = asChoices(servers.map((server) => server.id));
+  return [
+    head,
+    box("columns", imbalanceChart(points), pressureChart(points)),
+    lanesPanel(servers),
+    panel(
+      "Latest moves",
+      link("#/history/decisions", "All decisions"),
+      decisionList(moves, "No session has been moved lately."),
+    ),
+    box(
+      "columns",
+      ioChart(points),
+      partsChart(points, chosen("server", ids, servers[0].id), filter("server", "Server", ids, servers[0].id)),
+    ),
+  ];
+}

@@ -1,0 +1,132 @@
+// Is all well, how busy is it, and how much space is left?
+import { actionButton } from "../actions/dialog.js";
+import { operationLine } from "../actions/progress.js";
+import { createVolume } from "../actions/volumes.js";
+import { readCapacity, readCluster, readServers } from "../data/cluster.js";
+import { hasRole } from "../data/connection.js";
+import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
+import { read } from "../data/queries.js";
+import { capacityFigures, usedCell } from "../parts/capacity.js";
+import { healthNotice } from "../parts/health.js";
+import { ioChart, pressureChart } from "../parts/live-charts.js";
+import { volumeBadges } from "../parts/volumes.js";
+import { box, make } from "../ui/dom.js";
+import { count, many, micros, rate, ratio, size, sum } from "../ui/format.js";
+import { column, numberColumn, table } from "../ui/table.js";
+import {
+  badge,
+  empty,
+  figures,
+  gauge,
+  link,
+  loading,
+  moment,
+  pageHead,
+  panel,
+  prose,
+  row,
+  serverLink,
+  stateBadge,
+  volumeLink,
+} from "../ui/widgets.js";
+
+const CHART_SECONDS = 300;
+const TOP_VOLUMES = 5;
+
+const SERVER_COLUMNS = [
+  column("Server", (server) => serverLink(server.id)),
+  column("State", (server) => stateBadge(server.state)),
+  column("Pressure", ({ load }) =>
+    load ? box("with-meter", ratio(load.pressure), gauge(load.pressure, "Pressure")) : "–",
+  ),
+  column("Used", ({ load }) => usedCell(load), { kind: "wide" }),
+  numberColumn("Sessions", ({ load }) => (load ? count(load.sessions) : "–"), { kind: "wide" }),
+];
+
+const VOLUME_COLUMNS = [
+  column("Most sessions", (volume) => volumeLink(volume.name), { kind: "name" }),
+  column("State", (volume) => row(volumeBadges(volume))),
+  numberColumn("Size", (volume) => size(volume.sizeBytes), { kind: "wide" }),
+  numberColumn("IOPS", (volume) => count(volume.use?.iops ?? 0)),
+  numberColumn("Sessions", (volume) => count(volume.sessions), { kind: "wide" }),
+];
+
+function volumesPanel({ volumeCounts }) {
+  const states = Object.entries(volumeCounts ?? {}).filter(([, number]) => number > 0);
+  const list = read(`/v1/volumes?sort=-sessions&limit=${TOP_VOLUMES}`, ["volumes", "maps", "sessions"]);
+  return panel(
+    "Volumes",
+    states.map(([state, number]) => link(`#/volumes?state=${state}`, stateBadge(state, `${count(number)} `))),
+    table(VOLUME_COLUMNS, list?.volumes, {
+      key: (volume) => volume.name,
+      none: empty("There is no volume yet.", actionButton(createVolume)),
+    }),
+  );
+}
+
+function alertsPanel({ warnings = [] }) {
+  const alerts = (read("/v1/alerts", ["alerts"])?.alerts ?? []).filter((alert) => !warnings.includes(alert.summary));
+  const line = ({ name, severity, since, summary }) =>
+    make(
+      "li",
+      {},
+      moment(since),
+      make("p", {}, badge(name, severity === "critical" ? "bad" : "warn"), " ", prose(summary)),
+    );
+  return (
+    alerts.length > 0 &&
+    panel(
+      "Alerts",
+      hasRole("admin") && link("#/history?kind=alert", "Earlier alerts"),
+      make("ul", { class: "feed" }, alerts.map(line)),
+    )
+  );
+}
+
+function operationsPanel() {
+  const operations = read("/v1/operations?state=running", ["plans", "servers"])?.operations ?? [];
+  return operations.length > 0 && panel("Under way", null, operations.map(operationLine));
+}
+
+export function overviewPage() {
+  const [cluster, servers, capacity, points] = [
+    readCluster(),
+    readServers(),
+    readCapacity(),
+    loadPoints(CHART_SECONDS),
+  ];
+  const head = pageHead("Overview", { actions: actionButton(createVolume, null, "primary") });
+  if (!servers) return [head, loading()];
+  const loads = servers.map((server) => server.load).filter(Boolean);
+  const slowest = Math.max(0, ...loads.map((load) => load.latencyP99Micros ?? 0));
+  return [
+    head,
+    healthNotice(cluster, servers),
+    alertsPanel(cluster),
+    figures(
+      [
+        "IOPS",
+        count(sum(loads, iopsOf)),
+        `from ${many(
+          sum(loads, (load) => load.sessions),
+          "session",
+        )}`,
+      ],
+      [
+        "Throughput",
+        rate(sum(loads, throughputOf)),
+        `${rate(sum(loads, (load) => load.writtenBytesPerSecond))} written`,
+      ],
+      ["Latency, p99", slowest ? micros(slowest) : "–", "at the slowest server"],
+      ...capacityFigures(capacity),
+    ),
+    operationsPanel(),
+    box(
+      "columns",
+      ioChart(points),
+      pressureChart(points),
+      panel("Servers", link("#/servers", "Details"), table(SERVER_COLUMNS, servers, { key: (server) => server.id })),
+      volumesPanel(cluster),
+    ),
+  ];
+}

@@ -1,0 +1,143 @@
+// The servers as cards, and one server.
+import { actionButton } from "../actions/dialog.js";
+import { drainServer, removeServer, stopRisks, undrainServer } from "../actions/servers.js";
+import { readCapacity, readServers, serverIds } from "../data/cluster.js";
+import { loadPoints, throughputOf } from "../data/load.js";
+import { read } from "../data/queries.js";
+import { capacityFigures, usedCell } from "../parts/capacity.js";
+import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
+import { box, make } from "../ui/dom.js";
+import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
+import {
+  badge,
+  facts,
+  figures,
+  gauge,
+  link,
+  loading,
+  notFound,
+  notice,
+  pageHead,
+  panel,
+  row,
+  serverLink,
+  soft,
+  stateBadge,
+} from "../ui/widgets.js";
+
+const CHART_SECONDS = 300;
+
+const badges = ({ state, roles = [] }) => [
+  stateBadge(state),
+  state !== "gone" && roles.filter((role) => role !== "draining").map((role) => badge(role, "info")),
+];
+
+function buttons({ id, state, load }) {
+  if (state === "gone") return actionButton(removeServer, id);
+  return (
+    load && [
+      actionButton(load.draining ? undrainServer : drainServer, id),
+      serverIds().length > 1 && actionButton(removeServer, id),
+    ]
+  );
+}
+
+function pressure(load) {
+  const part = ([name, value]) => [
+    make("span", { title: PRESSURE_PARTS[name] }, name),
+    gauge(value, name),
+    make("span", {}, ratio(value)),
+  ];
+  const arriving = load.predicted > load.pressure + 0.005 && `, ${ratio(load.predicted)} with arriving sessions`;
+  return box(
+    "pressure",
+    soft(make("b", {}, ratio(load.pressure)), " pressure", arriving),
+    box("parts", Object.entries(load.parts).map(part)),
+  );
+}
+
+function activity({ id, state, load, missing }) {
+  if (state === "gone")
+    return notice(
+      "bad",
+      "It is stopped, or cut off from the cluster. Start it again, or remove it if it won't come back.",
+    );
+  if (!load) return soft(missing ?? "Waiting for its first sample.");
+  return [
+    missing && notice("warn", missing),
+    pressure(load),
+    facts({
+      Sessions: link(`#/sessions?server=${id}`, many(load.sessions, "session")),
+      IOPS: `${count(load.readsPerSecond ?? 0)} read, ${count(load.writesPerSecond ?? 0)} write`,
+      Throughput: rate(throughputOf(load)),
+      "Latency p50, p99": load.latencyP99Micros
+        ? `${micros(load.latencyP50Micros)}, ${micros(load.latencyP99Micros)}`
+        : "–",
+      "Under way": `${(load.inFlight ?? 0).toFixed(1)} of ${count(load.knee ?? 0)} commands`,
+      Used: usedCell(load),
+    }),
+  ];
+}
+
+const card = (server) =>
+  make(
+    "section",
+    { class: "panel card", "data-key": server.id },
+    box("panel-head", make("h2", {}, serverLink(server.id)), row(badges(server))),
+    activity(server),
+    row(buttons(server)),
+  );
+
+export function serversPage() {
+  const servers = readServers();
+  return [pageHead("Servers"), servers ? box("cards", servers.map(card)) : loading()];
+}
+
+function stopPanel(id) {
+  const server = read(`/v1/servers/${id}?names=5`, ["maps", "servers"]);
+  const risks = server && stopRisks(server).map((risk) => notice("warn", risk));
+  return panel(
+    "If it stops",
+    null,
+    !risks
+      ? loading()
+      : risks.length
+        ? risks
+        : notice("good", "All data stay available. Drain it first, so that its hosts don't wait."),
+  );
+}
+
+function detailsPanel({ id, portals, admin, peer, zone, version, started }) {
+  return panel(
+    "Details",
+    [link(`#/volumes?server=${id}`, "Its volumes"), started && link(`#/trends?server=${id}`, "Its trends")],
+    facts({
+      Portals: portals?.join(", "),
+      "Admin API": admin,
+      "Peer address": peer,
+      Zone: zone,
+      Version: version,
+      Started: started && `${time(started)}, ${ago(started)}`,
+    }),
+  );
+}
+
+export function serverPage(id) {
+  const servers = readServers();
+  if (!servers) return loading();
+  const server = servers.find((each) => each.id === id);
+  if (!server) return notFound(`There is no server ${id}.`, link("#/servers", "See all servers"));
+  const head = pageHead(id, { parent: link("#/servers", "Servers"), badges: badges(server), actions: buttons(server) });
+  if (!server.load) return [head, activity(server), detailsPanel(server)];
+  return [
+    head,
+    figures(...capacityFigures(readCapacity()?.servers.find((each) => each.id === id))),
+    box(
+      "columns",
+      panel("Now", null, activity(server)),
+      partsChart(loadPoints(CHART_SECONDS), id),
+      stopPanel(id),
+      detailsPanel(server),
+    ),
+  ];
+}

@@ -1,0 +1,44 @@
+// Shown in place of any page while the server asks for a token.
+import { get, setToken } from "../data/api.js";
+import { connect } from "../data/connection.js";
+import { redraw } from "../data/queries.js";
+import { at, box, make } from "../ui/dom.js";
+import { notice, prose, small, soft } from "../ui/widgets.js";
+
+let refusal = "";
+
+async function onsubmit(event) {
+  event.preventDefault();
+  setToken(at("token").value.trim());
+  try {
+    await get("/v1/whoami");
+    refusal = "";
+    connect();
+  } catch (error) {
+    setToken(null);
+    refusal = error.message;
+    redraw();
+  }
+}
+
+export const signInPage = () =>
+  make(
+    "form",
+    { class: "panel sign-in stack", onsubmit },
+    make("h1", {}, "Sign in"),
+    box(
+      "field",
+      make("label", { for: "token" }, "Token"),
+      make("input", {
+        id: "token",
+        type: "password",
+        autocomplete: "current-password",
+        required: true,
+        autofocus: true,
+      }),
+      small("It stays in this tab, and is forgotten when the tab is closed."),
+    ),
+    refusal && make("div", { role: "alert" }, notice("bad", refusal)),
+    make("button", { class: "primary" }, "Sign in"),
+    soft(prose("An admin makes a token with 'sandrift user create NAME --role viewer'.")),
+  );

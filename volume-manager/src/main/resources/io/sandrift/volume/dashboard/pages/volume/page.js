@@ -1,0 +1,45 @@
+// One volume: its head, and the tab that the address names.
+import { actionButton } from "../../actions/dialog.js";
+import { takeSnapshot } from "../../actions/snapshots.js";
+import { deleteVolume, growVolume } from "../../actions/volumes.js";
+import { isNotFound, read } from "../../data/queries.js";
+import { eventLog } from "../../parts/events.js";
+import { volumeBadges } from "../../parts/volumes.js";
+import { link, loading, notFound, pageHead, tabs, volumeLink } from "../../ui/widgets.js";
+import { accessTab } from "./access.js";
+import { replicasTab } from "./replicas.js";
+import { snapshotsTab } from "./snapshots.js";
+import { summaryTab } from "./summary.js";
+import { whyButton, whyPanel } from "./why.js";
+
+const TABS = new Map([
+  ["", ["Summary", summaryTab]],
+  ["access", ["Hosts", accessTab]],
+  ["snapshots", ["Snapshots", snapshotsTab]],
+  ["replicas", ["Replicas", replicasTab]],
+  ["history", ["History", (volume) => eventLog(volume.name)]],
+]);
+
+export function volumePage(name, tab = "") {
+  const path = `/v1/volumes/${name.toLowerCase()}`;
+  const volume = read(path, ["volumes", "maps", "snapshots", "sessions"], { seconds: tab ? 10 : 2 });
+  if (isNotFound(path))
+    return notFound(`There is no volume ${name}.`, link(`#/history?volume=${name}`, "See what happened to it"));
+  if (!TABS.has(tab)) return notFound("There is no such page.", volumeLink(name));
+  if (!volume) return loading();
+  const titles = Object.fromEntries([...TABS].map(([key, [title]]) => [key, title]));
+  const [, drawTab] = TABS.get(tab);
+  return [
+    pageHead(volume.name, {
+      parent: link("#/volumes", "Volumes"),
+      badges: volumeBadges(volume),
+      actions: [
+        whyButton(),
+        [growVolume, takeSnapshot, deleteVolume].map((action) => actionButton(action, volume.name)),
+      ],
+    }),
+    tabs(`#/volumes/${volume.name}`, titles, tab),
+    whyPanel(volume.name),
+    drawTab(volume),
+  ];
+}

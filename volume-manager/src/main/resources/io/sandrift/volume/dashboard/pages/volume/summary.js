@@ -1,0 +1,107 @@
+// A volume's use beside its limits, its properties, and how to mount it.
+import { actionButton } from "../../actions/dialog.js";
+import { describeLimits, limitVolume } from "../../actions/limits.js";
+import { usedBytesOf } from "../../data/cluster.js";
+import { limitMeter } from "../../parts/volumes.js";
+import { box } from "../../ui/dom.js";
+import { count, many, micros, percent, rate, size } from "../../ui/format.js";
+import {
+  copyable,
+  empty,
+  facts,
+  figures,
+  link,
+  meter,
+  moment,
+  notice,
+  panel,
+  prose,
+  row,
+  small,
+  soft,
+  volumeLink,
+} from "../../ui/widgets.js";
+
+function usedFigure(volume) {
+  const used = usedBytesOf(volume);
+  if (volume.countedAt)
+    return ["Size", size(volume.sizeBytes), ["its use is counted with ", volumeLink(volume.countedAt)]];
+  const included = volume.relatives ? ", with clones" : volume.snapshots ? ", with snapshots" : "";
+  return [`Used${included}`, size(used), `of ${size(volume.sizeBytes)}`, meter(used / volume.sizeBytes, "Space used")];
+}
+
+const useFigure = (name, used = 0, limit, format) => [
+  name,
+  format(used),
+  limit ? `limit ${format(limit)}` : "no limit",
+  limitMeter(used, limit),
+];
+
+function limitsPanel(volume) {
+  const own = describeLimits(volume);
+  const inForce = Object.entries(describeLimits(volume.limits)).map(([label, value]) => [
+    label,
+    [value, value !== own[label] && small(` from class ${volume.serviceClass}`)],
+  ]);
+  const waiting = volume.use?.limitedShare >= 0.01 && `${percent(volume.use.limitedShare)} of its commands' time`;
+  return panel(
+    "Limits",
+    actionButton(limitVolume, volume.name),
+    facts({ ...Object.fromEntries(inForce), "Waiting for the limit": waiting }),
+  );
+}
+
+function propertiesPanel(volume) {
+  const { origin, relatives } = volume;
+  return panel(
+    "Properties",
+    null,
+    facts({
+      Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
+      Replicas: volume.redundancy?.summary ?? volume.replicas,
+      "Service class": link("#/classes", volume.serviceClass),
+      Snapshots: volume.snapshots,
+      "Clone of": origin && (origin.name ? volumeLink(origin.name) : "a deleted snapshot"),
+      "Shares data with":
+        relatives &&
+        row(
+          relatives.names.map(volumeLink),
+          relatives.count > relatives.names.length && `(${count(relatives.count)} in all)`,
+        ),
+      Stripes: `${size(volume.stripeUnitBytes)} over ${many(volume.partitions, "partition")}`,
+      Multipath: volume.multipath ? "on" : "off",
+      "Served without a hop": volume.sessions > 0 && volume.localShare != null && percent(volume.localShare),
+      Created: moment(volume.created),
+    }),
+  );
+}
+
+function mountPanel({ urls, target }) {
+  if (!urls.length) return panel("Mount it", null, empty("It is not online at this server."));
+  const portal = urls[0].split("/")[2];
+  return panel(
+    "Mount it",
+    null,
+    small("On a Linux host, as root"),
+    copyable(`iscsiadm -m discovery -t sendtargets -p ${portal}\niscsiadm -m node -T ${target} --login`),
+    small("For QEMU, libiscsi and the Sandrift client"),
+    copyable(urls.join("\n")),
+  );
+}
+
+export function summaryTab(volume) {
+  const { use, limits, redundancy } = volume;
+  return [
+    volume.missing && notice("warn", `The figures are incomplete: ${volume.missing}`),
+    redundancy?.away.length > 0 &&
+      notice("warn", redundancy.summary, redundancy.advice && soft(prose(redundancy.advice))),
+    figures(
+      usedFigure(volume),
+      useFigure("IOPS", use?.iops, limits?.maxIops, count),
+      useFigure("Throughput", use?.bytesPerSecond, limits?.maxBytesPerSecond, rate),
+      ["Latency", use?.latencyMicros ? micros(use.latencyMicros) : "–", `mean; ${many(volume.sessions, "session")}`],
+    ),
+    box("columns", propertiesPanel(volume), limitsPanel(volume)),
+    mountPanel(volume),
+  ];
+}

@@ -1,0 +1,79 @@
+// The list of volumes. The server searches, sorts and cuts it into pages.
+import { actionButton } from "../actions/dialog.js";
+import { createVolume } from "../actions/volumes.js";
+import { withQuery } from "../data/api.js";
+import { classNames, readCluster, readPolicies, serverIds, usedBytesOf } from "../data/cluster.js";
+import { isNotFound, read } from "../data/queries.js";
+import { route } from "../data/route.js";
+import { limitMeter, volumeBadges } from "../parts/volumes.js";
+import { colourOf } from "../ui/colours.js";
+import { box, make } from "../ui/dom.js";
+import { count, rate, size } from "../ui/format.js";
+import { asChoices, column, filter, numberColumn, pager, pageWindow, searchBox, table } from "../ui/table.js";
+import { empty, link, pageHead, row, small, volumeLink } from "../ui/widgets.js";
+
+function besideLimit(used = 0, limit, format) {
+  return limit
+    ? box("with-meter", format(used), small(` of ${format(limit)}`), limitMeter(used, limit))
+    : used
+      ? format(used)
+      : "–";
+}
+
+/** Which server leads how many of its partitions. */
+function spread({ name, servers = {} }) {
+  const shares = Object.entries(servers);
+  const words = `Partitions: ${shares.map(([id, partitions]) => `${partitions} at ${id}`).join(", ")}`;
+  return make(
+    "a",
+    { class: "spread", href: `#/volumes/${name}/replicas`, title: words, "aria-label": words },
+    shares.map(([id, partitions]) => make("i", { style: { flexGrow: partitions, background: colourOf(id) } })),
+  );
+}
+
+const COLUMNS = [
+  column("Name", (volume) => volumeLink(volume.name), { sort: "name", kind: "name" }),
+  column("State", (volume) => row(volumeBadges(volume)), { sort: "health" }),
+  numberColumn("Size", (volume) => size(volume.sizeBytes), { sort: "-size" }),
+  numberColumn("Used", (volume) => (volume.countedAt ? small("shared") : size(usedBytesOf(volume))), {
+    sort: "-used",
+    kind: "wide",
+  }),
+  numberColumn("Replicas", (volume) => volume.replicas, { sort: "-replicas", kind: "wide" }),
+  numberColumn("Sessions", (volume) => count(volume.sessions), { sort: "-sessions", kind: "wide" }),
+  numberColumn("IOPS", ({ use, limits }) => besideLimit(use?.iops, limits?.maxIops, count), { kind: "wide" }),
+  numberColumn("Throughput", ({ use, limits }) => besideLimit(use?.bytesPerSecond, limits?.maxBytesPerSecond, rate), {
+    kind: "wide",
+  }),
+  column("Class", (volume) => volume.serviceClass, { sort: "class", kind: "wide" }),
+  column("Map", spread, { kind: "wide" }),
+];
+
+export function volumesPage() {
+  const { search, state, server, class: serviceClass, sort = "name" } = route().query;
+  const filters = { search, state, server, class: serviceClass };
+  const list = read(withQuery("/v1/volumes", { ...filters, sort, ...pageWindow() }), ["volumes", "maps", "sessions"], {
+    slot: "volumes",
+  });
+  const cluster = readCluster();
+  const none = Object.values(filters).some(Boolean)
+    ? empty("No volume matches.", link("#/volumes", "Show all"))
+    : empty("There is no volume yet. Create one, then say which hosts may mount it.", actionButton(createVolume));
+  return [
+    pageHead("Volumes", { actions: actionButton(createVolume, null, "primary") }),
+    box(
+      "panel",
+      box(
+        "toolbar",
+        searchBox("Search by name or class"),
+        filter("state", "State", { "": "Any state", ...asChoices(Object.keys(cluster?.volumeCounts ?? {})) }),
+        filter("class", "Service class", { "": "Any class", ...asChoices(classNames(readPolicies())) }),
+        filter("server", "Server", { "": "Any server", ...asChoices(serverIds()) }),
+      ),
+      isNotFound("volumes")
+        ? none
+        : table(COLUMNS, list?.volumes, { key: (volume) => volume.name, sorted: sort, none }),
+      pager(list?.total),
+    ),
+  ];
+}

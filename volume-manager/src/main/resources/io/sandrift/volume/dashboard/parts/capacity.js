@@ -1,0 +1,40 @@
+// Space used, promised and left, of the cluster or of one server.
+import { box } from "../ui/dom.js";
+import { duration, percent, size } from "../ui/format.js";
+import { gauge, meter, small } from "../ui/widgets.js";
+
+const YEAR_SECONDS = 365 * 86400;
+
+export function untilFull({ growthBytesPerDay, fullInSeconds }) {
+  if (fullInSeconds == null) return growthBytesPerDay == null ? "–" : "not filling";
+  return fullInSeconds > YEAR_SECONDS ? "over a year" : duration(fullInSeconds);
+}
+
+const usedGauge = ({ usedBytes, capacityBytes }) => gauge(usedBytes / capacityBytes, "Space used");
+
+export const usedCell = (space) =>
+  space?.capacityBytes
+    ? box("with-meter", size(space.usedBytes), small(` of ${size(space.capacityBytes)}`), usedGauge(space))
+    : "–";
+
+function forecastNote({ growthBytesPerDay, fullInSeconds, basisSeconds, fullFirst }) {
+  if (growthBytesPerDay == null) return "too early for a forecast";
+  const growth = fullInSeconds == null ? "" : `${fullFirst ? `${fullFirst}: ` : ""}+${size(growthBytesPerDay)} a day, `;
+  return `${growth}by the last ${duration(basisSeconds)}`;
+}
+
+/** For `figures`. */
+export function capacityFigures(space) {
+  if (!space?.capacityBytes) return ["Used", "Promised", "Time until full"].map((name) => [name, "–"]);
+  const promised = space.promisedBytes / space.capacityBytes;
+  return [
+    ["Used", size(space.usedBytes), `${size(space.freeBytes)} free`, usedGauge(space)],
+    [
+      "Promised",
+      size(space.promisedBytes),
+      `${percent(promised)} of ${size(space.capacityBytes)}`,
+      meter(promised, "Space promised", promised > 1 ? "warn" : ""),
+    ],
+    ["Time until full", untilFull(space), forecastNote(space)],
+  ];
+}

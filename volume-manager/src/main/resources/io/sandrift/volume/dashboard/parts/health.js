@@ -1,0 +1,35 @@
+// The cluster's health in words.
+import { make } from "../ui/dom.js";
+import { notice, prose, soft } from "../ui/widgets.js";
+
+export function healthOf({ health, warnings }) {
+  if (health === "failing") return { tone: "bad", title: "Some data can't be reached or written" };
+  if (health === "degraded") return { tone: "warn", title: "Something needs attention" };
+  return warnings?.length ? { tone: "warn", title: "Working, with warnings" } : { tone: "good", title: "All is well" };
+}
+
+function serverWarning({ id, state, load }) {
+  if (state === "suspect") return [`${id} has not been heard from lately`];
+  return load?.pressure > 1 ? [`${id} is saturated (${load.limitedBy})`] : [];
+}
+
+export function healthNotice(cluster, servers) {
+  const warnings = [...(cluster.warnings ?? []), ...servers.flatMap(serverWarning)];
+  const { tone, title } = healthOf({ ...cluster, warnings });
+  const lines = [...cluster.problems, ...warnings];
+  return make(
+    "div",
+    { id: "health", role: "status", "data-health": cluster.health },
+    notice(
+      tone,
+      make("h2", {}, title),
+      lines.length > 0 &&
+        make(
+          "ul",
+          {},
+          lines.map((line) => make("li", {}, prose(line))),
+        ),
+      cluster.notes.map((note) => soft("Note: ", prose(note))),
+    ),
+  );
+}

@@ -1,0 +1,51 @@
+// The table of sessions, of the cluster or of one volume.
+import { actionButton } from "../actions/dialog.js";
+import { disconnectSession, moveSession } from "../actions/sessions.js";
+import { withQuery } from "../data/api.js";
+import { readCluster } from "../data/cluster.js";
+import { isNotFound, read } from "../data/queries.js";
+import { route } from "../data/route.js";
+import { box, make } from "../ui/dom.js";
+import { shortName, size } from "../ui/format.js";
+import { buttonColumn, column, numberColumn, pager, pageWindow, table } from "../ui/table.js";
+import { copyable, empty, moment, serverLink, small, volumeLink } from "../ui/widgets.js";
+
+export const sessionLink = (id, client) => make("a", { href: `#/sessions/${id}`, title: client }, shortName(client));
+
+export const sessionButtons = (id, kind) => [
+  readCluster()?.servers.length > 1 && actionButton(moveSession, id, kind),
+  actionButton(disconnectSession, id, kind),
+];
+
+export function noSessions() {
+  const portal = readCluster()?.servers.find((server) => server.portals?.length)?.portals[0] ?? "HOST:3260";
+  return empty(
+    "No host is logged in. On a Linux host, as root:",
+    copyable(`iscsiadm -m discovery -t sendtargets -p ${portal}\niscsiadm -m node --login`),
+  );
+}
+
+export function sessionTable({ volume, server }) {
+  const { search, sort = "client" } = route().query;
+  const list = read(withQuery("/v1/sessions", { volume, server, search, sort, ...pageWindow() }), ["sessions"], {
+    slot: `sessions of ${volume}`,
+  });
+  const columns = [
+    column("Client", ({ id, client, address }) => [sessionLink(id, client), box("narrow", small(address))], {
+      sort: "client",
+      kind: "name",
+    }),
+    column("Address", (session) => session.address, { sort: "address", kind: "wide" }),
+    !volume && column("Volume", (session) => volumeLink(session.volume), { sort: "volume", kind: "text" }),
+    column("Server", (session) => [serverLink(session.server), session.movingTo && small(` → ${session.movingTo}`)], {
+      sort: "server",
+    }),
+    column("Since", (session) => moment(session.since), { sort: "-since", kind: "wide" }),
+    numberColumn("Read", (session) => size(session.bytesRead), { sort: "-read", kind: "wide" }),
+    numberColumn("Written", (session) => size(session.bytesWritten), { sort: "-written", kind: "wide" }),
+    { ...buttonColumn((session) => sessionButtons(session.id, "quiet")), kind: "buttons wide" },
+  ];
+  const none = search || server ? empty("No session matches.") : volume ? empty("No host is logged in.") : noSessions();
+  if (isNotFound(`sessions of ${volume}`)) return none;
+  return [table(columns, list?.sessions, { key: (session) => session.id, sorted: sort, none }), pager(list?.total)];
+}

@@ -1,0 +1,18 @@
+// How a volume's state and use are shown, in lists and on its page.
+import { readCluster } from "../data/cluster.js";
+import { meter, stateBadge } from "../ui/widgets.js";
+
+/** A volume is at its limit if its commands spend this share of their time waiting for it. */
+const LIMITED_SHARE = 0.2;
+
+export function volumeBadges({ name, redundancy, use }) {
+  // Without ZooKeeper the volume's own record may be old; the cluster's status is not.
+  const unserved = ["unreachable", "failing-over"].find((state) => readCluster()?.volumes?.[state]?.includes(name));
+  return [
+    stateBadge(unserved ?? redundancy?.state ?? "opening"),
+    use?.limitedShare > LIMITED_SHARE && stateBadge("at-limit"),
+  ];
+}
+
+export const limitMeter = (used, limit) =>
+  limit > 0 && meter(used / limit, "Use of the limit", used > 0.9 * limit ? "warn" : "");
