@@ -2,6 +2,7 @@ package io.sandrift.server.replica;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,10 @@ public final class Replica {
     LEADING
   }
 
+  /** Time for the other members to open the volume, or for a takeover. */
+  private static final long STARTING = Duration.ofSeconds(5).toNanos();
+
+  private final long openedAt;
   private final PartitionId partition;
   private final Host host;
   private final LocalCopy store;
@@ -61,6 +66,7 @@ public final class Replica {
     this.copy = new OwnCopy(store, host.rules());
     this.secondary = new Secondary(this, copy);
     this.candidacy = new Candidacy(this);
+    this.openedAt = now();
     this.promisedUntil = now();
     if (rules().has(Rule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
       promise();
@@ -149,12 +155,10 @@ public final class Replica {
    * Unmarked copies are equal; a member that turns out to have marks is taken out, and joins again.
    */
   public void resume() {
-    ReplicaRecord record = copy.record();
     if (mayFollow()
         && secondary.following() == null
         && entry.primary().equals(self())
-        && !record.isNone()
-        && !record.isUnsure()
+        && isSureMember()
         && store.marks().isEmpty()) {
       knowsIds = false;
       become(Role.TAKING_OVER, "resumes");
@@ -173,10 +177,32 @@ public final class Replica {
     if (copy.hasFailed() || takeover != null || (leading != null && !leading.isIdle())) {
       return Readiness.BUSY;
     }
+    if (store.marks().isEmpty()) {
+      return Readiness.READY;
+    }
     boolean canBeCleared =
         entry.inSync().size() == entry.replicas().size()
             && (leading != null || secondary.following() != null);
-    return canBeCleared && !store.marks().isEmpty() ? Readiness.MARKED : Readiness.READY;
+    if (canBeCleared) {
+      return Readiness.MARKED;
+    }
+    // Closed with marks, the set would shrink to one copy at the next opening.
+    return entry.inSync().size() > 1 && isSureMember() ? Readiness.BUSY : Readiness.READY;
+  }
+
+  private boolean isSureMember() {
+    return entry.inSync().contains(self()) && !copy.record().isNone() && !copy.record().isUnsure();
+  }
+
+  /** Whether it was opened a moment ago, and still waits for the links of its set. */
+  public boolean isStarting() {
+    Following following = secondary.following();
+    boolean isLinked =
+        leading != null
+            ? leading.membership().members().stream()
+                .allMatch(member -> !member.isCounted || member.step == Member.Step.COMPLETE)
+            : following != null && following.isWhole;
+    return !isLinked && isSureMember() && now() - openedAt < STARTING;
   }
 
   /** Has the marks of all copies cleared now, if this server leads. */

@@ -299,8 +299,17 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
     CompletableFuture<Void> tried = new CompletableFuture<>();
     Range range = kept.copy().rangeOf(damage.unit(), damage.offset(), damage.length());
-    loop.soon(() -> kept.replica().mend(range, damage.views().get(0), () -> tried.complete(null)));
+    loop.soon(() -> mend(kept.replica(), range, damage.views().get(0), () -> tried.complete(null)));
     return tried;
+  }
+
+  /** The volume may have been opened just for this, and can't reach its other copies yet. */
+  private void mend(Replica replica, Range range, long view, Runnable then) {
+    if (replica.isStarting()) {
+      loop.after(TICK, () -> mend(replica, range, view, then));
+    } else {
+      replica.mend(range, view, then);
+    }
   }
 
   @Override

@@ -112,8 +112,15 @@ final class ReplicaSimulation {
 
   /** A schedule in which replicas are also closed and opened again. */
   static Optional<String> violationWithClosings(long seed, boolean isRecorded) {
+    return violationWithClosings(seed, false, isRecorded);
+  }
+
+  /**
+   * @param hasPauses whether those that stay open pause and resume meanwhile
+   */
+  static Optional<String> violationWithClosings(long seed, boolean hasPauses, boolean isRecorded) {
     ReplicaSimulation simulation = new ReplicaSimulation(seed, Rule.Book.ALL, isRecorded);
-    simulation.nextClosing();
+    simulation.nextClosing(hasPauses);
     return simulation
         .run()
         .map(
@@ -127,7 +134,7 @@ final class ReplicaSimulation {
   }
 
   /** The clients rest, and about when they begin again some servers close a partition. */
-  private void nextClosing() {
+  private void nextClosing(boolean hasPauses) {
     long rest = world.random(World.SECOND, 5 * World.SECOND);
     if (world.now() + rest < TROUBLE) {
       clients.forEach(client -> client.rest(rest));
@@ -137,10 +144,14 @@ final class ReplicaSimulation {
             world.after(
                 rest + world.random(0, 30 * World.MILLI),
                 () -> server.reopenAfter(partition, world.random(0, 20 * World.MILLI)));
+          } else if (hasPauses) {
+            world.after(
+                rest + world.random(0, 30 * World.MILLI),
+                () -> server.pauseLeadFor(partition, world.random(0, 20 * World.MILLI)));
           }
         }
       }
-      world.after(rest + world.random(0, World.SECOND), this::nextClosing);
+      world.after(rest + world.random(0, World.SECOND), () -> nextClosing(hasPauses));
     }
   }
 

@@ -32,8 +32,11 @@ class ReplicaSimulationTest {
   void closingAndResumingReplicasLosesNothing() {
     for (long seed = FIRST; seed < FIRST + SCHEDULES / 2; seed++) {
       long tried = seed;
-      assertThat(ReplicaSimulation.violationWithClosings(seed, false))
-          .withFailMessage(() -> ReplicaSimulation.violationWithClosings(tried, true).orElseThrow())
+      assertThat(ReplicaSimulation.violationWithClosings(seed, seed % 2 == 0, false))
+          .withFailMessage(
+              () ->
+                  ReplicaSimulation.violationWithClosings(tried, tried % 2 == 0, true)
+                      .orElseThrow())
           .isEmpty();
     }
   }

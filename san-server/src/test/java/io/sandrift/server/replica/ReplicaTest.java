@@ -32,6 +32,45 @@ class ReplicaTest {
   }
 
   @Test
+  void aReplicaOpenedWithMarksStaysOpenUntilTheyAreCleared() {
+    scene.write(a);
+    scene.reopen(a);
+    scene.reopen(b);
+    scene.pass(1000);
+
+    assertThat(scene.replica(a).readiness()).isEqualTo(Readiness.BUSY);
+
+    scene.pass(10_000);
+    assertThat(scene.replica(a).readiness()).isEqualTo(Readiness.READY);
+  }
+
+  @Test
+  void twoCopiesWithMarksForAThirdStayOpen() {
+    Scene three = new Scene(3, Rule.Book.ALL);
+    three.world.servers().get(2).kill();
+    three.await(() -> three.entry().inSync().size() == 2);
+    three.pass(500);
+    three.write(three.a);
+    three.pass(5000);
+
+    assertThat(three.replica(three.b).readiness()).isEqualTo(Readiness.BUSY);
+  }
+
+  @Test
+  void aReopenedSecondaryIsStartingUntilItsPrimaryHasLinkedIt() {
+    scene.pass(5000);
+    scene.replica(a).pause();
+    scene.reopen(b);
+    scene.pass(100);
+    assertThat(scene.replica(b).isStarting()).isTrue();
+
+    scene.replica(a).resume();
+    scene.pass(500);
+
+    assertThat(scene.replica(b).isStarting()).isFalse();
+  }
+
+  @Test
   void aSecondaryWithAWriteThatTheResumedPrimaryLacksIsTakenOut() {
     Scene three = new Scene(3, Rule.Book.ALL);
     three.pass(5000);

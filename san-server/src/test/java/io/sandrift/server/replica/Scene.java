@@ -94,6 +94,10 @@ final class Scene {
     world.servers().forEach(other -> server.isCutFrom.add(other.id));
   }
 
+  Replica replica(SimulatedServer server) {
+    return server.replicas().replica(PARTITION);
+  }
+
   void reopen(SimulatedServer server) {
     server.reopenAfter(PARTITION, 0);
   }

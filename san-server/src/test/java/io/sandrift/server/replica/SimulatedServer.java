@@ -81,6 +81,20 @@ final class SimulatedServer implements Surroundings {
     custodies.get(partition.number()).follow(entry);
   }
 
+  /** As a closing that is called off after that time. */
+  void pauseLeadFor(PartitionId partition, long time) {
+    long which = run;
+    run(
+        which,
+        () -> {
+          Replica replica = replicas.replica(partition);
+          if (replica != null) {
+            replica.pause();
+            world.after(time, () -> run(which, replica::resume));
+          }
+        });
+  }
+
   void reopenAfter(PartitionId partition, long time) {
     run(run, () -> custodies.get(partition.number()).reopenAfter(world, time));
   }
