@@ -123,13 +123,13 @@ public final class CatalogMirror implements AutoCloseable {
 
   /**
    * Tells of every volume, then of each change. A listener that suspects a missed change calls this
-   * again: then everything is also read again.
+   * again: then everything is read again first, and nothing is listed if that fails.
    */
   public void watch(VolumeListener listener) {
     watch.execute(
         () -> {
-          if (!listeners.ofVolumes.add(listener)) {
-            watch.reload();
+          if (!listeners.ofVolumes.add(listener) && !watch.reloadNow()) {
+            return;
           }
           Listeners.tellEach(volumes(), listener::added);
           listener.listed(volumes().stream().map(Volume::id).collect(Collectors.toSet()));

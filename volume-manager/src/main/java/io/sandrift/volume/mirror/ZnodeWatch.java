@@ -132,8 +132,14 @@ public final class ZnodeWatch implements AutoCloseable {
     thread.execute(task);
   }
 
-  /** Has everything read again. */
-  void reload() {
+  /** Reads everything again; only on the thread. Returns false if that has to be retried. */
+  boolean reloadNow() {
+    isStale.set(true);
+    readInBackground(0);
+    return !isStale.get();
+  }
+
+  private void reload() {
     isStale.set(true);
     thread.execute(() -> readInBackground(0));
   }

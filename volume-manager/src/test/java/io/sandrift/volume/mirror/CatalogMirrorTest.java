@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -15,11 +16,13 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.WithZooKeeper;
 import java.time.Clock;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.Watcher.WatcherType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private volatile Set<VolumeId> listed = Set.of();
   private CatalogMirror mirror;
 
   @BeforeEach
@@ -178,6 +182,21 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
     }
   }
 
+  @Test
+  void watchingAgainListsAVolumeWhoseEventWasMissed() throws Exception {
+    listen();
+    zookeeper
+        .getZookeeperClient()
+        .getZooKeeper()
+        .removeAllWatches(ZooKeeperVolumeCatalog.VOLUMES, WatcherType.Any, false);
+    Volume missed = placed("db");
+
+    mirror.watch(this);
+    mirror.catchUp();
+
+    assertThat(listed).containsExactly(missed.id());
+  }
+
   private void listen() {
     mirror.start();
     mirror.watch(this);
@@ -187,6 +206,11 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
 
   private PartitionMap mirrored(Volume volume) {
     return mirror.map(volume.lineage()).orElseThrow().unpack();
+  }
+
+  @Override
+  public void listed(Set<VolumeId> volumes) {
+    listed = volumes;
   }
 
   @Override
