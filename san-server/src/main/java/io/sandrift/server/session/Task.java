@@ -8,6 +8,7 @@ import io.sandrift.iscsi.pdu.ScsiCommand;
 import io.sandrift.server.scsi.task.Command;
 import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
+import io.sandrift.server.scsi.task.ScsiStatus;
 import io.sandrift.server.scsi.task.TaskAttribute;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  * is <em>quiet</em>.
  */
 final class Task {
+
+  /** The least MaxRecvDataSegmentLength (RFC 7143 clause 13.12). */
+  private static final int LEAST_SEGMENT_BYTES = 512;
+
+  /** How many shorter Data-Outs a blocked task keeps. Even an empty one takes heap. */
+  private static final int SPARE_EARLY_PDUS = 16;
 
   private enum State {
     BLOCKED,
@@ -162,6 +169,9 @@ final class Task {
       }
       earlyData.add(pdu);
       park(pdu.data().readableBytes());
+      if (earlyData.size() > SPARE_EARLY_PDUS + earlyBytes / LEAST_SEGMENT_BYTES) {
+        session.finish(this, Response.of(ScsiStatus.TASK_SET_FULL), residual(0), 0);
+      }
     } else {
       // A command that takes no data, or not yet so much: what the initiator sent unasked is
       // dropped.

@@ -9,6 +9,7 @@ import io.sandrift.iscsi.pdu.ScsiCommand.Attribute;
 import io.sandrift.iscsi.pdu.ScsiResponse;
 import io.sandrift.iscsi.pdu.TaskManagementResponse;
 import io.sandrift.server.scsi.task.Execution;
+import io.sandrift.server.scsi.task.ScsiStatus;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +91,19 @@ class HeldTasksTest extends SessionOnAWire {
     allow(1);
 
     assertThat(sink.bytes()).isEqualTo(patternBytes(0, 1024));
+  }
+
+  @Test
+  void aWaitingWriteKeepsOnlyAFewEmptyDataOuts() {
+    receive(limitedWrite(write(1, 1024, Attribute.SIMPLE, 512)));
+
+    for (int dataSn = 0; dataSn < 100; dataSn++) {
+      receive(dataOut(1, BasicHeader.RESERVED_TAG, dataSn, 512, 0, false));
+    }
+    allow(1);
+
+    assertThat(only(ScsiResponse.class).status()).isEqualTo(ScsiStatus.TASK_SET_FULL.wireValue());
+    assertThat(device.commands).isEmpty();
   }
 
   @Test
