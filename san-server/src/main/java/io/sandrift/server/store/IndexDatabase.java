@@ -467,9 +467,24 @@ final class IndexDatabase implements AutoCloseable {
       return true;
     } catch (RocksDBException e) {
       LOG.warn("the extent index in {} can't be opened again yet", directory, e);
+      openForReading();
       return false;
     } finally {
       lock.writeLock().unlock();
+    }
+  }
+
+  /** Takes no space, and lets maps be loaded until the next attempt. */
+  private void openForReading() {
+    try {
+      RocksDB readOnly = RocksDB.openReadOnly(options, directory.toString());
+      if (readOnly.getLatestSequenceNumber() == sequenceAtOutage) {
+        database = readOnly;
+      } else {
+        readOnly.close();
+      }
+    } catch (RocksDBException e) {
+      LOG.warn("the extent index in {} can't be read meanwhile", directory, e);
     }
   }
 

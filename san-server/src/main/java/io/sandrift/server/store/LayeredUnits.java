@@ -6,6 +6,7 @@ import io.sandrift.server.store.layer.NumberFilter;
 import io.sandrift.server.store.layer.UnitLayers;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * What memory knows of the units that may have layer records: a {@link NumberFilter} of their
@@ -46,6 +47,18 @@ final class LayeredUnits {
 
   boolean mayHave(long unit, long numbers) {
     return (numbersOf(unit) & numbers) != 0;
+  }
+
+  /**
+   * Loads a range, and returns {@link #mayHave} for it as a test that loads nothing. A scan asks
+   * with the database's lock held, and a load takes that lock after its own.
+   */
+  LongPredicate withAny(long numbers, long first, long end) {
+    entries.loadAll(first, Math.min(end, volume.units().limit()));
+    return unit -> {
+      long entry = entries.peek(unit, volume.units().get(unit) ? NumberFilter.ALL : UnitMap.NONE);
+      return (numbersIn(entry) & numbers) != 0;
+    };
   }
 
   private long numbersOf(long unit) {

@@ -136,7 +136,7 @@ public final class Scrubber {
           scrubNextFile(scratch);
         } else if (pass().isDue(interval, clock.millis())) {
           begin(0);
-        } else {
+        } else if (!isClosed) { // a rest between steps may have used up the wake-up
           long millis =
               Math.min(LONGEST_SLEEP_MILLIS, pass().millisUntilDue(interval, clock.millis()));
           LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));

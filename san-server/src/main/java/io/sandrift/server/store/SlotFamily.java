@@ -373,6 +373,11 @@ final class SlotFamily implements Closeable {
   private synchronized CheckedFile open(int index) throws IOException {
     CheckedFile file = files.get(index);
     if (file == null) {
+      // Opening would make a new file and drop the sums, so that lost data read as zeros.
+      if (length(index) > 0 && opener.look(path(index)).length() == 0) {
+        throw new IOException(
+            path(index) + " was removed or emptied while the server ran; put it back");
+      }
       file = opener.open(path(index));
       // On a full disk it is too late to ask.
       hasHoles = hasHoles && file.canPunch();

@@ -35,7 +35,9 @@ final class Survey {
     walk(
         first,
         end,
-        since == null ? units : withLayers(NumberFilter.between(since, to)).and(units),
+        since == null
+            ? units
+            : records.layered().withAny(NumberFilter.between(since, to), first, end).and(units),
         plain -> {
           if (since == null) {
             ranges.add(plain * unitBytes, unitBytes, false);
@@ -47,10 +49,6 @@ final class Survey {
           }
         });
     ranges.flush();
-  }
-
-  private LongPredicate withLayers(long numbers) {
-    return unit -> records.layered().mayHave(unit, numbers);
   }
 
   private static boolean tellsApart(List<LayerKey> keys, View one, View other) {

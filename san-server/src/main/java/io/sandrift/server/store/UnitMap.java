@@ -86,6 +86,21 @@ final class UnitMap {
     return filter.mayHave(unit, 1) ? load(unit).get(unit) : NONE;
   }
 
+  /** As {@link #get}, but takes no lock and does no I/O. */
+  long peek(long unit, long ifNotLoaded) {
+    Page page = loaded(unit);
+    return page == null ? ifNotLoaded : page.get(unit);
+  }
+
+  /** Loads the pages of a range that may have entries. */
+  void loadAll(long first, long end) {
+    for (long unit = first - first % PAGE_UNITS; unit < end; unit += PAGE_UNITS) {
+      if (filter.mayHave(unit, PAGE_UNITS)) {
+        load(unit);
+      }
+    }
+  }
+
   void put(long unit, long value) {
     update(unit, old -> value);
   }

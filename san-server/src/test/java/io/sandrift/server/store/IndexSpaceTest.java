@@ -125,6 +125,33 @@ class IndexSpaceTest {
   }
 
   @Test
+  void mapsAreLoadedWhileTheIndexCannotBeOpenedAgain() throws Exception {
+    assumeTrue(Files.exists(Path.of("/dev/full")));
+    Path index = directory.resolve("index");
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      Disk disk = new Disk(store.replica(A, UNIT));
+      disk.write(0, 0, filled(16, 1));
+      files.setUsableBytes(0);
+      assertThat(FullDisk.fillUpUnder(index, ".log")).isOne();
+      assertThat(disk.write(1, 0, filled(16, 2))).isEqualTo(IoStatus.NO_SPACE);
+      // Each attempt to open it makes a LOG, and then fails at the LOCK.
+      Files.delete(index.resolve("LOG"));
+      Files.delete(index.resolve("LOCK"));
+      Files.createDirectory(index.resolve("LOCK"));
+      giveSpaceBack();
+      await().atMost(Duration.ofSeconds(20)).until(() -> Files.exists(index.resolve("LOG")));
+
+      assertThat(store.replica(A, UNIT).records().isAtHand(0)).isFalse();
+      assertThat(disk.read(0, 0, 16)).isEqualTo(filled(16, 1));
+
+      Files.delete(index.resolve("LOCK"));
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> disk.write(1, 0, filled(16, 2)) == IoStatus.OK);
+    }
+  }
+
+  @Test
   void aFlushOfWhatTheIndexHasAlreadyNeedsNoSpace() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/full")));
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {

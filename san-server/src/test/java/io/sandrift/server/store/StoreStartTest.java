@@ -10,10 +10,12 @@ import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +74,35 @@ class StoreStartTest {
     reopen();
 
     assertThat(store.damage().units(ID)).containsExactly((long) inSecondFile);
+  }
+
+  @Test
+  void aFileThatVanishesBeforeItsFirstUseIsNotMadeAnew() throws Exception {
+    int inSecondFile = (int) (FileLayer.FILE_BYTES / UNIT);
+    enterExtents(inSecondFile + 1);
+    reopen();
+    disk(View.PLAIN).write(inSecondFile, 0, filled(BLOCK, 2));
+    reopen();
+    Path file = directory.resolve("extents-1024k-1");
+    Path away = Files.move(file, temporary.resolve("away"));
+
+    assertThatThrownBy(() -> volume().slots().read(inSecondFile, 0, ByteBuffer.allocate(BLOCK)))
+        .hasMessageContaining("was removed");
+
+    Files.move(away, file);
+    assertThat(disk(View.PLAIN).read(inSecondFile, 0, BLOCK)).isEqualTo(filled(BLOCK, 2));
+  }
+
+  @Test
+  void aStoreClosesWhileItRenewsTheSumsThatAPowerCutTook() throws Exception {
+    kill();
+    Files.delete(directory.resolve("run"));
+    ExtentStore recovering = ExtentStore.open(directory, StoreOptions.DEFAULT);
+    recovering.scrubber().start(Duration.ZERO, 1);
+    await().until(() -> recovering.scrubber().readBytes() > 0);
+
+    assertThat(CompletableFuture.runAsync(recovering::close))
+        .succeedsWithin(Duration.ofSeconds(30));
   }
 
   @Test
