@@ -134,6 +134,7 @@ class IndexSpaceTest {
       files.setUsableBytes(0);
       assertThat(FullDisk.fillUpUnder(index, ".log")).isOne();
       assertThat(disk.write(1, 0, filled(16, 2))).isEqualTo(IoStatus.NO_SPACE);
+      assertThat(disk.flush()).isEqualTo(IoStatus.NO_SPACE);
       // Each attempt to open it makes a LOG, and then fails at the LOCK.
       Files.delete(index.resolve("LOG"));
       Files.delete(index.resolve("LOCK"));
