@@ -440,6 +440,7 @@
                       <arg>-XX:+ExitOnOutOfMemoryError</arg>
                       <arg>--add-opens=java.base/java.nio=ALL-UNNAMED</arg>
                       <arg>-Dio.netty.tryReflectionSetAccessible=true</arg>
+                      <arg>-Dio.netty.leakDetection.level=disabled</arg>
                       <arg>-cp</arg>
                       <arg>/app/classpath/*:/app/libs/*</arg>
                       <arg>io.sandrift.deploy.Sandrift</arg>

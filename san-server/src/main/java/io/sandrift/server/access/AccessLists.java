@@ -41,6 +41,7 @@ public final class AccessLists implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AccessLists.class);
   private static final String ROOT = "/sandrift/access";
   private static final int ATTEMPTS = 20;
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final CuratorFramework zookeeper;
   private final Seal seal;
@@ -70,6 +71,15 @@ public final class AccessLists implements AutoCloseable {
    */
   public void start() {
     watch.load();
+  }
+
+  /**
+   * Returns when all earlier changes have been read.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void catchUp() {
+    watch.catchUp(CATCH_UP_LIMIT);
   }
 
   /** The volume's list, or what holds for a volume without one. */

@@ -268,4 +268,12 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   CompletableFuture<Boolean> freeDeleted(DeletionMarks marks) {
     return follower.freeDeleted(marks);
   }
+
+  /**
+   * Sets a step that runs before a new clone is presented. It may block; if it throws, the clone is
+   * tried again.
+   */
+  public void beforeEachClone(Runnable step) {
+    follower.beforeEachClone(step);
+  }
 }

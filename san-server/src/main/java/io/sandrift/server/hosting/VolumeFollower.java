@@ -61,6 +61,7 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
           });
 
   private volatile AutoCloseable lineageWatch = () -> {};
+  private volatile Runnable beforeClone = () -> {};
 
   // ---- Touched by the thread only.
 
@@ -163,6 +164,11 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
 
   private void tellGate(Lineage lineage) {
     online.lineage(lineage.id()).ifPresent(open -> open.owned().lineageGate().follow(lineage));
+  }
+
+  /** See {@link Hosting#beforeEachClone}. */
+  void beforeEachClone(Runnable step) {
+    beforeClone = step;
   }
 
   /** See {@link Hosting#catchUp}. */
@@ -337,6 +343,9 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
           return;
         }
         end(namesake.get());
+      }
+      if (!volume.lineage().equals(volume.id()) && online.find(volume.id()).isEmpty()) {
+        beforeClone.run();
       }
       life.bringUpToDate(volume);
       failed.remove(volume.name());

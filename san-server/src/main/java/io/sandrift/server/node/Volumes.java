@@ -169,6 +169,9 @@ record Volumes(
       rewind.start(clone -> access.change(clone.id(), list -> list.opened(false)));
       portals.server().guardBy(new VolumeGuard(access, targets::idOf, authentication));
       hosting.start();
+      // A clone has data at once, so it must not be served before its access list is known.
+      hosting.beforeEachClone(access::catchUp);
+      access.catchUp();
       idle.start();
       cluster.units().fenceOthersBy(volume -> hosting.shutOutRevoked(volume, lost));
       lost.start();

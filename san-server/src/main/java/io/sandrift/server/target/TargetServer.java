@@ -387,7 +387,7 @@ public final class TargetServer implements AutoCloseable {
         new Session(
             identity,
             outcome.parameters(),
-            sessionLimits,
+            sessionLimits.beside(sessionCount(), Runtime.getRuntime().maxMemory()),
             dataInFlight,
             channel,
             new TextPhase(

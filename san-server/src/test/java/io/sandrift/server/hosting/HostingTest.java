@@ -27,6 +27,7 @@ import io.sandrift.server.replication.Replication;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.trace.Trace;
+import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -562,6 +563,25 @@ class HostingTest {
     lineages.delete(MONDAY);
 
     assertThat(zookeeper.checkExists().forPath(unit)).isNull();
+  }
+
+  @Test
+  @Tag("S11")
+  void aCloneWaitsUntilTheStepBeforeItSucceeds() throws Exception {
+    Volume volume = withSnapshot();
+    AtomicInteger tries = new AtomicInteger();
+    try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
+      volumes.start();
+      volumes.beforeEachClone(
+          () -> {
+            throw new CatalogException("try " + tries.incrementAndGet());
+          });
+      Volume clone = cloneOfMonday();
+      await().atMost(SOON).until(() -> tries.get() > 1);
+      assertThat(presentation.presented()).containsExactly(volume.id());
+      volumes.beforeEachClone(() -> {});
+      assertThat(volumes.awaitOnline(clone, SOON)).isTrue();
+    }
   }
 
   /** A volume that has the snapshot {@link #MONDAY}. */

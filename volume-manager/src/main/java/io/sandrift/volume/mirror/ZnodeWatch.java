@@ -97,7 +97,7 @@ public final class ZnodeWatch implements AutoCloseable {
    *
    * @throws CatalogException if ZooKeeper doesn't answer within the limit
    */
-  void catchUp(Duration limit) {
+  public void catchUp(Duration limit) {
     try {
       sync()
           .thenRunAsync(() -> read(take(Integer.MAX_VALUE)), thread)
