@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -189,6 +190,13 @@ class DashboardIT {
         get("/v1/snapshots?sizes=false&volume=" + volume).findValues("published").toString());
   }
 
+  /** Not {@link RunningCluster#createVolume}: that asks server-3 too, which wants a token. */
+  private static void createVolume(String name, int sizeBytes) throws Exception {
+    Map<String, Object> volume = Map.of("name", name, "sizeBytes", sizeBytes, "partitions", 1);
+    assertThat(cluster.send(cluster.server(2), "POST", "/v1/volumes", volume).get().statusCode())
+        .isBetween(200, 299);
+  }
+
   private static ObjectNode get(String path) throws Exception {
     return (ObjectNode)
         JSON.readTree(cluster.send(cluster.server(2), "GET", path, null).get().body());
@@ -196,7 +204,7 @@ class DashboardIT {
 
   @Test
   void aScheduledSnapshotIsCloned() throws Exception {
-    cluster.createVolume("golden", 1 << 20, 1);
+    createVolume("golden", 1 << 20);
     dashboard.open("/volumes/golden/snapshots");
     dashboard.run(dashboard.act("schedule", "every=1D", "keep=7").command());
 
@@ -230,8 +238,8 @@ class DashboardIT {
     browser.choose("search", "LISTED");
     dashboard.awaitText("#page", "No volume matches");
 
-    cluster.createVolume("listed-a", 1 << 20, 1);
-    cluster.createVolume("listed-b", 2 << 20, 1);
+    createVolume("listed-a", 1 << 20);
+    createVolume("listed-b", 2 << 20);
     dashboard.awaitText("td.name", "listed-a listed-b");
     browser.click("[data-sort=size]");
     dashboard.awaitText("td.name", "listed-b listed-a");
