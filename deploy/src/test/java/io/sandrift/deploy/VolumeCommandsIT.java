@@ -300,7 +300,7 @@ class VolumeCommandsIT {
         "create A --size 1MiB|volume name 'A'",
         "create ../x --size 1MiB|volume name '../x'",
         "list -o xml|expected one of [table, json, yaml]",
-        "list --sort|Unknown option: '--sort'",
+        "list --shuffle|Unknown option: '--shuffle'",
         "list --admin nowhere|HOST:PORT",
         "list --admin ftp://127.0.0.1:1|HOST:PORT",
         "remove a|Unmatched argument",
