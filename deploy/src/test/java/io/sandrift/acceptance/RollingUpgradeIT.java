@@ -15,6 +15,7 @@ import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.curator.framework.CuratorFramework;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +119,35 @@ class RollingUpgradeIT {
   }
 
   /** Waits until that is said of the only plan. */
+  /** From any release; {@code -Dsandrift.replicas=true} uses two copies, which 0.1 lacks. */
+  @Test
+  void hostsWorkWhileOneServerAfterTheOtherIsUpgraded() throws Exception {
+    List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
+    try (RunningCluster cluster = RunningCluster.empty(directory, "--peer-patience", "2m")) {
+      List<Server> servers =
+          List.of(cluster.joinFrom(previous, "server-1"), cluster.joinFrom(previous, "server-2"));
+      boolean hasReplicas = Boolean.getBoolean("sandrift.replicas");
+      cluster.createVolume(
+          "v",
+          hasReplicas
+              ? Map.of("sizeBytes", 64 << 20, "replicas", 2)
+              : Map.of("sizeBytes", 64 << 20));
+      try (Initiator initiator = new Initiator(PATIENT);
+          BlockDevice device = initiator.open(DeviceUrl.parse(servers.get(0).url("v")));
+          VerifiedLoad load = VerifiedLoad.start(device, 1)) {
+        for (Server server : servers) {
+          awaitMore(load);
+          assertThat(server.stop()).isZero();
+          server.restartFrom(ClassArchive.options());
+          awaitMore(load);
+          cluster.sandrift("volume", "list");
+          cluster.sandrift("session", "list");
+          cluster.sandrift("audit");
+        }
+      }
+    }
+  }
+
   private static void awaitPlan(RunningCluster cluster, Server asked, String said) {
     Awaitility.await()
         .atMost(PATIENCE)
