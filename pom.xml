@@ -413,6 +413,8 @@
           <version>3.5.4</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
+            <!-- The same on all machines, so that no long test begins last by chance. -->
+            <runOrder>alphabetical</runOrder>
             <argLine>@{argLine} ${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
