@@ -38,7 +38,7 @@ record CommandAnswer(int status, SenseText sense) {
     return status == BUSY || status == TASK_SET_FULL || sense.key() == SenseText.NOT_READY;
   }
 
-  /** What a command fails with that ended so. */
+  /** The exception for a command that ended with this response. */
   ScsiException failure() {
     String what =
         switch (status) {

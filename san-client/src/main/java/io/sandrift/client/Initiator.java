@@ -138,7 +138,7 @@ public final class Initiator implements AutoCloseable {
     return new Isid(RANDOM_FORMAT | ThreadLocalRandom.current().nextLong(1L << 40));
   }
 
-  /** Waits for what has deadlines of its own, and a little longer. */
+  /** Waits for an operation that has its own timeouts, plus a margin. */
   private static <T> T await(CompletableFuture<T> outcome, InitiatorOptions options)
       throws IOException {
     long limit =

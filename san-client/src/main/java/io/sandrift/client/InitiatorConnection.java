@@ -29,7 +29,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
   private static final int LOGIN_SEGMENT_BYTES = 8192;
   private static final int RECEIVE_BYTES = 64 * 1024;
 
-  /** Whom the connection tells what happens to it. */
+  /** Receives the connection's events. */
   interface Listener {
 
     void connected(InitiatorConnection connection);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * How an initiator behaves.
  *
  * @param initiatorName who it is
- * @param chap what it proves itself with when a target asks, or null
+ * @param chap the initiator's credentials, used if a target requires authentication, or null
  * @param targetChap what it demands of the target in turn (mutual CHAP), or null
  * @param parameters what it proposes
  * @param queueDepth the most commands under way at once, 1 to 4096
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param commandTimeout for one request from call to end, all retries and replays included
  * @param reconnectTimeout how long it tries to get a lost session back before everything under way
  *     fails
- * @param nopInterval the silence after which it asks the target for a sign of life
- * @param nopTimeout how long that may take before the connection is given up
+ * @param nopInterval idle time after which the target is pinged
+ * @param nopTimeout ping timeout, after which the connection is dropped
  */
 public record InitiatorOptions(
     IscsiName initiatorName,

@@ -576,7 +576,9 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     end(request, new CommandAnswer(pdu.status(), SenseText.parse(pdu.data())));
   }
 
-  /** Has it run, on the event loop, whenever the target says that the unit has another size. */
+  /**
+   * Registers a callback that runs on the event loop whenever the target reports a capacity change.
+   */
   void onCapacityChange(Runnable listener) {
     onCapacityChange = listener;
   }

@@ -46,7 +46,7 @@ final class PortalChoice {
     next = current;
   }
 
-  /** How many portals there are: so many attempts are one round. */
+  /** The number of portals, which is the number of attempts per round. */
   int size() {
     return portals.size();
   }

@@ -79,7 +79,7 @@ final class RequestQueue {
     }
   }
 
-  /** A busy target is asked for as long as the request may take, as operating systems do it. */
+  /** A busy target is retried until the request's deadline, as operating systems do. */
   private static boolean mayTryAgain(ScsiRequest request, CommandAnswer answer) {
     return answer.isBusy()
         ? !request.isTooLate(System.nanoTime() + BUSY_PAUSE_NANOS)

@@ -18,7 +18,7 @@ final class ScsiRequest {
   /** What is sent to the target, from position to limit; null when there is nothing. */
   final @Nullable ByteBuffer from;
 
-  /** When it is too late, in {@link System#nanoTime}'s terms. */
+  /** The deadline, as a {@link System#nanoTime} value. */
   final long deadlineNanos;
 
   /** Ends with how many bytes came in. */

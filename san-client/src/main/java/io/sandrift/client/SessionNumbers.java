@@ -32,7 +32,7 @@ final class SessionNumbers {
     return cmdSn;
   }
 
-  /** The number for a command, which the next one won't have. */
+  /** Returns the next command number and advances it. */
   int takeCmdSn() {
     return cmdSn++;
   }

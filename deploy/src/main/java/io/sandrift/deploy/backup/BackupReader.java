@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupReader implements Source {
 
-  /** With so many wrong bytes in its magic, it is still a damaged backup and no raw image. */
+  /**
+   * Maximum wrong bytes in the magic for a file to count as a damaged backup rather than a raw
+   * image.
+   */
   private static final int TOLERATED_BYTES = 4;
 
   private record Head(int kind, long offset, long length) {}

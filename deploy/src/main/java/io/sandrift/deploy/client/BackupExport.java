@@ -126,7 +126,7 @@ final class BackupExport {
     writer.finish();
   }
 
-  /** All was asked for by name, and a name can be given again. */
+  /** Needed because all lookups were by name, and names can be reused. */
   private void requireSame(Snapshot snapshot) throws IOException {
     if (!SnapshotIdentity.of(snapshot).matches(job.volume().snapshots().get(snapshot.name()))) {
       throw new IOException(snapshot.name() + " was deleted and taken anew meanwhile");

@@ -249,7 +249,7 @@ final class BenchCommand implements Runnable {
   /**
    * Waits until the access is due.
    *
-   * @return since when it is; that the wait itself ended late is not the device's doing
+   * @return the time it became due; oversleeping is not counted against the device
    */
   private long awaitTurn(long began, long number) {
     if (rate == 0) {

@@ -46,7 +46,7 @@ final class CopyOptions {
     return verify;
   }
 
-  /** Whether an earlier run has got somewhere, and this one goes on there. */
+  /** Whether this run resumes from an earlier run's progress. */
   boolean goesOnFrom(Checkpoint earlier) {
     return !restart && earlier.done() > 0;
   }

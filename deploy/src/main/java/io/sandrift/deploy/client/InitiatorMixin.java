@@ -151,7 +151,7 @@ final class InitiatorMixin {
     }
   }
 
-  /** Whether the user says as whom to log in, or with an engine that can't prove anything. */
+  /** Whether the user specified a login identity, or an engine that can't authenticate. */
   boolean isSomebody() {
     return initiatorName != null
         || chapUser != null
@@ -160,7 +160,7 @@ final class InitiatorMixin {
   }
 
   /**
-   * Opens a device for whom the options are at each login.
+   * Opens a device, fetching the current options at each login.
    *
    * @throws CommandFailure if no portal lets it in
    */

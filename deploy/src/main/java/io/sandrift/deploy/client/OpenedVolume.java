@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The volume that a command copies. An administrator's token opens it whatever its access list
- * says; others, and whoever says as whom to log in, are initiators like any.
+ * The volume that a command copies. An administrator's token opens it regardless of its access
+ * list. Other users, and callers that specify a login identity, log in as ordinary initiators.
  */
 final class OpenedVolume implements AutoCloseable {
 

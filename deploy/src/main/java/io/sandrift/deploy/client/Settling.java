@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Repeats for a moment what fails only because not every server has heard of a change yet. */
+/** Briefly retries operations that fail only because a change has not reached every server yet. */
 final class Settling {
 
   private static final Duration LIMIT = Duration.ofSeconds(5);

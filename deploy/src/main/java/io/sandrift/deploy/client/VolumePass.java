@@ -11,9 +11,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a command logs in to a volume with that its access list needn't know. It is renewed for as
- * long as the command copies, since moves and lost connections make the session log in again; what
- * is left when the command ends is worthless soon.
+ * Temporary credentials that let a command log in to a volume without an access list entry. They
+ * are renewed during the copy, since moves and lost connections cause new logins. They expire soon
+ * after the command ends.
  */
 final class VolumePass implements AutoCloseable {
 

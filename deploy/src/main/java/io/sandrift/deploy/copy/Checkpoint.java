@@ -79,7 +79,7 @@ public final class Checkpoint {
     return stepBytes;
   }
 
-  /** So many bytes are copied, and durable. */
+  /** Records the number of bytes copied durably. */
   void write(long done) throws IOException {
     Files.createDirectories(file.toAbsolutePath().getParent());
     Path next = file.resolveSibling(file.getFileName() + ".new");

@@ -14,7 +14,7 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data) {
 
   public static final int MAX_DATA_BYTES = 1 << 20;
 
-  /** What is looked at as a whole, whether it is zero. */
+  /** Granularity of zero detection. */
   private static final int GRAIN_BYTES = 64 << 10;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(MAX_DATA_BYTES);
@@ -27,7 +27,7 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data) {
     return new Chunk(offset, length, null);
   }
 
-  /** So many zeros, but no more than {@link #MAX_DATA_BYTES}. */
+  /** The requested number of zeros, at most {@link #MAX_DATA_BYTES}. */
   static ByteBuffer zeroBytes(long length) {
     return ZEROS.slice(0, (int) Math.min(length, MAX_DATA_BYTES));
   }

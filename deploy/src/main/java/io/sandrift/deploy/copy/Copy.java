@@ -50,7 +50,7 @@ public final class Copy {
     scan(source, new Comparison(endpoint), new Progress(err, "verified", totalBytes));
   }
 
-  /** Reads a source to its end, for what it may find wrong with itself. */
+  /** Reads a source to its end, so that it runs its own integrity checks. */
   public void check(Source source, long totalBytes) throws IOException {
     scan(source, chunk -> {}, new Progress(err, "checked", totalBytes));
   }

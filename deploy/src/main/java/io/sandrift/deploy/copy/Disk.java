@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 public final class Disk implements Endpoint {
 
   /**
-   * A server zeroes what it gives back, which for much at once takes longer than one request may.
+   * Maximum bytes per unmap. A server zeroes unmapped space, so a large range would exceed the
+   * request timeout.
    */
   private static final int UNMAP_BYTES = 128 << 20;
 

@@ -18,7 +18,7 @@ final class Pace {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /** Waits until so many bytes may have been copied. */
+  /** Waits until the rate limit allows this number of bytes. */
   void at(long copied) {
     if (bytesPerSecond > 0) {
       long due = began + (long) (copied * 1e9 / bytesPerSecond) - System.nanoTime();

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * @param connectString host:port of its members with commas, then a path if the cluster's znodes
  *     are to lie below one
  * @param tls how the links are protected; null: not at all
- * @param identity who we are there; null: nobody, and so all znodes are everybody's
- * @param isOpen whether znodes are everybody's although we are somebody
+ * @param identity the ZooKeeper identity; null for anonymous access, which leaves all znodes open
+ * @param isOpen whether znodes stay open to all clients even with an identity
  */
 public record Ensemble(
     String connectString, @Nullable Tls tls, @Nullable Identity identity, boolean isOpen) {
@@ -53,12 +53,12 @@ public record Ensemble(
    */
   private static final int MAX_ANSWER_BYTES = 256 << 20;
 
-  /** How many znodes' access lists are asked for at once. */
+  /** Maximum number of concurrent access list requests. */
   private static final int AT_ONCE = 1000;
 
   private static final int LONG_LIST = 200;
 
-  /** One that asks nobody who they are. */
+  /** An ensemble without authentication. */
   public static Ensemble at(String connectString) {
     return new Ensemble(connectString, null, null, false);
   }
@@ -120,7 +120,8 @@ public record Ensemble(
    * made under another setting. Asks ZooKeeper once for each znode. Blocks.
    *
    * @param client connected
-   * @throws EnsembleException if ZooKeeper knows us as somebody else, or keeps znodes from us
+   * @throws EnsembleException if ZooKeeper authenticates this process as another user, or denies
+   *     access to znodes
    */
   public void settle(CuratorFramework client) throws EnsembleException {
     settle(client, Integer.MAX_VALUE);
@@ -274,8 +275,8 @@ public record Ensemble(
   }
 
   /**
-   * Asks the same of many znodes, and waits for all answers: one after the other, a large cluster's
-   * would hold up the start.
+   * Sends the same request for many znodes concurrently and waits for all responses. Sequential
+   * requests would delay startup in a large cluster.
    *
    * @return the answers, without those of znodes that are gone
    */

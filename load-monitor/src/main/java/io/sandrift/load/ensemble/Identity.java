@@ -10,15 +10,15 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /**
- * Who the processes of a cluster are in ZooKeeper: one user for all of them.
+ * The ZooKeeper user shared by all processes of a cluster.
  *
  * @param scheme how they prove it
  * @param user its name, without a colon
- * @param password what they prove it by; never shown
+ * @param password the password; never shown
  */
 public record Identity(Scheme scheme, String user, String password) {
 
-  /** The ways of proving it that ZooKeeper has for names and passwords. */
+  /** ZooKeeper's password authentication schemes. */
   public enum Scheme {
     /** SASL with DIGEST-MD5: ZooKeeper knows its users, and the password isn't sent. */
     SASL,

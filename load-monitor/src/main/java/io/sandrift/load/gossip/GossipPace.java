@@ -4,9 +4,8 @@ import io.sandrift.load.sample.SampleJson;
 import java.time.Duration;
 
 /**
- * How often and how much a monitor says, by the number of monitors, so that what each of them has
- * to hear stays bounded: with N monitors everybody hears N samples in each period, so the period
- * and the size give way as N grows.
+ * Gossip interval and sample size for a number of monitors. Each of N monitors receives N samples
+ * per period, so the period grows and the size shrinks with N to bound the traffic.
  *
  * @param heartbeat the longest time between two samples
  * @param shortest the shortest time between two samples, and between two looks at the others'
@@ -17,10 +16,10 @@ public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
   /** How many heartbeats may be missed before a server is suspect. */
   private static final int MISSED = 4;
 
-  /** Never sooner than this, so that a slow machine isn't suspected of being dead. */
+  /** Minimum timeout, so that a slow machine isn't suspected of being dead. */
   private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
 
-  /** Every monitor hears at most so many samples a second, heartbeats or not. */
+  /** Maximum samples a monitor receives per second, including heartbeats. */
   private static final int SAMPLES_HEARD_PER_SECOND = 100;
 
   private static final int BYTES_IN_A_ROUND = 192 << 10;

@@ -18,8 +18,8 @@ public final class WritingRule {
   private static final double RELATIVE = 0.1;
 
   /**
-   * Windows don't end to the millisecond: one that ends so little before the heartbeat is the last
-   * that isn't late.
+   * Tolerance for window timing: a window that ends within this margin before the heartbeat is the
+   * last one on time.
    */
   private static final Duration LEEWAY = Duration.ofMillis(250);
 

@@ -57,10 +57,12 @@ public final class ZooKeeperGossip implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperGossip.class);
 
-  /** So many samples of the largest size stay below what ZooKeeper's client accepts. */
+  /**
+   * Maximum samples per request, so that the largest response fits the ZooKeeper client's limit.
+   */
   private static final int MAX_READS_IN_ONE = 32;
 
-  /** Everything is read anew so often, in case that a notification was lost. */
+  /** Interval between full reloads, in case a notification was lost. */
   private static final long RELIST_SECONDS = 60;
 
   private final CuratorFramework zookeeper;

@@ -18,9 +18,8 @@ import java.util.UUID;
  * @param services the types of service that it serves; empty means all
  * @param version the software's version
  * @param started when this process started
- * @param abilities what its software understands beyond what every version does, each by a word
- *     that the feature has chosen: what older servers would take for something else isn't begun
- *     before all know it
+ * @param abilities names of the optional features it supports; a feature that older servers would
+ *     misinterpret is used only once all servers support it
  * @param zone what fails together with it; empty if it doesn't say
  */
 public record Member(

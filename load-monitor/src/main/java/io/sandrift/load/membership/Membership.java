@@ -130,7 +130,7 @@ public final class Membership implements AutoCloseable {
     return Optional.ofNullable(members.get(id));
   }
 
-  /** Whether no member comes before that server, which then does what one does for all. */
+  /** Whether no member precedes that server. The first member runs the cluster-wide tasks. */
   public boolean isFirst(ServerId id) {
     return members().stream().allMatch(member -> id.compareTo(member.id()) <= 0);
   }

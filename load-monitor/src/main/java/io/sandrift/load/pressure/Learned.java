@@ -24,7 +24,7 @@ import java.util.Arrays;
  */
 public final class Learned {
 
-  /** What is believed before anything was seen. */
+  /** Initial estimate, before any measurement. */
   public static final double FIRST_KNEE = 32;
 
   /** Two commands can be under way before one waits for another and takes twice its time. */
@@ -33,20 +33,20 @@ public final class Learned {
   /** Windows with fewer commands say nothing. */
   static final long MIN_OPERATIONS = 20;
 
-  /** A depth counts while so many windows, earlier ones for less, stand for it. */
+  /** Minimum number of windows for a depth to count; older windows weigh less. */
   static final double EVIDENCE = 30;
 
   /** Depths of 2^0 to 2^12. */
   private static final int DEPTHS = 13;
 
-  /** The median has climbed when it is so many times its unloaded value. */
+  /** Ratio to its unloaded value at which the median counts as having climbed. */
   private static final double CLIMB = 2;
 
   private static final double FASTER = 0.2;
   private static final double SLOWER = 0.01;
   private static final double KNEE_STEP = 0.02;
 
-  /** What a window has shown counts for half after 400 later ones. */
+  /** Decay factor: a window's weight halves after 400 later windows. */
   private static final double FADING = Math.pow(0.5, 1.0 / 400);
 
   /** Little is under way up to this share of the knee, or up to one command. */

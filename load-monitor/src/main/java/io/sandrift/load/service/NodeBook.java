@@ -36,17 +36,17 @@ import org.jspecify.annotations.Nullable;
  *        └──────not announced in time───┘
  * </pre>
  *
- * <p>The first claim of an epoch decides; whoever claims it later is told the same.
+ * <p>The first claim of an epoch wins; later claims get the same result.
  */
 public final class NodeBook {
 
-  /** An instance that has been silent for so long has ended. */
+  /** Timeout after which a silent instance is considered stopped. */
   public static final Duration SILENCE = Duration.ofSeconds(10);
 
   /** No machine has more instances; those beyond are refused. */
   public static final int MAX_INSTANCES = 64;
 
-  /** So long an entry holds that nobody has announced. */
+  /** Lifetime of an entry that has not been announced. */
   static final Duration ANNOUNCED_WITHIN = Duration.ofSeconds(5);
 
   private static final Duration REMEMBERED = Duration.ofMinutes(1);

@@ -1,6 +1,6 @@
 package io.sandrift.load.service;
 
-/** A line that should be a service message or a node's report is none. */
+/** A line is not a valid service message or node report. */
 final class ServiceFormatException extends Exception {
 
   ServiceFormatException(String message) {

@@ -27,12 +27,12 @@ final class ServiceJson {
   /** No line is longer. */
   static final int MAX_BYTES = 64 << 10;
 
-  /** What a message leaves the sample: it needs no long lists. */
+  /** Size limit for the sample in a message, which needs no long lists. */
   private static final int SAMPLE_BYTES = 8 << 10;
 
   private static final int MAX_SERVICES = 64;
 
-  /** So many intakes are told; a cluster has as many as it has types of service. */
+  /** Maximum number of intakes reported; a cluster has one per service type. */
   private static final int MAX_INTAKES = 256;
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -40,7 +40,7 @@ public record ServiceMessage(
     this(instance, status, services, sample, List.of(), null);
   }
 
-  /** The same, which asks for something as well. */
+  /** A copy of this message with a claim added. */
   ServiceMessage asking(IntakeClaim asked) {
     return new ServiceMessage(instance, status, services, sample, intakes, asked);
   }

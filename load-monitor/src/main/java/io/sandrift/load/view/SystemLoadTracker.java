@@ -27,21 +27,18 @@ import org.jspecify.annotations.Nullable;
  *                    └──────────────────────registered again──────────────────────┘
  * </pre>
  *
- * <p>Silence alone makes nobody dead: a short outage of ZooKeeper must not set everybody's clients
- * in motion. A session that is expected counts until its server's samples have it, or until the
- * expectation ends.
+ * <p>Silence alone never marks a server dead: a short ZooKeeper outage must not move all clients.
+ * An expected session counts until it appears in its server's samples or the expectation ends.
  */
 public final class SystemLoadTracker implements Supplier<SystemLoad> {
 
   /** How long a server that has gone is still shown. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
-  /** More sessions than these aren't under way at a time; the oldest is forgotten then. */
+  /** Maximum number of expected sessions; beyond it the oldest is dropped. */
   private static final int MAX_EXPECTED = 10_000;
 
-  /**
-   * Samples of servers that aren't registered are kept, up to these, as they may be about to be.
-   */
+  /** Maximum samples kept of unregistered servers, which may be about to register. */
   private static final int MAX_UNKNOWN = 1_000;
 
   private final Clock clock;
@@ -116,8 +113,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   }
 
   /**
-   * This server has stood still, and heard nobody meanwhile: all have their time again to say
-   * something before they are suspect.
+   * Restarts every server's silence timeout, after this server was paused and received no samples.
    */
   public synchronized void listenAnew() {
     listeningSince = clock.instant();
@@ -143,7 +139,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     }
   }
 
-  /** These are registered, and no others: mends what a lost call has left behind. */
+  /** Replaces the set of registered servers, which repairs missed notifications. */
   public synchronized void members(Set<ServerId> ids) {
     ids.forEach(this::registered);
     for (ServerId id : known.keySet()) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who may use one volume. Immutable.
  *
- * @param isOpen whether whoever no rule keeps out may; without, only whom a rule lets in
+ * @param isOpen whether initiators are allowed unless a rule denies them; if false, a rule must
+ *     allow them
  * @param rules at most {@link #MOST_RULES}
  * @param chapUsers whose secrets are accepted, by name, sealed; when there is one, everybody must
  *     be one of them
@@ -80,7 +81,9 @@ public record AccessList(
     return new TreeMap<>(tied);
   }
 
-  /** Whether this initiator, coming from there, may log in, once it has proven what it has to. */
+  /**
+   * Whether this initiator may log in from this address, subject to any required authentication.
+   */
   boolean admits(String initiator, InetAddress from) {
     String name = IscsiName.normalised(initiator);
     boolean admitted = isOpen;

@@ -52,7 +52,7 @@ public final class AccessLists implements AutoCloseable {
 
   /**
    * @param zookeeper started by the caller, and closed by it after this
-   * @param clusterSecret what all servers know and nobody else
+   * @param clusterSecret a secret shared only by the servers
    * @param isOpen whether a volume without a list is everybody's
    */
   public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a rule is about, and whether it lets them in. What it leaves out is anybody's.
+ * The initiators that a rule matches, and whether it allows them. An omitted criterion matches all.
  *
  * @param isAllowed false for a rule that keeps out, which is stronger than one that lets in
  * @param initiator an {@link InitiatorPattern}; empty for every name

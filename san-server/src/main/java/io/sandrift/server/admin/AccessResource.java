@@ -196,8 +196,8 @@ public final class AccessResource implements AdminResource, VolumeAccess {
   }
 
   /**
-   * Answers a change of whom the list admits: with those who are logged in all the same, as a list
-   * is for logins. They are ended if that is asked for.
+   * Answers an access list change with the sessions that it no longer admits but that remain, since
+   * the list is checked only at login. Ends them on request.
    */
   private void answer(
       Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {

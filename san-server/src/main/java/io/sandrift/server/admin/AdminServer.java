@@ -52,7 +52,7 @@ public final class AdminServer implements AutoCloseable {
   private final Javalin http;
 
   /**
-   * A server that asks nobody who they are and writes nothing down.
+   * A server without authentication or an audit log.
    *
    * @param address a loopback address; port 0 is any free one
    * @param resources what it answers, besides {@code /v1} itself

@@ -9,7 +9,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change that somebody asked for, and what came of it.
+ * One requested change and its outcome.
  *
  * @param server who was asked
  * @param caller who asked

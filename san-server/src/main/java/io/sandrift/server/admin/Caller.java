@@ -3,7 +3,7 @@ package io.sandrift.server.admin;
 /**
  * Who sent a request.
  *
- * @param name the user, or {@code local} for somebody on this machine where nobody is asked
+ * @param name the user, or {@code local} for a caller on this machine when authentication is off
  * @param role what they may do
  * @param address where the request came from
  */

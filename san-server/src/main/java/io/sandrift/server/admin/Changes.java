@@ -93,8 +93,8 @@ final class Changes {
   }
 
   /**
-   * Writes down what was refused at the door. Of those who aren't known, and so may come as often
-   * as they like, a few each minute, and briefly.
+   * Audits a request refused on entry. Unauthenticated callers can send any number, so only a few
+   * of theirs are recorded each minute, in short form.
    */
   void refused(Exchange exchange, Problem problem) {
     String detail = String.valueOf(problem.getMessage());

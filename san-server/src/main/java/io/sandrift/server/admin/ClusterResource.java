@@ -245,7 +245,7 @@ public final class ClusterResource implements AdminResource {
         + (volume.isServed() ? "; " + RedundancyWords.nextLoss(volume) : "");
   }
 
-  /** Risks that somebody may have chosen: they don't count against the health. */
+  /** Risks that may be deliberate. They don't affect the health status. */
   private static List<String> notes(List<Redundancy> volumes) {
     List<String> notes = new ArrayList<>();
     List<VolumeName> single = Redundancy.names(volumes, each -> each.wanted() == 1);

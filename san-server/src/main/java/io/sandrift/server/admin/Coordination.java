@@ -26,7 +26,10 @@ public interface Coordination {
   /** Since when it can't be reached; empty while it can. */
   Optional<Instant> awaySince();
 
-  /** What to tell somebody whose request needs ZooKeeper while it is away; empty while it isn't. */
+  /**
+   * The error message for a request that needs ZooKeeper while it is unreachable; empty while it is
+   * reachable.
+   */
   default Optional<String> trouble() {
     return awaySince()
         .map(

@@ -4,12 +4,12 @@ import io.javalin.http.Context;
 import io.sandrift.volume.dashboard.DashboardFile;
 
 /**
- * {@code /}: the dashboard. Its files are for anyone; what it shows it asks of the API, with the
- * token of whoever looks.
+ * {@code /}: the dashboard. Its files are public; it gets its data from the API with the viewer's
+ * token.
  */
 public final class DashboardResource implements AdminResource {
 
-  /** Scripts and styles of this server alone; nobody may put the page into a frame. */
+  /** Allows only this server's scripts and styles, and forbids framing the page. */
   private static final String POLICY =
       "default-src 'self'; style-src 'self'; img-src 'self' data:; frame-ancestors 'none';"
           + " base-uri 'none'; form-action 'none'";

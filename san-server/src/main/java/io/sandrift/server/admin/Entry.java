@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who comes in, and with which role: the one place where requests are let in or refused.
+ * Authenticates callers and determines their role: the one place where requests are admitted or
+ * refused.
  *
  * <p>A user proves itself with a token, {@code Authorization: Bearer}; there are no cookies, so a
  * browser says nothing by itself on behalf of the page that it shows. Where nobody is asked (on a

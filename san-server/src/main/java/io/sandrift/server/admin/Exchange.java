@@ -224,8 +224,8 @@ public final class Exchange {
   }
 
   /**
-   * Reads what is left of the body, and forgets it: who is refused in the middle of sending finds
-   * the connection closed, and never hears why.
+   * Reads and discards the rest of the body. Otherwise a client refused while still sending would
+   * see a closed connection instead of the error.
    */
   void skipBody() {
     byte[] skipped = new byte[8192];
@@ -240,7 +240,7 @@ public final class Exchange {
     }
   }
 
-  /** Whether the body is longer than most routes allow, or nobody knows yet. */
+  /** Whether the body is longer than most routes allow, or its length is not yet known. */
   boolean isLong() {
     long length = context.req().getContentLengthLong();
     return route.mostBodyBytes() > AdminRoutes.MOST_BODY_BYTES
@@ -362,8 +362,7 @@ public final class Exchange {
   }
 
   /**
-   * The body as it was sent. It is read no sooner than somebody asks, which is after the role was
-   * checked.
+   * The raw body. It is read on first use, which is after the role check.
    *
    * @throws Problem 413 if it is longer than the route allows
    */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What all servers said, and who said nothing.
+ * The answers of all servers, and the servers that did not answer.
  *
  * @param views the answers of those that gave one
  * @param missing the others: {@code [{"server": ..., "reason": ...}]}

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * {@code /health/live} and {@code /health/ready}, for whoever restarts servers that hang and sends
- * nobody to servers that can't serve.
+ * {@code /health/live} and {@code /health/ready}: probes for restarting hung servers and keeping
+ * traffic away from servers that are not ready.
  */
 public final class HealthResource implements AdminResource {
 

@@ -211,7 +211,7 @@ public final class LoadResource implements AdminResource {
     return view;
   }
 
-  /** Three decimals are more than anybody can measure. */
+  /** Rounds to three decimals, which exceeds the precision of the measurements. */
   private static double rounded(double value) {
     return Math.rint(value * 1000) / 1000;
   }

@@ -12,9 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moves of sessions that somebody asked for and didn't wait for. Each server remembers those
- * that it was asked for, the last {@link #MOST}, until it stops; whichever is asked gathers them.
- * Safe for all threads.
+ * Asynchronous session moves. Each server keeps the last {@link #MOST} that it received, until it
+ * stops; the queried server gathers them from all. Safe for all threads.
  */
 public final class MoveOperations implements OperationSource {
 

@@ -108,7 +108,10 @@ public final class ReplicaAdmission {
     }
   }
 
-  /** Whoever holds data counts: a volume made during a server's restart gets its copy later. */
+  /**
+   * Every server that holds data counts: a volume created during a server's restart gets its copy
+   * later.
+   */
   private ReplicaLimits limits() {
     List<Member> members = status.members();
     Set<ServerId> servers = new HashSet<>();

@@ -2,9 +2,9 @@ package io.sandrift.server.admin;
 
 import java.util.Locale;
 
-/** What somebody may do with the admin API; each may do what the ones before it may. */
+/** A level of permission in the admin API. Each role includes the preceding ones. */
 public enum Role {
-  /** Without saying who it is: whether the server lives, and what the API offers. */
+  /** Unauthenticated access: the server's health and the API description. */
   ANYONE,
   /** Look at everything but secrets. */
   VIEWER,

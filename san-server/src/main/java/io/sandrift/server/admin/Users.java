@@ -6,7 +6,7 @@ import java.util.Optional;
 /** The users of the admin API. Safe for all threads; changes wait for ZooKeeper. */
 public interface Users {
 
-  /** Nobody: for a server that asks no one who they are. */
+  /** No users, for a server without authentication. */
   Users NONE =
       new Users() {
         @Override

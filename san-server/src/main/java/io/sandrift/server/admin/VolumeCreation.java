@@ -46,7 +46,7 @@ public final class VolumeCreation {
   }
 
   /**
-   * Makes it, or finds it as it is asked for.
+   * Creates the volume, or finds an existing one that matches the request.
    *
    * @throws Problem 403, 404, 409 or 422
    */

@@ -46,7 +46,10 @@ class Attempts implements EndListener {
     }
   }
 
-  /** Asks whom the map names; each call ends in one of the two methods named ended. */
+  /**
+   * Sends the request to the server that the map names. Each call ends in one of the two methods
+   * named ended.
+   */
   void ask(PartitionMap by) {
     PartitionEntry entry = by.entry(route.layout().partitionOf(request.unit()));
     if (isInDoubt() && !entry.isReplicated()) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Bytes never written, or zeroed, read as zeros. Overlapping requests that are under way at once
  * take effect in some order, each byte from one of them.
  *
- * <p>The buffer is borrowed: who asks keeps it unchanged and retained until the end, and releases
- * it. Its reader and writer indices are neither used nor moved.
+ * <p>The buffer is borrowed: the caller keeps it unchanged and retained until the request ends,
+ * then releases it. Its reader and writer indices are neither used nor moved.
  */
 public class BlockRequest {
 
@@ -100,7 +100,9 @@ public class BlockRequest {
   private int mismatchOffset;
   private @Nullable BitSet allocated;
 
-  /** Who hears of the end: the last first, and who asked last. */
+  /**
+   * The end listeners, notified in reverse order of registration; the original caller comes last.
+   */
   private EndListener[] way = new EndListener[6];
 
   private int listeners;
@@ -248,8 +250,8 @@ public class BlockRequest {
   }
 
   /**
-   * Has the listener hear of the end, once, before all who have said so earlier. These hear of it
-   * when the listener ends the request in turn.
+   * Adds an end listener, which is called once, before those added earlier. They are notified when
+   * this listener ends the request in turn.
    */
   public final void onEnd(EndListener listener) {
     if (listeners == way.length) {
@@ -260,8 +262,8 @@ public class BlockRequest {
   }
 
   /**
-   * Sends the request back, to whoever has said last that it wants to hear of the end. On any
-   * thread, perhaps before {@link Stage#submit} returns; the caller has nothing more to do with it.
+   * Returns the request to the most recently added end listener. May run on any thread, even before
+   * {@link Stage#submit} returns. The caller must not use the request afterwards.
    */
   public final void end(IoStatus status) {
     listeners--;

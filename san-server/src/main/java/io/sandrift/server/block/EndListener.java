@@ -5,8 +5,8 @@ package io.sandrift.server.block;
 public interface EndListener {
 
   /**
-   * On any thread. Whoever asked may do with the request as it likes; a stage on the way ends it in
-   * turn by {@link BlockRequest#end}, or hands it on once more.
+   * Called on any thread. The original caller may then use the request freely. An intermediate
+   * stage either ends it in turn with {@link BlockRequest#end} or resubmits it.
    */
   void ended(BlockRequest request, IoStatus status);
 }

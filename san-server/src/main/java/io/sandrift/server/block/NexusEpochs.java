@@ -15,7 +15,7 @@ public interface NexusEpochs {
   /** Whether no newer epoch has been taken, as of a moment after this call. */
   CompletableFuture<Boolean> isCurrent(Volume volume, String nexus, long epoch);
 
-  /** The login of this epoch is over; if it is the last one, nobody can go on with it any more. */
+  /** Ends the login of this epoch. If it is the last one, it can no longer be continued. */
   void release(Volume volume, String nexus, long epoch);
 
   /** The valid logins, as of a moment after this call. */

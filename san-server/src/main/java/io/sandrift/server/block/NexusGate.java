@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The way in to one owner's share of a volume for one nexus at one epoch. All its I/O passes here,
  * is counted while it is under way, and finds the gate shut once the nexus has logged in anew.
  *
- * <p>Shutting answers only when nothing is under way any more: whoever then lets the newer epoch in
- * knows that nothing older can follow. Safe for all threads.
+ * <p>Shutting completes only when no request is in flight, so no older request can follow once the
+ * newer epoch is admitted. Safe for all threads.
  */
 public final class NexusGate implements Stage, EndListener {
 

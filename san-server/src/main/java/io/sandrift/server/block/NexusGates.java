@@ -94,7 +94,7 @@ final class NexusGates {
     return open.isEmpty();
   }
 
-  /** Lets nobody in from now on; false, and nothing changes, if a nexus is open. */
+  /** Refuses all further nexuses. Returns false and changes nothing if a nexus is open. */
   synchronized boolean retire() {
     isRetired = open.isEmpty();
     return isRetired;

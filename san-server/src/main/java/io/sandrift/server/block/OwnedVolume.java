@@ -120,8 +120,8 @@ public final class OwnedVolume {
   }
 
   /**
-   * Leaves a partition to whoever frees its leftovers; null if the map places it here, or it is
-   * still in use.
+   * Lends a partition out so that its leftovers can be freed; null if the map places it here or it
+   * is still in use.
    */
   public synchronized @Nullable LentPartition lendLeftovers(int partition) {
     PartitionGate gate = partitions.get(partition);

@@ -173,7 +173,7 @@ public final class Route implements Stage, AutoCloseable {
     return map.entry(layout.partitionOf(unit)).primary();
   }
 
-  /** The owners of so many units from {@code first} on. */
+  /** The owners of the given number of units, starting at {@code first}. */
   Set<ServerId> owners(PartitionMap map, long first, int units) {
     Set<ServerId> owners = new TreeSet<>();
     for (int i = 0; i < Math.min(units, layout.partitions()); i++) {

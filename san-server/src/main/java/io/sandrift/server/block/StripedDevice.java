@@ -42,7 +42,7 @@ public final class StripedDevice {
     this.isReadOnly = isReadOnly;
   }
 
-  /** A device whose bytes only {@link #by} leads to. */
+  /** A device whose data is accessible only through {@link #by}. */
   public static StripedDevice unrouted(StripeLayout layout, long length) {
     return new StripedDevice(layout, length, request -> request.end(IoStatus.UNAVAILABLE));
   }

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One decision on who is served where, with what it was taken on.
+ * One placement decision, with its inputs.
  *
  * @param atMillis when, in milliseconds since 1970, by the clock of {@code by}
  * @param kind what was decided
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param service the volume's or the intake's type of service; empty for a master
  * @param from where it was served, or what it had reached; empty when nowhere
  * @param to where it is served then; empty when nowhere
- * @param policy who had the idea: a policy, or who asked for the move
+ * @param policy the origin: a policy, or the requester of the move
  * @param by the server that decided
  * @param reason a sentence for people
  * @param numbers what the decision was taken on

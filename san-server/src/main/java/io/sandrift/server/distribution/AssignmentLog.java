@@ -17,7 +17,7 @@ final class AssignmentLog {
   /** Newest last. */
   private final ArrayDeque<Assignment> entries = new ArrayDeque<>();
 
-  /** What was decided of clients whose sessions haven't begun, by session. */
+  /** Decisions for sessions that haven't started yet, by session. */
   private final Map<String, Assignment> expected = Bounded.map();
 
   /**
@@ -35,7 +35,7 @@ final class AssignmentLog {
     expected.put(entry.session(), entry);
   }
 
-  /** A session has begun somewhere: what was decided of it here, if it was, is entered. */
+  /** A session has started somewhere: logs this server's pending decision for it, if any. */
   synchronized void began(String session) {
     Assignment entry = expected.remove(session);
     if (entry != null) {

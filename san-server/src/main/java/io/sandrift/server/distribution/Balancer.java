@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The master's balancing: in each window it asks the policies that move sessions what is to be
- * moved, has that done, and tells them what came of it. Confined to distribution's thread.
+ * The master's balancing. In each window it asks the balancing policies for moves, orders them, and
+ * reports the results back. Confined to distribution's thread.
  */
 final class Balancer {
 

@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Bounds what others can make this server remember. */
+/** Size limits for state that remote requests create on this server. */
 final class Bounded {
 
   static final int MOST = 20_000;

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Whose connections they are that one server carries to another, so that rules by network judge the
- * client and not the server between. The server that carries says so between servers, where it has
- * proven that it is one, before the first byte goes out; a client can't say it of itself.
+ * Maps relayed connections to their clients, so that network rules apply to the client and not the
+ * relay. The relaying server announces the client over the authenticated peer connection before it
+ * sends the first byte. A client can't make this claim itself.
  *
  * <p>Safe for all threads.
  */
@@ -89,7 +89,7 @@ final class CarriedClients {
     }
   }
 
-  /** Never asks a name server: only digits, and what IPv6 has besides, are an address. */
+  /** Never queries DNS: accepts only IPv4 and IPv6 literals. */
   private static InetAddress numeric(String address) throws UnknownHostException {
     if (!address.matches("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*(%[\\w.-]+)?")) {
       throw new UnknownHostException(address);

@@ -26,7 +26,7 @@ final class Designations implements AutoCloseable {
   /** Far below what a znode may hold. */
   static final int KEPT = 100;
 
-  /** As often as others may be faster. */
+  /** Maximum attempts when other servers win the compare-and-set. */
   private static final int TRIES = 8;
 
   private static final Logger LOG = LoggerFactory.getLogger(Designations.class);
@@ -58,7 +58,10 @@ final class Designations implements AutoCloseable {
     cache.start();
   }
 
-  /** Writes it down for all servers, soon. It is history: without ZooKeeper it is lost. */
+  /**
+   * Records it for all servers, asynchronously. Best effort: it is lost if ZooKeeper is
+   * unavailable.
+   */
   void add(Assignment entry) {
     try {
       waiting.execute(() -> write(entry));
@@ -91,7 +94,7 @@ final class Designations implements AutoCloseable {
     }
   }
 
-  /** Tries to, if nobody is faster. */
+  /** Attempts the write; fails if another server wrote first. */
   private boolean isWritten(Assignment entry) throws Exception {
     List<Assignment> all = new ArrayList<>();
     all.add(entry);

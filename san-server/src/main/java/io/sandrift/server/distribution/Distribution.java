@@ -74,7 +74,7 @@ public final class Distribution
   /** A session has ended when none of its I/O is under way, which a hanging disk may keep up. */
   private static final Duration ENDING_LIMIT = Duration.ofSeconds(4);
 
-  /** An initiator may log in anew before the end of the session that it logged out of is told. */
+  /** An initiator may log in again before the end of its previous session is reported. */
   private static final Duration LEAVING_LIMIT = Duration.ofMillis(600);
 
   /** The portal that a client has connected to, as it knows it. */
@@ -198,8 +198,8 @@ public final class Distribution
   }
 
   /**
-   * This server is about to stop: it takes nothing new, and what it is the intake of has another
-   * one first. Waits for that, within a limit; sessions are served meanwhile.
+   * Prepares for a stop: accepts no new sessions, and hands over this server's intake roles. Waits
+   * for that with a timeout; sessions are served meanwhile.
    */
   public void leave() {
     isLeaving = true;
@@ -528,7 +528,9 @@ public final class Distribution
     return Wire.Done.OK;
   }
 
-  /** Whoever asked for the move, the next master is to leave the session where it is, too. */
+  /**
+   * The next master must also leave the session in place, regardless of what requested the move.
+   */
   private void remember(Wire.Moving move, ServerId arrivedAt) {
     Target target = targets.find(move.who().target());
     ServerId from = new ServerId(move.from());
@@ -595,7 +597,7 @@ public final class Distribution
     return survey().thenApply(SessionSurvey::sessions);
   }
 
-  /** The same, with who doesn't answer. */
+  /** The same, plus the servers that don't answer. */
   public CompletableFuture<SessionSurvey> survey() {
     return lists.survey(SessionQuery.ALL);
   }
@@ -743,7 +745,7 @@ public final class Distribution
     return mastership.current().map(master -> Map.entry(master.server(), master.epoch()));
   }
 
-  /** What was said of a service's stored policy that isn't possible as it was stored. */
+  /** Warnings about invalid values in a service's stored policy. */
   public List<String> policyNotes(String service) {
     return policies.notes(service);
   }

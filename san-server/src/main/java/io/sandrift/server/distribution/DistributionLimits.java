@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import java.time.Duration;
 
 /**
- * How long client distribution waits for what, and how much it remembers.
+ * Timeouts and size limits of client distribution.
  *
  * @param masterAnswer how long a login waits for the master before it is decided here
  * @param reservation how long a login waits for the selected server to reserve a place

@@ -87,7 +87,7 @@ final class DrainFlags implements AutoCloseable {
   }
 
   /**
-   * Empties a server. If it is being emptied already, it stays with who asked first.
+   * Drains a server. An existing drain keeps its original requester.
    *
    * @throws DistributionException if ZooKeeper doesn't take it
    */
@@ -183,7 +183,7 @@ final class DrainFlags implements AutoCloseable {
         written.removal());
   }
 
-  /** The flag holds whatever stands in it: older software writes nothing. */
+  /** The flag applies regardless of its content: older versions write none. */
   private static Written read(byte[] data) {
     try {
       return Mesh.read(data, Written.class);

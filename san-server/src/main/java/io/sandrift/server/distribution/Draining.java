@@ -13,13 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empties this server while it is being drained: its sessions are moved away, a few at a time, and
- * whose connections it carries to another server is redirected there. Confined to distribution's
- * thread.
+ * Empties this server during a drain. Sessions are moved a few at a time, and relayed clients are
+ * redirected to their servers. Confined to distribution's thread.
  */
 final class Draining {
 
-  /** What moves for a drain are entered under in the log of assignments. */
+  /** The policy name of drain moves in the assignment log. */
   static final String POLICY = "drain";
 
   private static final Logger LOG = LoggerFactory.getLogger(Draining.class);

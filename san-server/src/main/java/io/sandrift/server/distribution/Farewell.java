@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How a session is asked to go to another server: in the way that its kind of initiator bears, and
- * comes back from soonest.
+ * How a session is asked to move: the method that its initiator type tolerates and reconnects from
+ * fastest.
  */
 enum Farewell {
 
@@ -23,7 +23,7 @@ enum Farewell {
   DROP;
 
   /**
-   * What the names of initiators begin with that need {@link #DROP}.
+   * Name prefixes of initiators that need {@link #DROP}.
    *
    * <ul>
    *   <li>FreeBSD: removes the disk for good when a logout is requested, and reconnects after a
@@ -44,8 +44,8 @@ enum Farewell {
           "iqn.2016-04.com.open-iscsi");
 
   /**
-   * What ISIDs begin with that open-iscsi draws, whatever its host is called; ESXi's do, too, and
-   * it is told apart by its name.
+   * The ISID prefix of open-iscsi, regardless of the host's name. ESXi uses it too, and is
+   * distinguished by its name.
    */
   private static final String OPEN_ISCSI = "00023d";
 

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tasks on distribution's thread that nobody waits for: what one of them throws is told, and ends
- * nothing else. Safe for all threads.
+ * Runs fire-and-forget tasks on distribution's thread. A task's exception is reported and affects
+ * no other task. Thread-safe.
  */
 record GuardedThread(ScheduledExecutorService thread) {
 

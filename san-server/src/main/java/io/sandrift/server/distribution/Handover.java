@@ -41,12 +41,12 @@ final class Handover {
   /** Moves from this server at a time. */
   private static final int MAX_MOVES = 16;
 
-  /** Nobody waits for a move, so it takes its time; the session is served meanwhile. */
+  /** A generous timeout: no client waits for a move, as the session is served meanwhile. */
   private static final int PATIENCE = 4;
 
   private static final Duration NEWS_LIMIT = Duration.ofSeconds(3);
 
-  /** A session whose move failed is left alone for so long by whoever tries again by itself. */
+  /** Delay before a failed move is retried automatically. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final Surroundings surroundings;

@@ -8,13 +8,13 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 
 /**
- * Since when this server would have heard the others. That begins anew when the connection to
- * ZooKeeper comes back, and when this server itself stood still: whoever was silent in between may
- * have spoken. Confined to distribution's thread, but for the connection's state.
+ * Tracks since when this server could receive the others' messages. The time resets after a
+ * ZooKeeper reconnect or a pause of this server, as messages may have been missed. Confined to
+ * distribution's thread, except for the connection state.
  */
 final class Hearing implements AutoCloseable {
 
-  /** Between two looks more than this is no delay but a standstill, or the clock was changed. */
+  /** A longer gap between two checks means a process pause or a clock change. */
   static final Duration STANDSTILL = Duration.ofSeconds(2);
 
   private final CuratorFramework zookeeper;
@@ -41,7 +41,7 @@ final class Hearing implements AutoCloseable {
     return since;
   }
 
-  /** To be called again and again, at short intervals: otherwise it takes itself for standing. */
+  /** Must be called at short intervals; a long gap counts as a process pause. */
   void look() {
     Instant now = clock.instant();
     if (isDeaf || now.isBefore(lastLook) || now.isAfter(lastLook.plus(STANDSTILL))) {

@@ -47,7 +47,7 @@ final class IntakeBoard implements AutoCloseable {
   }
 
   /**
-   * Carries a change out, if nobody was faster. Waits for ZooKeeper.
+   * Applies a change unless another server made one first. Blocks on ZooKeeper.
    *
    * @return whether it holds now
    */

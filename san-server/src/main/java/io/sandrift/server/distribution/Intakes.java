@@ -42,10 +42,10 @@ import org.slf4j.LoggerFactory;
  *   list unconfirmed ──▶ asks the intake, which may have confirmed while this server was away
  * </pre>
  *
- * <p>The servers' samples are the status messages: they carry who it is and its load. They come by
- * way of ZooKeeper, and may be late where an intake isn't; so nobody takes over from one that
- * answers when it is asked. One that doesn't, but is registered and whose process runs, is only
- * busy perhaps: it has its silence once more.
+ * <p>The servers' samples serve as status messages, with identity and load. They travel through
+ * ZooKeeper and may be late although the intake is healthy. So an intake that answers a probe is
+ * never replaced. One that doesn't answer, but is registered and running, may only be busy: it gets
+ * a second silence period.
  */
 final class Intakes implements AutoCloseable {
 
@@ -219,7 +219,7 @@ final class Intakes implements AutoCloseable {
     return services;
   }
 
-  /** Who was away when the intake confirmed asks it for that. */
+  /** Requests the intake's confirmation if this server missed it. */
   private void askToConfirm(IntakeList.Entry entry) {
     IntakeState state = entry.state();
     ServerId intake = state.intake();
@@ -306,7 +306,7 @@ final class Intakes implements AutoCloseable {
   }
 
   /**
-   * Whether nobody has to be asked: the intake hands over by itself, has gone, or there is none.
+   * Whether the probe can be skipped: the intake hands over by itself, has gone, or doesn't exist.
    */
   private boolean needsNoSign(IntakeChange change) {
     ServerId intake = change.before().intake();
@@ -414,7 +414,7 @@ final class Intakes implements AutoCloseable {
         .thenAccept(answers -> LOG.debug("{} servers know of {}", answers.size(), after));
   }
 
-  /** An intake message, or the znode itself, which tells those whom no message reached. */
+  /** Handles an intake message, or the znode's state for servers that missed the message. */
   private void heard(IntakeState told) {
     // By the clock of whoever made the change, which may be ahead of this one.
     Instant now = clock.instant();

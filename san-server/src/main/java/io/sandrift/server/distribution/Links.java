@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How clients get to the server that was selected: by a redirection, or carried by this server.
- * Remembers who was told and came back, and whose connections are carried. Confined to
- * distribution's thread.
+ * How clients reach the selected server: by redirect, or relayed by this server. Tracks clients
+ * that came back after a redirect, and relayed connections. Confined to distribution's thread.
  */
 final class Links {
 
@@ -41,7 +40,7 @@ final class Links {
     private final String initiator;
     private final ServerId to;
 
-    /** Until when it has the time to end, once it was asked to. */
+    /** Its deadline, once it was asked to end. */
     private Instant endsBy = Instant.EPOCH;
 
     Relayed(String initiator, ServerId to) {
@@ -62,8 +61,8 @@ final class Links {
   /**
    * Tells the client where to go, or has it carried there.
    *
-   * @param kind as the service's policy says; a server that is drained carries nobody who can go by
-   *     himself
+   * @param kind from the service's policy; a drained server relays no client that can follow a
+   *     redirect
    */
   LoginRoute link(Wire.Who who, Link kind, ServerId to, TargetAddress address, boolean isDrained) {
     Instant now = clock.instant();
@@ -99,8 +98,8 @@ final class Links {
   }
 
   /**
-   * Ends what is carried: those clients are to log in again, and are redirected then. Whoever
-   * doesn't follow would only come back, and stays: nobody is cut off.
+   * Ends relayed connections: their clients log in again and are redirected. Clients that ignore
+   * redirects would only come back, so they stay connected.
    *
    * @param ask has the server that serves a session ask it to log in again
    */

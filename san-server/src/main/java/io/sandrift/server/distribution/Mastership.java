@@ -26,9 +26,8 @@ import org.slf4j.LoggerFactory;
  *             ──▶ master of that epoch, until the latch is lost or a higher epoch is seen
  * </pre>
  *
- * <p>Leadership is a hint: a server that was paused may believe in it for a while. So each decision
- * carries the epoch, and whoever receives one compares it with the highest that it has seen. Safe
- * for all threads.
+ * <p>Leadership is only a hint: a paused server may still assume it for a while. So each decision
+ * carries the epoch, and the receiver compares it with the highest one seen. Thread-safe.
  */
 final class Mastership implements KnownMaster, AutoCloseable {
 

@@ -30,7 +30,7 @@ final class PolicyBoard implements AutoCloseable {
   private final CuratorCache cache;
   private final Map<String, ServicePolicy> policies = new ConcurrentSkipListMap<>();
 
-  /** What was said of each service's stored values, if anything. */
+  /** Warnings about each service's stored values, if any. */
   private final Map<String, List<String>> notes = new ConcurrentSkipListMap<>();
 
   /** As it stands in the znode. */
@@ -70,7 +70,7 @@ final class PolicyBoard implements AutoCloseable {
     return new TreeMap<>(policies);
   }
 
-  /** What is stored of a service's policy and can't be, as sentences. */
+  /** Messages about invalid values in a service's stored policy. */
   List<String> notes(String service) {
     return notes.getOrDefault(service, List.of());
   }

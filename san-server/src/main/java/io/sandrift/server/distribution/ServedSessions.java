@@ -37,7 +37,7 @@ final class ServedSessions {
     sessions.put(served.id(), served);
   }
 
-  /** Whether it was here; one that another of the same nexus has taken the place of wasn't. */
+  /** Whether the session was present; false if another of the same nexus has replaced it. */
   boolean remove(Session session) {
     Served served = sessions.get(session.identity().id());
     return served != null && served.session() == session && sessions.remove(served.id(), served);

@@ -10,6 +10,6 @@ import io.sandrift.server.distribution.policy.PolicySpec;
  */
 public record ServicePolicy(PolicySpec spec, Link link) {
 
-  /** Of a service that nobody has said anything about. */
+  /** The policy of an unconfigured service. */
   public static final ServicePolicy DEFAULT = new ServicePolicy(PolicySpec.DEFAULT, Link.AUTO);
 }

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import java.util.List;
 
 /**
- * Who is served, as far as servers tell.
+ * The sessions that the servers report.
  *
  * @param sessions of all servers that answer, by server and volume
  * @param silent servers that don't answer: what they serve isn't among these

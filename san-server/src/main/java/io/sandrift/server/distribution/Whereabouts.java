@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where sessions are, who is expected here, and who is on the way from one server to another, as
- * far as this server has been told. Confined to distribution's thread.
+ * This server's view of session locations, expected sessions and moves in progress. Confined to
+ * distribution's thread.
  */
 final class Whereabouts {
 
@@ -80,7 +80,7 @@ final class Whereabouts {
     return move == null ? null : new ServerId(move.to());
   }
 
-  /** A session doesn't go where it was to. */
+  /** Abandons a session's pending move. */
   void giveUp(String session) {
     onTheWay.remove(session);
   }

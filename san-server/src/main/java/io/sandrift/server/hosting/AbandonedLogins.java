@@ -44,7 +44,7 @@ public final class AbandonedLogins {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(7);
 
-  /** Up to so many logins are read for each new one. */
+  /** Up to this number of logins, all are read for each new login. */
   static final int FEW = 16;
 
   private static final Duration READING_VALID = Duration.ofMinutes(1);
@@ -219,7 +219,7 @@ public final class AbandonedLogins {
                     : completedFuture(null));
   }
 
-  /** A server that doesn't answer loses the lead, and who takes that over reads the logins. */
+  /** An unresponsive server loses leadership, and its successor reads the logins. */
   private CompletableFuture<Void> shutOut(HostedVolume volume, List<LoginPlace> ended) {
     if (ended.isEmpty()) {
       return completedFuture(null);

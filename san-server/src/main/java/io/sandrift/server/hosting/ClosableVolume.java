@@ -3,7 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.replication.ReplicatedVolume;
 
-/** An open lineage, as it is seen by who decides whether to close it. Safe for all threads. */
+/** An open lineage, as seen by the code that decides whether to close it. Thread-safe. */
 public interface ClosableVolume extends HostedVolume {
 
   /** Whether a nexus is open at it, or it was asked for lately. */

@@ -39,7 +39,7 @@ public final class DeletionSweep implements AutoCloseable {
             return worker;
           });
 
-  /** What was said last; nothing yet if 0. */
+  /** The last confirmed value; 0 if none yet. */
   private long confirmed;
 
   /**

@@ -25,10 +25,10 @@ import java.util.function.Function;
 /** The volumes of the catalog at this server, from start to stop. Safe for all threads. */
 public final class Hosting implements ServedVolumes, AutoCloseable {
 
-  /** How often what is online is held against the catalog; it costs ZooKeeper one small request. */
+  /** Interval for comparing online volumes with the catalog; costs one small ZooKeeper request. */
   private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
 
-  /** How long anybody waits for a volume to be opened; initiators give a login 10 to 15 s. */
+  /** Timeout for opening a volume; initiators allow a login 10 to 15 s. */
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(7);
 
   private final VolumeOpener opener;
@@ -137,7 +137,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return lineages.keepsAllOpen();
   }
 
-  /** Opens a lineage at this server if it is closed, and keeps it open for so long. */
+  /** Opens a lineage at this server if it is closed, and keeps it open for the given time. */
   public CompletableFuture<ClosableVolume> open(VolumeId id, Duration time) {
     if (online.hasFailedToOpen(id)) {
       // The follower tries again at its own pace.

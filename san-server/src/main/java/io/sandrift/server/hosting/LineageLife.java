@@ -27,7 +27,7 @@ final class LineageLife {
 
   private static final Logger log = LoggerFactory.getLogger(LineageLife.class);
 
-  /** Time for whoever had a lineage opened to begin using it. */
+  /** Minimum open time, so that the caller can start using the lineage. */
   private static final Duration LEAST_OPEN = Duration.ofSeconds(1);
 
   private final VolumeOpener opener;
@@ -41,7 +41,7 @@ final class LineageLife {
   private final Map<VolumeId, Map<VolumeId, Volume>> members = new HashMap<>();
 
   /**
-   * The lineages without any, each with its last. A clone may be heard of after its parent's
+   * Lineages without volumes, each with its last volume. A clone may be reported after its parent's
    * deletion.
    */
   private final Map<VolumeId, Volume> deserted = new HashMap<>();
@@ -125,7 +125,7 @@ final class LineageLife {
     }
   }
 
-  /** The same for somebody who waits: its primaries here lead at once, if they can. */
+  /** The same for a waiting caller: local primaries take the lead at once, if they can. */
   OpenLineage wake(VolumeId id) throws StoreException {
     boolean wasClosed = online.lineage(id).isEmpty();
     OpenLineage opened = open(id);

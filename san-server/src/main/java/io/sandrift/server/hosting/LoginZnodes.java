@@ -30,7 +30,7 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
   private static final int READS_IN_ONE = 1000;
 
   /**
-   * Reads them, past what a member of the ensemble that is behind would say.
+   * Reads them, avoiding stale data from a lagging ensemble member.
    *
    * @param path of their parent
    */

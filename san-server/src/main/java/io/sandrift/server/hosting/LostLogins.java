@@ -26,7 +26,7 @@ public final class LostLogins {
   private static final String TOPIC = "logins.alive";
   private static final byte[] NOTHING = {};
 
-  /** A login waits no longer: a unit attention too many costs one repeated command. */
+  /** Maximum wait for a login: a spurious unit attention costs only one retried command. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
@@ -115,7 +115,7 @@ public final class LostLogins {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** A server's own way to the volume stays, too: nobody would log it in again. */
+  /** A server's own nexus to the volume is kept too, as nothing would log it in again. */
   private static boolean stays(ChildData login, Set<ServerId> spared) {
     LoginPlace place = LoginPlace.decode(login.getData());
     return place.isLost()

@@ -93,7 +93,7 @@ final class OpenDisk implements AutoCloseable {
     return unrouted.by(own.route());
   }
 
-  /** Has room for so many bytes from now on; nothing happens if it has that already. */
+  /** Grows to the given size in bytes; does nothing if already that large. */
   void grow(long sizeBytes) {
     if (sizeBytes > unrouted.length()) {
       unrouted.grow(sizeBytes);

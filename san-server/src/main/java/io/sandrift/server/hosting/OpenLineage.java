@@ -39,9 +39,9 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(10);
 
   /**
-   * How long a login waits for its epoch: well below the time that a login may take, so that the
-   * initiator is told to come again. An epoch that is taken after that belongs to nobody, which
-   * costs an older login of the same nexus its next reconnection at most.
+   * Timeout for obtaining a login's epoch. Well below the login timeout, so that the initiator is
+   * told to retry. An epoch obtained later is unused; at worst it costs an older login of the same
+   * nexus its next reconnection.
    */
   private static final Duration EPOCH_LIMIT = Duration.ofSeconds(5);
 

@@ -20,7 +20,10 @@ public final class TargetSearch {
   /** Longer than a presentation may take; initiators give a login 10 to 15 s. */
   static final Duration LIMIT = Duration.ofSeconds(7);
 
-  /** Anybody may ask for any name, before any proof; logins beyond these go without a search. */
+  /**
+   * Maximum concurrent searches, as unauthenticated clients can request any name. Further logins
+   * skip the search.
+   */
   static final int MAX_UNDER_WAY = 32;
 
   private final Function<VolumeName, CompletableFuture<Void>> catchUp;

@@ -71,10 +71,10 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
   /** Those that are tried again a moment later. */
   private final Set<VolumeName> retried = new HashSet<>();
 
-  /** What the last look found otherwise than in the catalog. */
+  /** Differences from the catalog found by the last check. */
   private Set<VolumeName> suspects = Set.of();
 
-  /** The catalog's list with which all was in order. */
+  /** The last catalog listing that matched the local state. */
   private long agreedWith = -1;
 
   VolumeFollower(
@@ -230,7 +230,7 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
     }
   }
 
-  /** An executor says nothing of what a task throws, and doesn't repeat it any more. */
+  /** An executor swallows a task's exception and stops repeating the task. */
   private static Runnable guarded(Runnable task) {
     return () -> {
       try {
@@ -242,8 +242,8 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
   }
 
   /**
-   * Compares what is online with the catalog, and makes good what differs: volumes that failed, and
-   * creations and deletions that nobody told of.
+   * Compares online volumes with the catalog, and repairs differences: failed volumes, and missed
+   * creations and deletions.
    */
   private void look() {
     hosted.endDeserted();

@@ -31,8 +31,8 @@ public final class VolumeGuard implements TargetGuard {
   }
 
   /**
-   * Nothing, as most hosts ask without a proof, and what they are told depends on their name alone.
-   * A host that is set to CHAP asks with one, which any volume's user may give.
+   * No authentication is required: most hosts discover without it, and the result depends only on
+   * their name. A host configured for CHAP may authenticate as any volume's user.
    */
   @Override
   public Authentication discovery() {

@@ -52,7 +52,7 @@ final class VolumeLife {
     this.onDemand = onDemand;
   }
 
-  /** Makes true here what the catalog and its lineage say of a volume. Blocks on ZooKeeper. */
+  /** Applies a volume's catalog and lineage state at this server. Blocks on ZooKeeper. */
   void bringUpToDate(Volume volume) throws StoreException {
     Lineage lineage = lineages.enter(volume);
     OnlineDisk disk = online.find(volume.id()).orElse(null);

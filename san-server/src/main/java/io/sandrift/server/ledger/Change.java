@@ -5,7 +5,7 @@ import java.io.IOException;
 /** What a partition wants from a group commit. Called on the ledger's thread, one at a time. */
 interface Change {
 
-  /** Puts the rows that have changed. Those who wait by now are served by this commit. */
+  /** Puts the changed rows. This commit serves all current waiters. */
   void stage(Table table) throws IOException;
 
   /** What was staged is durable. */

@@ -29,7 +29,7 @@ public final class Ledger implements AutoCloseable {
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /**
-   * The store that a ledger speaks of.
+   * The store that a ledger describes.
    *
    * @param id what was written under another id counts for nothing
    * @param volumes those that it has at the start; the ledgers of others are dropped

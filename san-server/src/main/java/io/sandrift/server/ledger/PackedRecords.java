@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PackedRecords {
 
-  /** So many partitions are searched for an equal record. */
+  /** Number of partitions searched for an equal record. */
   private static final int SEARCHED = 64;
 
   private int[] rows = {};

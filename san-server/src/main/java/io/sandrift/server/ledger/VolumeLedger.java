@@ -51,7 +51,7 @@ public final class VolumeLedger {
     return partitions.containsKey(number);
   }
 
-  /** For a start, before anybody else uses this. */
+  /** For startup, before any other use of this object. */
   PackedRecords packed() {
     return packed;
   }

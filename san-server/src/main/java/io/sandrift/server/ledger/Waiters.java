@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Those who wait for a commit. Safe for all threads; they are told with no lock held. */
+/** The callers waiting for a commit. Safe for all threads; they are notified with no lock held. */
 final class Waiters {
 
   private static final Logger LOG = LoggerFactory.getLogger(Waiters.class);
@@ -23,7 +23,7 @@ final class Waiters {
     return waiting.isEmpty();
   }
 
-  /** All who wait by now get the next answer. */
+  /** Assigns all current waiters to the next result. */
   synchronized void stage() {
     staged = waiting.size();
   }

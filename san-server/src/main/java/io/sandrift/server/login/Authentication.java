@@ -54,7 +54,10 @@ public sealed interface Authentication {
       }
     }
 
-    /** The credentials of this name; those of another, whose name won't fit, if there are none. */
+    /**
+     * The credentials for this name. If there are none, returns another user's, whose name won't
+     * match.
+     */
     List<ChapCredentials> named(String name) {
       List<ChapCredentials> found =
           initiators.stream().filter(initiator -> initiator.name().equals(name)).toList();
@@ -69,13 +72,13 @@ public sealed interface Authentication {
   }
 
   /**
-   * Nothing; but some initiators insist on CHAP, and then their proof has to be right.
+   * No authentication is required, but an initiator that insists on CHAP must pass it.
    *
    * @param users where a proof of some name can be looked up
    */
   record Voluntary(ChapUsers users) implements Authentication {}
 
-  /** Finds those who can prove themselves. */
+  /** Looks up CHAP users. */
   @FunctionalInterface
   interface ChapUsers {
     /** Every CHAP setting in which there is a user of this name. Must not block. */

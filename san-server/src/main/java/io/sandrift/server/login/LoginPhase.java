@@ -322,7 +322,7 @@ public final class LoginPhase {
     };
   }
 
-  /** Some initiators repeat who they are in every request; they may not become another. */
+  /** Some initiators repeat their identity in every request; it must not change. */
   private static @Nullable Refusal checkSame(TextKey key, String value, String before) {
     return value.equalsIgnoreCase(before)
         ? null

@@ -4,7 +4,7 @@ import io.sandrift.iscsi.text.ParameterProposal;
 import io.sandrift.iscsi.text.TextLimits;
 
 /**
- * What a target answers logins with, and how much of them it puts up with.
+ * A target's login parameters and limits.
  *
  * @param parameters what it would like sessions to be
  * @param textLimits of one text, over the requests that it is cut into

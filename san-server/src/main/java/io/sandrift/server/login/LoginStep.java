@@ -7,7 +7,7 @@ import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.text.TargetAddress;
 import java.util.concurrent.CompletableFuture;
 
-/** What to do after a login request. The response's data belong to whoever takes the step. */
+/** The action after a login request. The caller owns the response's data. */
 public sealed interface LoginStep {
 
   /**
@@ -31,7 +31,7 @@ public sealed interface LoginStep {
    * Send nothing yet: where the login belongs is being decided. What comes of it goes to {@link
    * LoginPhase#decided}, or, if the connection is to be relayed, the request to where it goes.
    *
-   * @param request with a reference to its data that belongs to whoever takes the step
+   * @param request with a reference to its data, owned by the caller
    * @param isWhole whether the request is all that the initiator has sent
    */
   record Waiting(LoginRequest request, boolean isWhole, CompletableFuture<TargetLookup> decision)
@@ -90,7 +90,7 @@ public sealed interface LoginStep {
     }
 
     /**
-     * The session couldn't be set up after all. Lets the response go.
+     * Session setup has failed. Releases the response.
      *
      * @param status a failure, such as {@link LoginStatus#OUT_OF_RESOURCES}
      */

@@ -5,8 +5,8 @@ import io.sandrift.iscsi.pdu.LoginStatus;
 /**
  * Why a login fails.
  *
- * @param reason for the log: what came and what was expected. What came was the initiator's choice,
- *     so control characters become question marks: nobody writes lines of his own into the log.
+ * @param reason for the log: the received and expected values. The initiator controls the input, so
+ *     control characters become question marks to prevent log injection.
  */
 record Refusal(LoginStatus status, String reason) {
 

@@ -11,7 +11,7 @@ public sealed interface TextStep {
    * @param last the F bit: the exchange is over
    * @param more the C bit: the text goes on in the next response
    * @param targetTransferTag for the initiator to go on with, or the reserved tag when it is over
-   * @param data belong to whoever takes the step
+   * @param data owned by the caller
    */
   record Reply(boolean last, boolean more, int targetTransferTag, ByteBuf data)
       implements TextStep {}

@@ -15,7 +15,7 @@ import org.HdrHistogram.Recorder;
  */
 final class HdrReservoir implements Reservoir {
 
-  /** So many windows are in a snapshot. */
+  /** Number of windows in a snapshot. */
   private static final int WINDOWS = 10;
 
   private static final long LEAST_NANOS = 1_000;

@@ -8,9 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of one server's metrics, in Dropwizard's registry. Whoever counts something asks here
- * for its counter, by the declaration in {@link ServerMetrics}; whoever knows a number gives a
- * function that tells it. Safe for all threads.
+ * One server's metric values, in Dropwizard's registry. Callers get counters by their declaration
+ * in {@link ServerMetrics}, and register gauges as functions. Safe for all threads.
  */
 public final class Measurements implements AutoCloseable {
 

@@ -32,13 +32,13 @@ public final class ServerSampler implements Sampler {
 
   private static final int MAX_CLIENTS = 256;
 
-  /** After so long the operating system has begun to write back by itself. */
+  /** Delay after which the operating system has started its own write-back. */
   private static final Duration WRITE_BACK = Duration.ofSeconds(30);
 
   /** Values that a sample shows follow the windows' by this much: what decides must not jump. */
   private static final double SMOOTHING = 0.4;
 
-  /** After so many windows without a command, all smoothed figures of sessions have faded. */
+  /** Number of windows without a command after which all smoothed session figures have decayed. */
   static final int QUIET_WINDOWS = 30;
 
   private static final double NANOS_PER_SECOND = 1e9;

@@ -17,7 +17,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** How the admin API is reached, and by whom, from the settings. */
+/** The admin API's address and access control, from the settings. */
 final class AdminDoor {
 
   private AdminDoor() {}

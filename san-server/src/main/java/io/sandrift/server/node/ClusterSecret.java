@@ -12,9 +12,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * What all servers of a cluster know and nobody else: by it they tell each other from strangers.
- * From the file that the settings name, or, without one, made up by the first server and kept in
- * ZooKeeper: whoever can read that can register as a server anyway.
+ * The shared secret by which a cluster's servers authenticate each other. Read from the configured
+ * file. Without one, the first server generates it and stores it in ZooKeeper: a client that can
+ * read it there can register as a server anyway.
  */
 final class ClusterSecret {
 

@@ -38,7 +38,7 @@ final class ColdResets {
   }
 
   /**
-   * Hears of the other servers' from now on.
+   * Starts listening for other servers' cold resets.
    *
    * @param drop ends this server's sessions of a target
    */
@@ -49,7 +49,7 @@ final class ColdResets {
             drop.apply(new String(target, StandardCharsets.UTF_8)).thenApply(ended -> new byte[0]));
   }
 
-  /** Tells the others of one that came here. */
+  /** Notifies the other servers of a cold reset received here. */
   void tell(String target) {
     for (ServerId member : members.get()) {
       if (!member.equals(self)) {

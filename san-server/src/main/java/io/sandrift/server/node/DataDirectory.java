@@ -121,7 +121,7 @@ final class DataDirectory implements AutoCloseable {
     return path.resolve(STORE);
   }
 
-  /** What tells the store, once it was opened, from any that was here before. */
+  /** Distinguishes the opened store from any earlier one in this directory. */
   String storeId() throws IOException {
     return JSON.readTree(Files.readString(store().resolve("store.json"))).path("id").asText();
   }
@@ -153,7 +153,7 @@ final class DataDirectory implements AutoCloseable {
     return path.resolve("zookeeper");
   }
 
-  /** What the ZooKeeper inside is asked with. */
+  /** The password of the embedded ZooKeeper. */
   Path zookeeperPassword() {
     return path.resolve(ZooKeeperAccess.PASSWORD_FILE);
   }
@@ -165,7 +165,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Names a full disk, which each of those who write there later would call a trouble of its own.
+   * Reports a full disk early. Otherwise each component would later report it as an error of its
+   * own.
    */
   static void requireFree(Path path, long usableBytes) throws StartupException {
     if (usableBytes < LEAST_FREE_BYTES) {

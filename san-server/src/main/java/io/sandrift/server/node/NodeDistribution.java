@@ -113,7 +113,7 @@ final class NodeDistribution implements Surroundings {
         .orElse(Set.of(server));
   }
 
-  /** Its machine says that nobody listens where other servers reach it. */
+  /** True if the server's host refuses connections to its peer address. */
   @Override
   public CompletableFuture<Boolean> hasEnded(ServerId server) {
     Optional<HostPort> peer = membership.find(server).map(member -> HostPort.parse(member.peer()));

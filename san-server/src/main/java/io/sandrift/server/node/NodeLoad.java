@@ -157,7 +157,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return sampler.sample();
   }
 
-  /** Begins to measure and to talk. */
+  /** Starts measuring and publishing load. */
   void start() {
     monitor().start();
     nodes().start();
@@ -225,10 +225,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return availability.isDraining(id);
   }
 
-  /**
-   * How long commands take at a server now, relative to how long they take when there is little to
-   * do; 1 when that isn't known.
-   */
+  /** A server's current command latency relative to light load; 1 if unknown. */
   double slowdown(ServerId server) {
     ServerLoad known = get().find(server);
     Sample sample = known == null ? null : known.sample();

@@ -40,7 +40,7 @@ final class NodeRoles implements ClusterRoles {
     return roles;
   }
 
-  /** None if they aren't told at once: what the cluster looks like must not wait for it. */
+  /** Empty unless available at once: the cluster overview must not wait for them. */
   private List<IntakeInfo> intakes() {
     CompletableFuture<List<IntakeInfo>> intakes = distribution.intakes();
     return intakes

@@ -41,7 +41,8 @@ final class NodeStatus implements ServerStatus {
   }
 
   /**
-   * From now on there is something to say. The API listens before, because members name its port.
+   * Status is available from now on. The API listens earlier, because the member record includes
+   * its port.
    */
   void registered(Member self, Membership membership) {
     registered = new Registered(self, membership);

@@ -46,7 +46,7 @@ public final class ServerProcess {
     this(settings, version, out, new Alone(settings, version));
   }
 
-  /** With other words for what runs. */
+  /** With a custom startup greeting. */
   public ServerProcess(NodeSettings settings, String version, PrintWriter out, Greeting greeting) {
     this.settings = settings;
     this.out = out;

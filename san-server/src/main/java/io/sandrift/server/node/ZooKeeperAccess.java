@@ -140,7 +140,7 @@ public final class ZooKeeperAccess {
     }
   }
 
-  /** Names the encoding where that is what keeps a file from being understood. */
+  /** Reports the encoding if that makes a file unreadable. */
   private static void requireText(Setting<String> setting, Path file) throws StartupException {
     try {
       TextFile.read(file);

@@ -9,7 +9,7 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 import org.jspecify.annotations.Nullable;
 
-/** Knows since when ZooKeeper is away. Curator's thread tells, any thread may ask. */
+/** Tracks since when ZooKeeper is unreachable. Updated on Curator's thread; read on any. */
 final class ZooKeeperLink implements Coordination, AutoCloseable {
 
   private final CuratorFramework zookeeper;

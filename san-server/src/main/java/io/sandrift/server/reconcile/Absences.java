@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 final class Absences {
 
-  /** A server has recovered when no replica was stuck there for so long. */
+  /** Time without a stuck replica after which a server counts as recovered. */
   static final long RECOVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
   private record Stall(long since, long last) {}
@@ -26,7 +26,7 @@ final class Absences {
     this.limitNanos = rebuildAfter.toNanos();
   }
 
-  /** Notes who is away now, and returns those who have been for too long. */
+  /** Records which servers are absent, and returns those absent for too long. */
   Set<ServerId> overdueAmong(Set<ServerId> away, long now) {
     awaySince.keySet().retainAll(away);
     return away.stream()

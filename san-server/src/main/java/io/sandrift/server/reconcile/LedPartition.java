@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
  */
 final class LedPartition {
 
-  /** For so long an entry is the same before the lead returns. */
+  /** How long an entry must stay unchanged before the lead returns. */
   static final long STEADY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** What a server that is there gets at least to show progress; longer than a rest in copying. */
   static final long STALL_NANOS = Duration.ofSeconds(15).toNanos();
 
-  /** After so long a request that has changed nothing is made again. */
+  /** Retry interval for a request that had no effect. */
   private static final long REPEAT_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** After so long a move that was broken off begins again; its plan has heard why by then. */
+  /** Delay before an aborted move is retried. By then its plan has been told the reason. */
   private static final long SETBACK_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** A replica that isn't in the set. */

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when partitions move without anybody asking: a server that owns nothing gets its share,
- * and pressures are evened out. Pure; used by one thread.
+ * Decides on automatic partition moves: an empty server gets its share, and pressures are evened
+ * out. Pure; used by one thread.
  *
- * <p>So that nothing flaps: the same is wanted {@link #WINDOWS} times in a row before it is done;
- * nothing is done while a plan runs, nor within {@link #REST} after one has ended; what takes more
- * than it brings the planner leaves alone.
+ * <p>To prevent flapping, a decision must repeat {@link #WINDOWS} times in a row. Nothing starts
+ * while a plan runs, or within {@link #REST} after one ends. The planner skips moves that cost more
+ * than they gain.
  */
 final class AutoRebalance {
 

@@ -5,25 +5,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How fast copying goes: no faster than the limit, and slower while those who use the volumes wait
- * for it. Each second in which copying makes clients' commands take notably longer, the rate falls
- * by a third; each other one it rises by a tenth. The limit changes nothing about that: once it is
- * lifted, copying goes as fast as clients let it.
+ * Controls the copy rate: capped by the limit, and reduced while copying delays clients. The rate
+ * falls by a third in each second in which copying notably raises client latency. Otherwise it
+ * rises by a tenth. This is independent of the limit: once that is lifted, copying runs as fast as
+ * client latency allows.
  *
- * <p>How long commands take without copying is looked at before it begins, and again in a rest of a
- * few seconds while there is reason to doubt what was found: a server that is busy anyway isn't one
- * that copying makes slow. All servers rest at the same times, by the clock: of several that copy
- * to one, none is to take the others for what it is busy with. Used by one thread.
+ * <p>Baseline latency is measured before copying starts, and again in a rest of a few seconds while
+ * the baseline is in doubt. This avoids blaming copying for a server that is busy anyway. All
+ * servers rest at the same clock times, so that servers copying to one destination don't count each
+ * other's traffic as baseline load. Used by one thread.
  */
 final class Pace {
 
-  /** What clients feel. Safe for all threads. */
+  /** The latency that clients see. Thread-safe. */
   interface Foreground {
 
     /** Nobody knows. */
     Foreground UNKNOWN = () -> 1;
 
-    /** How long commands take now, relative to how long they take when there is little to do. */
+    /** Current command latency, relative to latency under light load. */
     double slowdown();
   }
 
@@ -33,7 +33,7 @@ final class Pace {
   /** The same while a copy is missing. */
   static final double LEAST_RATE_OF_REPAIRS = 32e6;
 
-  /** A server that returns has caught up by then, mostly, and isn't to wait for a rest. */
+  /** Repairs skip rests for this long. A returning server usually catches up in that time. */
   private static final long REPAIRS_WITHOUT_REST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Where the rate begins when there is no limit. */
@@ -43,22 +43,24 @@ final class Pace {
 
   private static final double SLOW = 1.25;
 
-  /** How much of a new second's slowdown counts: percentiles differ much from second to second. */
+  /** Smoothing weight of each new second's slowdown, as percentiles vary widely between seconds. */
   private static final double NEWS = 0.4;
 
   /**
-   * Until what is known of another server tells of nothing but the rest: samples are medians of a
-   * few seconds, and take another few until they are known here.
+   * Long enough for another server's samples to cover only the rest. Samples are medians over a few
+   * seconds, and take a few more to arrive.
    */
   private static final long REST_MILLIS = TimeUnit.SECONDS.toMillis(8);
 
   /** From one rest's beginning to the next one's. */
   private static final long REST_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(56);
 
-  /** Who comes later than this to a rest keeps what is left of it, but learns nothing from it. */
+  /**
+   * A server that joins a rest later than this pauses for the remainder, but measures no baseline.
+   */
   private static final long LATEST_MILLIS = TimeUnit.SECONDS.toMillis(2);
 
-  /** After so long a time without copying there is none in what clients feel. */
+  /** After this idle time, copying no longer affects the measured client latency. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -69,7 +71,7 @@ final class Pace {
   private final boolean isOfRepairs;
   private double limit;
 
-  /** Since when copying goes on. */
+  /** Start of the current period of copying. */
   private long beganNanos;
 
   /** What clients allow. */
@@ -81,7 +83,7 @@ final class Pace {
   private double resting = 1;
   private boolean isHeldDown;
 
-  /** In a rest, or behind it, until what it tells was looked at. */
+  /** True from the start of a rest until its measurement is evaluated. */
   private boolean isResting;
 
   private long restEndsNanos;
@@ -116,7 +118,7 @@ final class Pace {
     limit(0);
   }
 
-  /** One for copies that are missing: it gives way less, and begins each time at full speed. */
+  /** A pace for restoring missing copies. It backs off less, and always starts at full speed. */
   static Pace ofRepairs(Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
     return new Pace(foreground, nanoTime, clock, true);
   }
@@ -139,7 +141,7 @@ final class Pace {
   /**
    * Counts bytes that are about to be copied.
    *
-   * @return for how many nanoseconds to wait before
+   * @return the delay before copying, in nanoseconds
    */
   long due(int bytes) {
     long now = nanoTime.getAsLong();
@@ -167,7 +169,7 @@ final class Pace {
     return credit >= 0 ? 0 : Math.min(LONGEST_PAUSE_NANOS, (long) (-credit / rate * 1e9));
   }
 
-  /** As {@link #due}, for copies that go on side by side: all keep a rest that one has begun. */
+  /** As {@link #due}, for concurrent copies: a rest started by one applies to all. */
   long dueOfSeveral(int bytes) {
     long restLeft = restEndsNanos - nanoTime.getAsLong();
     return restLeft > 0 ? restLeft : due(bytes);
@@ -190,7 +192,7 @@ final class Pace {
     return REST_MILLIS - into;
   }
 
-  /** Nothing was copied lately: what clients feel now is not for copying. */
+  /** Nothing was copied recently, so the current client latency is the baseline. */
   private void lookAtRest(long now) {
     resting = Math.max(1, foreground.slowdown());
     felt = resting;

@@ -1,6 +1,6 @@
 package io.sandrift.server.repartition;
 
-/** What passes through one partition each second, lately. */
+/** A partition's recent traffic per second. */
 public record PartitionRate(double operationsPerSecond, double bytesPerSecond) {
 
   static final PartitionRate NONE = new PartitionRate(0, 0);

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in ZooKeeper how far this server is with what plans ask of it, on {@code
- * repartition-report}, its own thread.
+ * Reports this server's progress on plans to ZooKeeper, on its own thread {@code
+ * repartition-report}.
  */
 final class PlanReports implements AutoCloseable {
 

@@ -40,7 +40,7 @@ public final class RepartitionAgent implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(RepartitionAgent.class);
 
-  /** While a plan isn't over, how often it is looked at though nothing was heard. */
+  /** Polling interval for an unfinished plan when no notification arrives. */
   private static final long IDLE_MILLIS = 500;
 
   private static final int MAX_ATTEMPTS = 40;
@@ -67,13 +67,12 @@ public final class RepartitionAgent implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  /** Holds something while there may be something to do. */
+  /** Wake-up signal; non-empty while work may be pending. */
   private final ArrayBlockingQueue<Boolean> called = new ArrayBlockingQueue<>(1);
 
   /**
    * @param obstacle why nothing may move now, in words; empty if it may
-   * @param slowdown how long clients' commands take at a server now relative to when there is
-   *     little to do; 1 when nobody knows
+   * @param slowdown a server's current client latency relative to light load; 1 if unknown
    */
   public RepartitionAgent(
       ServerId self,
@@ -96,13 +95,13 @@ public final class RepartitionAgent implements AutoCloseable {
     thread.setDaemon(true);
   }
 
-  /** What clients feel; see {@link RepartitionAgent}. Safe for all threads. */
+  /** The latency that clients see; see {@link RepartitionAgent}. Thread-safe. */
   @FunctionalInterface
   public interface Slowdown {
     double at(ServerId server);
   }
 
-  /** Lets a plan fail after so many attempts at one move. */
+  /** Sets the number of attempts at one move after which a plan fails. */
   void giveUpAfter(int attempts) {
     mostAttempts = attempts;
   }
@@ -215,7 +214,7 @@ public final class RepartitionAgent implements AutoCloseable {
     }
   }
 
-  /** Whether ZooKeeper says so: this server may have heard of older maps only. */
+  /** Checks in ZooKeeper, as this server's maps may be stale. */
   private boolean isMade(Plan plan) {
     Map<VolumeId, Optional<PartitionMap>> read = new HashMap<>();
     return plan.moves().stream()

@@ -105,8 +105,7 @@ public final class Repartitioner implements AutoCloseable {
    * @param members those that are registered now
    * @param absentAndOlder the servers that are away, and may return with an older version
    * @param isDraining whether a server is being emptied, so that nothing is to move there
-   * @param slowdown how long clients' commands take at a server now relative to when there is
-   *     little to do; 1 when nobody knows
+   * @param slowdown a server's current client latency relative to light load; 1 if unknown
    */
   public Repartitioner(
       ServerId self,
@@ -135,7 +134,7 @@ public final class Repartitioner implements AutoCloseable {
             self, volumes, calls, room, members, load, isDraining, PartitionRates.INTERVAL);
   }
 
-  /** Lets a plan fail after so many attempts at one move that this server makes. */
+  /** Sets the number of this server's attempts at one move after which a plan fails. */
   void giveUpAfter(int attempts) {
     agent.giveUpAfter(attempts);
   }
@@ -157,8 +156,8 @@ public final class Repartitioner implements AutoCloseable {
   }
 
   /**
-   * Lets plans begin by themselves from now on: see {@link AutoRebalance}. Of all servers that do
-   * so the one with the first id acts; should two think so for a moment, only one plan begins.
+   * Enables automatic plans; see {@link AutoRebalance}. Of the servers that enable them, the one
+   * with the first id acts. If two briefly both act, only one plan starts.
    *
    * @param interval between two looks
    */
@@ -194,7 +193,7 @@ public final class Repartitioner implements AutoCloseable {
     records.close();
   }
 
-  /** What plans are made from now. */
+  /** The current input for planning. */
   public ClusterStanding standing() {
     return survey.take(Carriers.of(catalog.list()));
   }
@@ -316,7 +315,7 @@ public final class Repartitioner implements AutoCloseable {
   }
 
   /**
-   * Ends a plan before its end.
+   * Cancels an unfinished plan.
    *
    * @param keepsMoves whether what has moved stays where it is; else it goes back
    */
@@ -350,7 +349,7 @@ public final class Repartitioner implements AutoCloseable {
         "be cancelled");
   }
 
-  /** Runs the way back of a plan that is done. */
+  /** Reverses a completed plan. */
   public Answer undo(long id, String by) {
     Optional<PlanRecord> found = records.find(id);
     if (found.isEmpty()) {

@@ -20,9 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The moves of all plans. Each is made by the reconciler at the partition's primary, whoever that
- * is by then; this tells it what plans want and how fast, and words how far it is. Safe for all
- * threads.
+ * The moves of all plans. The reconciler at the partition's current primary makes each move. This
+ * class gives it the moves and their rates, and describes its progress. Thread-safe.
  */
 final class ReplicaMoves {
 
@@ -65,7 +64,7 @@ final class ReplicaMoves {
     orders.post(limits);
   }
 
-  /** Of a plan's rate, the part of each who still has something to send. */
+  /** The share of a plan's rate for each server that still has data to send. */
   private double limit(PlanRecord plan) {
     if (plan.bytesPerSecond() == 0) {
       return 0;

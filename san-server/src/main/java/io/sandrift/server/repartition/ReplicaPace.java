@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How fast this server's joins copy. All give way to clients. Those that a plan has caused keep its
- * rate, too; the others repair, and give way less. Joins ask on one thread.
+ * The copy rate of this server's joins. All back off for clients. Joins caused by a plan also obey
+ * its rate; the others are repairs and back off less. Called on one thread.
  */
 final class ReplicaPace implements JoinPace {
 
-  /** For so long after its last piece a server's clients count. */
+  /** How long a server's client latency counts after its last piece. */
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** A plan's rate may be another one by then. */
+  /** Maximum wait, because the plan's rate may change meanwhile. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private record Join(VolumeId volume, int partition, ServerId to) {}
@@ -36,7 +36,10 @@ final class ReplicaPace implements JoinPace {
 
   private volatile double movedPerSecond;
 
-  /** Those that no plan wants any more, with when that was heard. They are about to be dropped. */
+  /**
+   * Joins that no plan needs any more, with the time this became known. They are about to be
+   * dropped.
+   */
   private final Map<Join, Long> withdrawn = new ConcurrentHashMap<>();
 
   /** When a move last had to wait. */
@@ -74,7 +77,7 @@ final class ReplicaPace implements JoinPace {
     return movedPerSecond;
   }
 
-  /** Whether moves wait for their pace, so that it is no fault if they don't get on. */
+  /** Whether moves are throttled, in which case lack of progress is not a fault. */
   boolean isHeldBack() {
     return nanoTime.getAsLong() - heldAt < LATELY_NANOS;
   }

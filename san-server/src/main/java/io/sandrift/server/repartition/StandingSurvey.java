@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts together what plans are made from: asks every server what its partitions hold and are used
- * for, and answers that itself. Safe for all threads; {@link #take} blocks.
+ * Collects the input for planning: queries every server for its partitions' size and traffic, and
+ * answers such queries. Thread-safe; {@link #take} blocks.
  */
 final class StandingSurvey implements AutoCloseable {
 
@@ -170,9 +170,7 @@ final class StandingSurvey implements AutoCloseable {
     return new ClusterStanding(servers, standings);
   }
 
-  /**
-   * What passes through each partition of a volume, by its number; what nobody tells is left out.
-   */
+  /** The traffic of each partition of a volume, by number; unreported partitions are omitted. */
   Map<Integer, PartitionRate> rates(VolumeId volume) {
     Map<Integer, PartitionRate> all = new TreeMap<>();
     ask().values().forEach(answer -> all.putAll(answer.rates.getOrDefault(volume, Map.of())));
@@ -255,7 +253,7 @@ final class StandingSurvey implements AutoCloseable {
     return node;
   }
 
-  /** Who tells of a partition. A closed volume may name a primary that is gone. */
+  /** The server that reports on a partition. A closed volume may name a primary that is gone. */
   private static ServerId speaker(PartitionEntry entry, Set<ServerId> present) {
     return entry.inSync().stream().filter(present::contains).findFirst().orElse(entry.primary());
   }

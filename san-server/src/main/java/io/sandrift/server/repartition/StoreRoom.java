@@ -11,7 +11,9 @@ public interface StoreRoom {
   /** What new extents can still take, in bytes; space held in reserve isn't free. */
   long freeBytes() throws IOException;
 
-  /** What copies may take: a fiftieth is left to those who write. Less than 0 when they use it. */
+  /**
+   * Space available to copies; 2% is reserved for writes. Negative when writes use that reserve.
+   */
   default long unreservedBytes() throws IOException {
     return freeBytes() - capacityBytes() / 50;
   }

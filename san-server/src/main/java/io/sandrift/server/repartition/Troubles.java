@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The moves that were tried in vain, and when each may be tried again: after a pause that grows
- * with each attempt. Used by one thread.
- */
+/** Failed moves and their retry times. The backoff grows with each attempt. Used by one thread. */
 final class Troubles {
 
   private static final long FIRST_PAUSE_MILLIS = 250;

@@ -29,7 +29,7 @@ final class Assurance {
   private Set<Member> awaited = new HashSet<>();
 
   /**
-   * @param members whoever the primary has a link to, kept up to date by it
+   * @param members the servers that the primary has links to; maintained by the primary
    * @param refused told of a member that doesn't confirm
    */
   Assurance(

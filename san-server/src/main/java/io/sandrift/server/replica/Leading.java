@@ -509,7 +509,7 @@ public final class Leading {
     changed();
   }
 
-  /** Another one leads, or is to. All that isn't answered is to be asked elsewhere. */
+  /** Another replica leads, or is about to. Unanswered requests must be retried elsewhere. */
   void end() {
     isOver = true;
     publishLease();

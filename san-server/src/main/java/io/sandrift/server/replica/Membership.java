@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in the set, as its primary has it: links to the others, and the changes of the entry that
- * take them out and in. One change at a time; it is repeated until ZooKeeper says what became of
- * it.
+ * The primary's view of the replica set: links to the other members, and the entry changes that
+ * remove and add them. One change runs at a time, and is retried until ZooKeeper reports its
+ * outcome.
  *
  * <pre>
  *   not linked ──▶ joining ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked

@@ -1,13 +1,13 @@
 package io.sandrift.server.replica;
 
-/** How a request ended, for who sent it. */
+/** The result of a request, as reported to its sender. */
 public enum Outcome {
   DONE,
   /** Not here, or not by this map: look for a newer one, and ask again. */
   MOVED,
   /** COMPARE AND WRITE found other bytes. */
   MISCOMPARE,
-  /** It may have been carried out before, and nobody is left who would know. */
+  /** The request may have been executed already, and no remaining replica can tell. */
   UNKNOWN,
   /** Too much is under way; ask again. */
   BUSY,

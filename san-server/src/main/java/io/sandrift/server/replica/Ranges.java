@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/**
- * Who may change which range now: whoever overlaps with one that is taken, or that waits already,
- * waits in order.
- */
+/** Range locks for changes. A request that overlaps a held or queued range waits in order. */
 final class Ranges {
 
   /** One that has taken a range, or waits for it. */

@@ -255,7 +255,7 @@ public final class Replica {
     leading = new Leading(this, settled, isResumed);
   }
 
-  /** Another one leads, or is to. */
+  /** Another replica leads, or is about to. */
   void leadNoMore(String reason) {
     Leading old = leading;
     if (old != null) {

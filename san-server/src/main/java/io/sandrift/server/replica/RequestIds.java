@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which requests that may be carried out only once have been, the last of each nexus. They are
- * written with the data, so that whoever takes over knows them, too.
+ * The last executed at-most-once requests of each nexus. They are written with the data, so that a
+ * new primary knows them too.
  */
 public final class RequestIds {
 

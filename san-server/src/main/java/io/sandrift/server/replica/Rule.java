@@ -43,13 +43,13 @@ enum Rule {
   JOINS_END_WITH_A_FLUSH,
   /** What is flushed during the addition would not be on the new member's disk. */
   FLUSHES_WAIT_FOR_ADDITIONS,
-  /** Who is in the set can lead, so it must be whole. */
+  /** Any member of the set can become primary, so its copy must be complete. */
   MEMBERS_ARE_WHOLE,
   /** ZooKeeper may have made a change whose answer was lost. */
   AN_ADDITION_COUNTS_ONCE_SENT,
   /** Others lack what was acknowledged without them. */
   ONLY_MEMBERS_LEAD,
-  /** Who gave the lead away in vain may have taken it again, and gone on alone. */
+  /** After a failed handover, the primary may have resumed the lead and continued alone. */
   LATE_RELEASES_ARE_VOID,
 
   /** After a power cut a copy may lack what another one still has. */
@@ -60,7 +60,10 @@ enum Rule {
   EMPTY_DISKS_DONT_LEAD,
   /** A request that was under way when its primary was replaced must not land in a later reign. */
   REQUESTS_BELONG_TO_A_REIGN,
-  /** Members confirm the reign that a flush was sent to: else it may leave out who leads now. */
+  /**
+   * Members confirm the reign that a flush was sent to. Otherwise the flush could miss the current
+   * primary.
+   */
   FLUSHES_ARE_CONFIRMED,
   /** What the old primary had sent to one member only is on all or none when the next one opens. */
   UNFINISHED_WRITES_ARE_SETTLED,

@@ -191,8 +191,8 @@ final class Secondary {
   }
 
   /**
-   * Makes durable what was written, for a flush that asks all members. One that was sent before
-   * this reign may not have asked who leads now.
+   * Makes writes durable, for a flush sent to all members. A flush sent before this reign may have
+   * missed the current primary.
    */
   void flush(long epoch, Reply reply) {
     if (following == null

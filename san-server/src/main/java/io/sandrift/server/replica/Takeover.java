@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Takeover {
 
-  /** For the other members to answer; whoever doesn't is out of the set, and joins again. */
+  /**
+   * Timeout for the other members to answer. A member that doesn't is removed from the set, and
+   * rejoins.
+   */
   static final long SETTLING = Duration.ofMillis(300).toNanos();
 
   /** Between two attempts to write the entry. */

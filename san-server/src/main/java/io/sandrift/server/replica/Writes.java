@@ -80,7 +80,7 @@ final class Writes {
   private long next = 1;
 
   /**
-   * @param members whoever the primary has a link to, kept up to date by it
+   * @param members the servers that the primary has links to; maintained by the primary
    * @param lost told of a member that refuses a write, or fails to carry it out
    */
   Writes(Replica replica, Collection<Member> members, Consumer<Member> lost) {
@@ -134,7 +134,7 @@ final class Writes {
     }
   }
 
-  /** Nobody waits for a member whose link is closed. */
+  /** Stops waiting for a member whose link is closed. */
   void closed(Member member) {
     for (UnderWay write : new ArrayList<>(underWay.values())) {
       if (write.awaited.remove(member)) {

@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has one partition's extents at this server: its gate, or a replica. Follows the map. On the
- * loop.
+ * Tracks the holder of one partition's extents on this server: its gate or a replica. Follows the
+ * map. Runs on the loop.
  *
  * <pre>
  *  the gate's ──one of several replicas, gate quiet──▶ a replica's

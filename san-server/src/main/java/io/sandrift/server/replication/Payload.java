@@ -6,8 +6,8 @@ import io.sandrift.server.replica.Content;
 import io.sandrift.volume.lineage.View;
 
 /**
- * The bytes of a range, in a view. The buffer is borrowed: who needs it after the call that brought
- * it takes a {@link #retainedSlice}.
+ * The bytes of a range, in a view. The buffer is borrowed: to keep it beyond the call that
+ * delivered it, take a {@link #retainedSlice}.
  *
  * @param length 0 for {@link #zeros}
  */

@@ -42,7 +42,10 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
   private static final Duration TICK = Duration.ofMillis(50);
 
-  /** With so many replicas that ticks would take much of the loop. */
+  /**
+   * Tick interval used when the number of replicas would make normal ticks take much of the loop's
+   * time.
+   */
   private static final Duration SLOW_TICK = Duration.ofMillis(250);
 
   private static final int MANY_REPLICAS = 4096;

@@ -60,7 +60,7 @@ final class StoredCopy implements LocalCopy {
     return new Range(unit / layout.partitions() * layout.unitBytes() + offset, length);
   }
 
-  /** The ledger is somebody else's from now on, whatever the replica still has under way. */
+  /** Gives up ownership of the ledger, even if the replica still has operations in flight. */
   void close() {
     isClosed = true;
   }

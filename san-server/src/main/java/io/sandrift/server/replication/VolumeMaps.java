@@ -35,7 +35,7 @@ final class VolumeMaps implements MapSource {
   private final Site site;
   private final PartitionMapFollower follower;
 
-  /** The question to peers that all share who need one now. Guarded by this. */
+  /** The query to peers, shared by all callers that currently need one. Guarded by this. */
   private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
 
   VolumeMaps(Site site, PartitionMapFollower follower) {

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 record SettingType<T>(
     String unit, String range, Function<String, T> parse, Function<T, String> print) {
 
-  /** What a server can listen at, and nobody connect to. */
+  /** Wildcard addresses: valid for listening, but not for connecting. */
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})\\s*(ms|s|m|h)");

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A limited number of places for those who stay, of which no address can take all. Safe for all
- * threads.
+ * A limited number of slots for long-lived clients. No single address can take them all.
+ * Thread-safe.
  *
- * <p>An address may have seven times as many as would be left: seven eighths of the places if it is
- * alone, and fewer with each other one that takes many. So there are some for who comes next.
+ * <p>An address may hold seven times the number of slots that would remain free: seven eighths if
+ * it is alone, fewer with each other heavy user. This leaves slots for new clients.
  */
 final class AddressPlaces {
 

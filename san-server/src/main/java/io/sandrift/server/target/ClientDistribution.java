@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who decides by which server a client is served, as the target sees it. Called on event loops:
- * must not block.
+ * The target's interface for deciding which server serves a client. Called on event loops: must not
+ * block.
  */
 public interface ClientDistribution {
 

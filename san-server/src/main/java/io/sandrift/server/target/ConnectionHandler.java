@@ -67,10 +67,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private Phase phase = Phase.LOGIN;
   private @Nullable Session session;
 
-  /** Among the unfinished logins. */
+  /** Its slot among the unfinished logins. */
   private final Lobby.Guest place;
 
-  /** Among those with long texts, once it has sent that much. */
+  /** Its slot among logins with long texts, once it has sent that much. */
   private Lobby.@Nullable Guest longPlace;
 
   private int textBytes;

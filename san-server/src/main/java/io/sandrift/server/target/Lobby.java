@@ -26,7 +26,7 @@ final class Lobby {
   private final Predicate<InetAddress> isShared;
   private final Map<InetAddress, Party> parties = new HashMap<>();
 
-  /** The parties that have silent guests; the first loses one next. */
+  /** The addresses with idle connections, in eviction order. */
   private final NavigableSet<Party> evictable =
       new TreeSet<>(
           Comparator.comparingInt(Party::weight)

@@ -14,7 +14,7 @@ public interface NexusOpening {
    * Takes the nexus's next epoch and fences what an earlier login of it left behind at any server.
    *
    * @param loop the connection's, which all of the nexus's I/O comes from
-   * @param trace for the log lines of whoever fences
+   * @param trace for the log lines of the fencing servers
    * @param onFenced told, once and on any thread, when the same nexus has logged in anew elsewhere,
    *     or what it has logged in to is gone
    * @return completes on any thread; fails when it can't be had now, saying why

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this server has for one connection's login: every target in its directory, through every
- * portal, to whom the guard lets in, where the client distribution has the client served here.
- * Confined to the connection's event loop.
+ * The environment of one connection's login. Offers every target in the directory through every
+ * portal, if the guard admits the client and client distribution places it here. Confined to the
+ * connection's event loop.
  */
 final class PortalEnvironment implements LoginEnvironment {
 
@@ -128,7 +128,7 @@ final class PortalEnvironment implements LoginEnvironment {
     return client;
   }
 
-  /** Tells who was refused, as far as the connection has said so. */
+  /** Reports a refused login, with the names received so far. */
   void tellRefusal(RefusalListener listener, String reason) {
     listener.refused(
         client(),

@@ -39,10 +39,10 @@ final class Relay extends ChannelInboundHandlerAdapter {
   private static final WriteBufferWaterMark MARKS =
       new WriteBufferWaterMark(256 * 1024, 512 * 1024);
 
-  /** What is read at a time where the rest can be spliced: a request, or an answer of one block. */
+  /** Read size when the rest can be spliced: one request, or a one-block response. */
   private static final int READ_BYTES = 8 * 1024;
 
-  /** Where it can be: all that was written has to be out before. */
+  /** Water marks for splicing, which requires all earlier writes to be sent first. */
   private static final WriteBufferWaterMark SPLICE_MARKS =
       new WriteBufferWaterMark(1, 2 * READ_BYTES);
 
@@ -193,7 +193,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
     ctx.close();
   }
 
-  /** What was received goes out first; but nobody waits for a peer that doesn't read. */
+  /** Sends received data before closing, but doesn't wait for a peer that doesn't read. */
   private static void closeWhenSent(Channel channel) {
     if (channel.isActive()) {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);

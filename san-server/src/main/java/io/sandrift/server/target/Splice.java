@@ -26,7 +26,7 @@ final class Splice implements AutoCloseable {
   /** What a pipe holds (pipe(7)). */
   private static final int PIPE_BYTES = 64 * 1024;
 
-  /** After so much the event loop's other channels have their turn. */
+  /** Bytes moved before yielding to the event loop's other channels. */
   private static final int TURN_BYTES = 1024 * 1024;
 
   private final EpollSocketChannel from;
@@ -44,7 +44,7 @@ final class Splice implements AutoCloseable {
     this.in = pipe[1];
   }
 
-  /** Whether both are sockets of Linux, by its own means. */
+  /** Whether both are native Linux sockets. */
   static boolean isPossible(Channel from, Channel to) {
     return from instanceof EpollSocketChannel && to instanceof EpollSocketChannel;
   }

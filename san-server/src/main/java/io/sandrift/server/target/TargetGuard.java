@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface TargetGuard {
 
-  /** Lets everybody in who proves what the target itself asks for. */
+  /** Admits every initiator that passes the target's own authentication. */
   TargetGuard NONE =
       new TargetGuard() {
         @Override

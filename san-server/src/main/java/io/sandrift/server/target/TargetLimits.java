@@ -3,7 +3,7 @@ package io.sandrift.server.target;
 import java.time.Duration;
 
 /**
- * What all initiators together may take of a server, and how long they may take for what.
+ * Resource limits and timeouts for all initiators of a server.
  *
  * @param connections TCP connections at once, 1 or more; further ones are closed on arrival
  * @param sessions sessions at once, 1 to 65535, discovery aside; further logins are refused with

@@ -201,7 +201,7 @@ public final class TargetServer implements AutoCloseable {
     return new Listening(eventLoops, type, SEND_MARKS, this::accept);
   }
 
-  /** Has what sessions do counted; those that are there already aren't. */
+  /** Enables measurement of new sessions; existing ones aren't counted. */
   public void measureBy(CommandMeter commandMeter) {
     meter = commandMeter;
   }
@@ -319,8 +319,8 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /**
-   * Says which addresses many clients share, as those behind a proxy do: what one address may take
-   * isn't held against them. Other servers that carry clients here are known anyway.
+   * Sets the addresses that many clients share, such as proxies. They are exempt from per-address
+   * limits. Relaying servers are recognized automatically.
    */
   public void expectProxies(Predicate<InetAddress> isProxy) {
     proxies = isProxy;
@@ -361,7 +361,7 @@ public final class TargetServer implements AutoCloseable {
     return distribution;
   }
 
-  /** What a connection from here to another server is. */
+  /** The channel type for connections to other servers. */
   static Class<? extends SocketChannel> clientChannelType() {
     return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
   }

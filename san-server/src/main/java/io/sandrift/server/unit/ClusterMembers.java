@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 interface ClusterMembers {
 
   /**
-   * The members, each with the number of its membership: when that began, on the clock by which
-   * {@link UnitRegister.Entry#changedAt} is told. Who comes back begins a new membership.
+   * The members, each with its membership number: its start time, on the clock of {@link
+   * UnitRegister.Entry#changedAt}. A returning server starts a new membership.
    */
   CompletableFuture<Map<ServerId, Long>> list();
 

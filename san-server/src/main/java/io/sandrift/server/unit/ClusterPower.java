@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Since when some server has always been running. A unit that is open nowhere keeps its volatile
- * state, such as registrations without APTPL, if that was written since then. Each server learns
- * the time from the others when it starts, so it outlasts a rolling restart. Times are ZooKeeper's
- * transaction ids. Safe for all threads.
+ * The time since which at least one server has always been running. A unit that is open nowhere
+ * keeps volatile state written since then, such as registrations without APTPL. Each server gets
+ * the time from the others at startup, so it survives a rolling restart. Times are ZooKeeper
+ * transaction ids. Thread-safe.
  */
 final class ClusterPower {
 

@@ -233,7 +233,10 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     }
   }
 
-  /** Takes part no longer: what is granted to anybody is BUSY from now on. May be called twice. */
+  /**
+   * Leaves the agreement: units with a registration or RESERVE answer BUSY from now on. May be
+   * called twice.
+   */
   @Override
   public void close() {
     if (isClosed) {
@@ -248,7 +251,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     thread.shutdown();
   }
 
-  /** What escaped would end the repetition for good, and nobody would hear of it. */
+  /** An uncaught exception would silently cancel the periodic task. */
   private static Runnable repeatable(Runnable action) {
     return () -> {
       try {

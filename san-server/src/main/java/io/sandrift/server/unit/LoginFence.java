@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps from one volume what a server has admitted that can't be asked to abort it. Such a write
- * may wait in a socket, at a partition or in a paused process, and would land after PREEMPT AND
- * ABORT, or a reset, was answered. Any thread may call; nothing here blocks.
+ * Fences a volume against writes admitted by a server that can't be asked to abort them. Such a
+ * write may wait in a socket, at a partition or in a paused process. It would land after the
+ * response to PREEMPT AND ABORT or a reset. Thread-safe and non-blocking.
  */
 public interface LoginFence {
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How long this server may go on believing that it is a member, and so hears of every change.
+ * How long this server may assume that it is a member, and is thus notified of every change.
  *
  * <p>Once in a while ZooKeeper is asked whether the membership still stands. If it does, then it
  * had heard from this server after the question was sent, and so will not end the membership before

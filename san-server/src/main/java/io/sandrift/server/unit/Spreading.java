@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Brings a message to every other server, until each has done what it says or can't matter any
- * more:
+ * Delivers a message to every other server, until each has applied it or no longer matters:
  *
  * <ul>
  *   <li>its membership has ended: its lease ended before that, so it answers BUSY for units that
@@ -40,8 +39,8 @@ final class Spreading {
   /**
    * What came of a message.
    *
-   * @param servers those that have done what it says, and this one
-   * @param isWitnessed whether another one has gone by an earlier state already
+   * @param servers the servers that applied the message, and this one
+   * @param isWitnessed whether another server has already used an earlier state
    */
   record Told(Set<ServerId> servers, boolean isWitnessed) {}
 
@@ -67,7 +66,7 @@ final class Spreading {
   /**
    * Tells all others that a volume's state is to be taken over.
    *
-   * @param alsoTo are told as well; if they are no members, once and in haste
+   * @param alsoTo are notified too; non-members get one attempt with a short timeout
    * @param changedAt when it was written
    * @param untilNanos when to give up; then the result fails
    */
@@ -140,7 +139,7 @@ final class Spreading {
         && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
   }
 
-  /** One server being told, again and again. */
+  /** The notification of one server, with retries. */
   private final class Telling {
 
     private final ServerId server;

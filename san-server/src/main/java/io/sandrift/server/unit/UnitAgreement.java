@@ -45,7 +45,7 @@ final class UnitAgreement {
   /** Changes that wait; more are BUSY. */
   static final int MAX_WAITING = 64;
 
-  /** How often a change is made anew because others came first, before it is BUSY. */
+  /** Maximum attempts at a change that conflicts with others; then the answer is BUSY. */
   private static final int MAX_ATTEMPTS = 16;
 
   /** How long another server may keep a state pending before this one settles it. */
@@ -132,7 +132,7 @@ final class UnitAgreement {
     pump();
   }
 
-  /** Looks for what stays undone; about once a second. */
+  /** Checks for unfinished work; called about once a second. */
   void tick(Predicate<String> isMember) {
     if (unit.isSettled()) {
       pendingSinceNanos = 0;
@@ -245,7 +245,7 @@ final class UnitAgreement {
         .thenComposeAsync(isWritten -> check(stamped, content, isWritten, until), thread);
   }
 
-  /** Whether a write was done isn't known when the connection broke; what is there tells. */
+  /** A write's outcome is unknown after a connection loss; the stored state shows it. */
   private CompletableFuture<Boolean> check(
       UnitState written, byte[] content, boolean isWritten, long until) {
     return register
@@ -272,7 +272,7 @@ final class UnitAgreement {
             thread);
   }
 
-  /** Finds out what is kept, and makes all servers go by it. */
+  /** Reads the stored state and has all servers adopt it. */
   private CompletableFuture<Void> readAndSettle(long until) {
     long membership = lease.last();
     return register
@@ -302,7 +302,7 @@ final class UnitAgreement {
             thread);
   }
 
-  /** All take a state over that is kept, and then all settle on it. */
+  /** All servers adopt a stored state, and then settle on it. */
   private CompletableFuture<Void> settle(
       UnitState state, byte[] content, long changedAt, long until) {
     boolean isWitness = unit.wasSettled();
@@ -335,7 +335,7 @@ final class UnitAgreement {
             thread);
   }
 
-  /** Servers that were told have ended their tasks; those of all others end at the gates. */
+  /** Notified servers have ended their tasks; the tasks of all others are fenced at the gates. */
   private CompletableFuture<Void> fenceUntold(
       UnitState state, Spreading.Told told, long changedAt, long until) {
     if (!state.abortsTasks()) {
@@ -352,9 +352,7 @@ final class UnitAgreement {
         .orTimeout(limitNanos, TimeUnit.NANOSECONDS);
   }
 
-  /**
-   * All servers were down since the state was written: what should not outlive that is forgotten.
-   */
+  /** All servers were down since the state was written, so its volatile parts are dropped. */
   private CompletableFuture<Void> losePower(UnitState state, long until) {
     Optional<UnitState> left = UnitRules.loseEverythingVolatile().from(state).next();
     log.info("Volume '{}': no server was left; what did not have to persist is forgotten", name);

@@ -23,7 +23,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
 
   /** What is to be done. */
   enum Kind {
-    /** Take over the state; answered when no command goes on that it has ended. */
+    /** Adopt the state; answered once all commands that it aborts have ended. */
     TAKE_OVER(1),
     /** All servers have taken the revision over. */
     SETTLE(2),

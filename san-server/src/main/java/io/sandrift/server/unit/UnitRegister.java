@@ -14,7 +14,7 @@ interface UnitRegister {
    */
   record Entry(byte[] content, long changedAt) {}
 
-  /** Reads what is kept, no older than anything whose writing had ended before this call. */
+  /** Reads the stored state, including all writes that completed before this call. */
   CompletableFuture<Optional<Entry>> read(UnitName name);
 
   /**

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The marks that deleted volumes leave in ZooKeeper, and the end of these marks.
  *
- * <p>A mark is the word on which a server frees what it has of a volume; that the catalog doesn't
- * list a volume is none, since the catalog may be an old one, or the wrong one. So a mark stays as
- * long as some server may not have read it:
+ * <p>Only a mark allows a server to free a volume's data. Absence from the catalog is not enough,
+ * since the catalog may be outdated or the wrong one. So a mark stays while some server may not
+ * have read it:
  *
  * <pre>
  *   the volume is deleted ─▶ /sandrift/deleted/&lt;volume id&gt;, which names the servers of its partitions
@@ -129,7 +129,7 @@ public final class DeletionMarks {
   }
 
   /**
-   * The server has nothing any more of all that was deleted up to then.
+   * Records that the server has freed all volumes deleted up to that change.
    *
    * @param latest what {@link #latest} said before the server looked
    */

@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
   /** What it is, and what it may be: a sentence without its full stop. */
   String words();
 
-  /** What it is unless somebody says so, as people write it; empty if it must be said. */
+  /** The default value in human-readable form; empty if the property is required. */
   String byDefault() default "";
 
   /** The servers' setting that decides for new volumes in place of {@link #byDefault}, if any. */

@@ -27,7 +27,7 @@ public interface VolumeCatalog {
     return list().stream().map(Volume::name).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** A number that is another one after each creation and each deletion; costs next to nothing. */
+  /** A number that changes with each creation and deletion; cheap to read. */
   default long listVersion() {
     return names().hashCode();
   }

@@ -33,7 +33,7 @@ public final class VolumeProperties {
   public static final List<VolumeProperty> ALL =
       Stream.concat(LIVE.stream(), FIXED.stream()).toList();
 
-  /** Those of a volume of which nothing but its name and its size is said. */
+  /** The properties of a volume for which only name and size are given. */
   public static final FixedProperties DEFAULTS =
       read(FixedProperties.class, FIXED, JsonNodeFactory.instance.objectNode());
 
@@ -59,7 +59,7 @@ public final class VolumeProperties {
   }
 
   /**
-   * What a JSON object asks a volume to be; what it doesn't say is as by default.
+   * Reads a volume specification from JSON; missing fields get their defaults.
    *
    * @throws IllegalArgumentException if no volume can be so
    */
@@ -69,7 +69,7 @@ public final class VolumeProperties {
   }
 
   /**
-   * A volume's properties, but those that a JSON object says otherwise.
+   * A volume's properties, overridden by the fields of a JSON object.
    *
    * @throws IllegalArgumentException if no volume can be so
    */
@@ -83,8 +83,8 @@ public final class VolumeProperties {
   }
 
   /**
-   * How a volume is that a JSON object asks to be otherwise, in words; empty if it is so. Only what
-   * the object speaks of counts.
+   * Describes how a volume differs from a JSON request; empty if it matches. Only fields in the
+   * request are compared.
    */
   public static String difference(VolumeSpec is, JsonNode asked) {
     ObjectNode there = write(is);

@@ -48,7 +48,7 @@ public final class VolumeProperty {
     return described.words();
   }
 
-  /** What it is unless somebody says so, as people write it; empty if it must be said. */
+  /** The default value in human-readable form; empty if the property is required. */
   public String byDefault() {
     return described.byDefault();
   }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Objects;
 
 /**
- * What a volume is asked to be. Made by {@link VolumeProperties}, which holds each property to what
- * is told of it.
+ * A volume's requested configuration. Created by {@link VolumeProperties}, which validates each
+ * property against its description.
  */
 public record VolumeSpec(VolumeName name, FixedProperties fixed, LiveProperties live) {
 

@@ -44,7 +44,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
   /** Where the schedules of snapshots are, by their volumes' ids. */
   public static final String SCHEDULES = "/sandrift/schedules";
 
-  /** How often a change is tried again when another one came between. */
+  /** Retry limit for a change that conflicts with a concurrent one. */
   private static final int ATTEMPTS = 20;
 
   private static final Logger log = LoggerFactory.getLogger(ZooKeeperVolumeCatalog.class);

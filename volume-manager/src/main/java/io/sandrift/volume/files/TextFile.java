@@ -16,7 +16,7 @@ import java.util.Arrays;
  */
 public final class TextFile {
 
-  /** More than any file needs that a person wrote; a disk image ends here. */
+  /** Size limit: enough for any hand-written file, but rejects a disk image. */
   private static final int MOST_BYTES = 1 << 20;
 
   private static final Path STANDARD_INPUT = Path.of("-");

@@ -31,7 +31,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  */
 public final class Lineages {
 
-  /** No cut takes so long. Its coordinator may live and not know of it, after a lost answer. */
+  /**
+   * Timeout for a cut. After a lost response, its coordinator may be alive but unaware of the cut.
+   */
   static final Duration CUT_LIMIT = Duration.ofMinutes(5);
 
   /** How long a new volume's partition map may take to get a znode of its own. */

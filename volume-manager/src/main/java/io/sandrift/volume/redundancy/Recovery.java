@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The way back for partitions that nobody can lead: what one server has of each becomes its only
- * copy. A partition of which another running server has a better copy is left for that one.
+ * Recovers partitions that no server can lead: one server's copy of each becomes the only copy. A
+ * partition is skipped if another running server has a better copy.
  *
  * @param steps one for each partition that nobody can lead
  */
@@ -119,7 +119,7 @@ public record Recovery(ServerId from, List<Step> steps) {
     return Optional.empty();
   }
 
-  /** The same for two recoveries that lose the same. */
+  /** Equal for two recoveries that lose the same data. */
   public String fingerprint() {
     String facts =
         taken().stream()

@@ -331,7 +331,7 @@ public final class Redundancy {
     return allocatedBytes * map.size() / held;
   }
 
-  /** The names of those of the volumes that are so. */
+  /** The names of the matching volumes. */
   public static List<VolumeName> names(List<Redundancy> volumes, Predicate<Redundancy> which) {
     return volumes.stream().filter(which).map(each -> each.volume().name()).toList();
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 public record ReplicaLimits(int servers, List<ServerId> older) {
 
   /**
-   * Those of a new volume that doesn't say.
+   * The default replica count of a new volume.
    *
    * @param setting {@code auto}, or a number
    */
@@ -25,7 +25,7 @@ public record ReplicaLimits(int servers, List<ServerId> older) {
     return obstacle(2).isEmpty() ? 2 : 1;
   }
 
-  /** Why there can't be so many, and what to do; empty if there can. */
+  /** Why this replica count is impossible, and the remedy; empty if it is possible. */
   public Optional<String> obstacle(int replicas) {
     if (replicas == 1) {
       return Optional.empty();

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A plan in the making: who would have which copy. Used by one thread.
+ * A plan under construction: the proposed server for each copy. Used by one thread.
  *
  * <p>Room is counted carefully: a server that gives a partition away has its space back only when
  * the move has ended and its slots are zeroed, so that it doesn't count, whatever the order of the

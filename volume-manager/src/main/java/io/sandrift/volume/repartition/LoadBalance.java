@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadBalance {
 
-  /** Below this, nobody waits for anything. */
+  /** Pressure below which requests don't wait. */
   private static final double LOW = 0.3;
 
-  /** Largest over mean from which on something is done. */
+  /** Ratio of maximum to mean pressure at which rebalancing starts. */
   private static final double IMBALANCE = 1.15;
 
   /** What one step must take off the busiest server's pressure. */

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * @param purpose what was asked for, in words
  * @param moves in the order in which they are made; those of one partition have no server in common
- * @param leastBytes the fewest bytes that anybody could move to the same end; see {@link Planner}
+ * @param leastBytes the minimum bytes that any plan with the same goal must move; see {@link
+ *     Planner}
  * @param effects one for each server, by id
  */
 public record Plan(String purpose, List<Move> moves, long leastBytes, List<ServerEffect> effects) {

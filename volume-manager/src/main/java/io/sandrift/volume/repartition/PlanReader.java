@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one plan token by token. Whoever sends it decides how long it is, so that everything is
- * counted, equal names are kept once, and what isn't known is passed over without being kept.
+ * Reads one plan token by token. The sender controls its length, so all elements are counted, equal
+ * names are stored once, and unknown fields are skipped.
  */
 final class PlanReader {
 
@@ -222,7 +222,7 @@ final class PlanReader {
     return value;
   }
 
-  /** Of each name there is one object, however often it comes. */
+  /** Interns a name, so that repeats share one object. */
   private <T> T once(Map<String, T> known, Function<String, T> made) throws IOException {
     return known.computeIfAbsent(text(), made);
   }

@@ -44,7 +44,7 @@ public record ServerStanding(
     this(id, weight, capacityBytes, freeBytes, pressure, isDraining, "");
   }
 
-  /** What a plan may add to the server: a fiftieth of the capacity is left to those who write. */
+  /** The bytes a plan may add to the server; 2% of the capacity is reserved for client writes. */
   public long roomBytes() {
     return Math.max(0, freeBytes - capacityBytes / 50);
   }

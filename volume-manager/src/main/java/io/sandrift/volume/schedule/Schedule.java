@@ -21,7 +21,7 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
 
   static final Duration RETRY_AFTER = Duration.ofSeconds(20);
 
-  /** Later than this, nobody seems to run it. */
+  /** Delay after which the schedule is assumed not to be running. */
   static final Duration LATE = Duration.ofMinutes(5);
 
   private static final int MAX_ERROR_LENGTH = 500;

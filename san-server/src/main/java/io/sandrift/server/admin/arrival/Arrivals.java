@@ -13,7 +13,7 @@ import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoade
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /**
- * What stands before the routes, so that who sends slowly, or much at once, keeps nobody else out.
+ * Runs before the routes, so that slow or flooding clients cannot lock others out.
  *
  * <pre>
  *   socket ─▶ {@link Connections}: counted by address, closed at a deadline

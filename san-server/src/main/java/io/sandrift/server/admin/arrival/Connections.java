@@ -24,8 +24,8 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections: so many of one address, and each closed when a request takes too long to
- * arrive. Jetty's idle time-out doesn't do that: a byte now and then satisfies it. Safe for all
+ * The open connections. Limits their number per address, and closes one whose request takes too
+ * long to arrive. Jetty's idle timeout is not enough: an occasional byte resets it. Safe for all
  * threads.
  *
  * <pre>

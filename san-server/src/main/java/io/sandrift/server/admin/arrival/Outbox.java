@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Outbox {
 
-  /** Longer than any answer to somebody who isn't known. */
+  /** Longer than any response to an unauthenticated caller. */
   private static final int MOST_OF_ONE = 256 << 10;
 
   private final long capacity;

@@ -12,8 +12,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Gives each request a thread, on which its route may wait. What asks for the server's health is
- * answered on Jetty's own, which wait for nobody: also when every worker does.
+ * Gives each request a thread on which its route may block. Health checks run on Jetty's own
+ * threads, which never block, so they are answered even when all workers are blocked.
  */
 final class Workers extends Handler.Wrapper {
 

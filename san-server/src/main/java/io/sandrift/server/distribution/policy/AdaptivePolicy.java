@@ -45,19 +45,19 @@ final class AdaptivePolicy implements BalancingPolicy {
   /** How many of a session's best places, by where its blocks are, are looked at. */
   private static final int LOCAL_PLACES = 2;
 
-  /** A server that nothing has been heard of for so long isn't judged. */
+  /** A server that has been silent for this long is not evaluated. */
   private static final Duration STALE = Duration.ofSeconds(30);
 
   /** A session whose move failed isn't tried again for so long. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   /**
-   * What a session adds at its destination may be so many times what is expected. So a move must
-   * bring a tenth of what it shifts; to let two servers change places isn't worth anything.
+   * Safety factor for the load that a session adds at its destination. A move must therefore gain a
+   * tenth of the load it shifts; swapping two servers' loads gains nothing.
    */
   private static final double UNSURE = 1.1;
 
-  /** Moves that haven't ended may be this many seconds' budget. */
+  /** Limit on unfinished moves, in seconds of budget. */
   private static final double UNFINISHED_SECONDS = 5;
 
   private final AdaptiveRules rules;
@@ -414,7 +414,7 @@ final class AdaptivePolicy implements BalancingPolicy {
         && predicted(to) < from.belief();
   }
 
-  /** What is believed of it, with the clients that were sent there besides the moves. */
+  /** Its estimated pressure, including new clients sent there as well as moves. */
   private double predicted(ServerTrack server) {
     ServerLoad load = server.load();
     return server.belief() + Math.max(0, load.reserved() - underWay.arriving(load.server()));

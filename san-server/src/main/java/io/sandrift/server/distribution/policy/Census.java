@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Census {
 
-  /** What an unknown session weighs at the least, on an average server. */
+  /** Minimum load of an unknown session on an average server. */
   static final double LEAST_SESSION = 0.002;
 
-  /** How far apart two servers' capacities are taken to be at the most. */
+  /** Maximum assumed ratio between two servers' capacities. */
   private static final double WIDEST_RATIO = 16;
 
   private @Nullable SystemLoad of;

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The intake of a service should change. Whoever carries it out does so by compare-and-set from
- * {@code before}, and then sends the intake message.
+ * A proposed change of a service's intake. The caller applies it by compare-and-set from {@code
+ * before}, and then sends the intake message.
  *
  * @param kind what happens
  * @param before the state that it was decided on
@@ -36,7 +36,7 @@ public record IntakeChange(
     }
   }
 
-  /** The same, but that another one follows. */
+  /** The same change with another successor. */
   public IntakeChange with(ServerId next) {
     return new IntakeChange(
         kind,

@@ -10,7 +10,7 @@ public enum IntakeChoice {
   IDENTIFIER,
   /** The best rating. */
   RATING,
-  /** Whose time-out ends first; the better the rating, the shorter the time-out. */
+  /** The resource whose timeout expires first; a better rating gives a shorter timeout. */
   TIMEOUT;
 
   /** What users write. */

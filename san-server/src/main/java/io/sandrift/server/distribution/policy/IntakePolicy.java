@@ -120,8 +120,8 @@ public final class IntakePolicy implements AllocationPolicy {
   /**
    * As the others.
    *
-   * @param listeningSince from when on this resource would have heard the intake; what it couldn't
-   *     hear before is no silence
+   * @param listeningSince since when this resource could receive the intake's messages; earlier
+   *     time doesn't count as silence
    */
   public Optional<IntakeChange> review(
       ServerId self, SystemLoad load, Nodes nodes, Instant listeningSince, Instant now) {

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * longer the worse its best rating is; a node's other resources come after all that, in case that
  * its first one fails. Whoever is first wins by compare-and-set; the others see the new epoch.
  *
- * <p>The threshold is held against the load of the intake's node. Who follows must have a node that
- * has room; only where there is no such node, a resource beside the intake relieves it that has
- * clearly less to do.
+ * <p>The threshold applies to the load of the intake's node. The successor's node must have spare
+ * capacity. Only if no node has any, a clearly less loaded resource on the intake's node takes
+ * over.
  *
  * @param choice how the next one is found
  * @param threshold load value above which the intake hands over
@@ -59,10 +59,10 @@ public record IntakeRules(
   /** How often an intake says that it is there, while the cluster isn't large. */
   private static final Duration HEARTBEAT = GossipPace.forMonitors(1).heartbeat();
 
-  /** A message that is so many heartbeats after the one before is missing, and not just late. */
+  /** After this many heartbeat intervals a message counts as missing, not late. */
   private static final double LEAST_HEARTBEATS = 1.5;
 
-  /** So many missing ones are enough, however slowly they come. */
+  /** This many missed heartbeats always suffice, regardless of their interval. */
   private static final double MOST_HEARTBEATS = 4;
 
   static final PolicyParameter CHOICE =

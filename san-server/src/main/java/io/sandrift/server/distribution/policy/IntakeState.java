@@ -5,9 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is the intake of a type of service. Each change has an epoch of its own, one more than the
- * one before; whoever has seen a higher epoch refuses a lower one, and as the change is made by
- * compare-and-set, there are never two intakes of one epoch.
+ * The intake of a type of service. Each change increments the epoch, and a server that has seen a
+ * higher epoch rejects a lower one. Changes use compare-and-set, so an epoch never has two intakes.
  *
  * @param service the type of service
  * @param intake who; null when the designation is free: nobody has taken it yet, or the last intake

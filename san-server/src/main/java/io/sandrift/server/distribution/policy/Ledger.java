@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What was given to each server lately and can't be in its samples yet. Without it, all that ask
- * between two samples would be sent to the same server. Bounded: it keeps one entry a second and
- * server, and none longer than {@link #LIMIT}.
+ * Load recently assigned to each server and not yet in its samples. Without it, all clients between
+ * two samples would go to the same server. Bounded: one entry per second and server, kept for at
+ * most {@link #LIMIT}.
  */
 final class Ledger {
 

@@ -192,7 +192,7 @@ final class MasterPolicy implements AllocationPolicy {
     return numbers;
   }
 
-  /** What a server says of itself goes before what it has said earlier. */
+  /** The load in a server's request overrides its earlier samples. */
   private static ServerLoad fresher(ServerLoad gossiped, @Nullable ServerLoad own) {
     if (own == null || !own.server().equals(gossiped.server())) {
       return gossiped;

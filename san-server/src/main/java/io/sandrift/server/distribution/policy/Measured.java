@@ -13,7 +13,7 @@ import java.time.Instant;
  */
 record Measured(Instant from, Instant to) {
 
-  /** Nothing takes longer on its way; a larger difference is one between two clocks. */
+  /** Maximum gossip delay; a larger difference is clock skew. */
   private static final Duration SLOWEST_GOSSIP = Duration.ofSeconds(30);
 
   private static final Measured NEVER = new Measured(Instant.EPOCH, Instant.EPOCH);
@@ -31,7 +31,7 @@ record Measured(Instant from, Instant to) {
     return new Measured(to.minus(sample.window()), to);
   }
 
-  /** How much of what came or went at {@code moment} the sample doesn't show: 0 to 1. */
+  /** The fraction of a load change at {@code moment} that the sample doesn't show: 0 to 1. */
   double missing(Instant moment) {
     if (!moment.isBefore(to)) {
       return 1;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MovesUnderWay {
 
-  /** Whatever hasn't been heard of for so long is forgotten. */
+  /** Moves expire after this long without an update. */
   static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static final class UnderWay {

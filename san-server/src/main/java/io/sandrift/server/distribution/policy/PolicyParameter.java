@@ -55,7 +55,7 @@ public record PolicyParameter(
     }
   }
 
-  /** The same if it is allowed; a number that isn't, the nearest one that is. */
+  /** Returns an allowed value unchanged; clamps a number that is out of range. */
   String nearest(String text) {
     if (!choices.isEmpty() || isBetween(text, least, most)) {
       return text;

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Which policy a type of service has, with what users have set about it: a value to store and show.
- * Whatever can't be is refused when it is made.
+ * A service type's policy and its user settings, for storage and display. Validated on
+ * construction.
  *
  * @param policy the policy's name
  * @param values what was set, by parameter name; the rest has its default
@@ -49,10 +49,10 @@ public record PolicySpec(String policy, Map<String, String> values) {
   }
 
   /**
-   * What another version has stored, whose ranges may have been wider: a number that isn't possible
-   * counts as the nearest that is.
+   * Reads a spec stored by another version, whose ranges may have been wider. Numbers out of range
+   * are clamped.
    *
-   * @param told hears a sentence for people about each of those
+   * @param told receives a message for each clamped value
    * @throws IllegalArgumentException as the constructor, about all else
    */
   public static PolicySpec stored(

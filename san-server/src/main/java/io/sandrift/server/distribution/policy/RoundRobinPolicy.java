@@ -28,7 +28,7 @@ public final class RoundRobinPolicy implements AllocationPolicy {
 
   private RoundRobinPolicy() {}
 
-  /** Somebody else has selected this server: whose turn it is goes on from there. */
+  /** Continues the rotation from a server that was selected elsewhere. */
   public void follow(ServerId selected) {
     last = selected;
   }

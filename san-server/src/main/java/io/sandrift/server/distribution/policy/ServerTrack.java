@@ -40,10 +40,10 @@ final class ServerTrack {
   /** Of a normal distribution: its standard deviation over its mean distance. */
   private static final double DEVIATION_OF_SPREAD = 1.25;
 
-  /** Moves are judged together, so long after the first. */
+  /** Moves are evaluated together, this long after the first. */
   private static final Duration TRIAL = Duration.ofSeconds(8);
 
-  /** And by so many samples after them. */
+  /** Samples needed after the moves to evaluate them. */
   private static final int TRIAL_SAMPLES = 3;
 
   /** Moves help when they bring at least this share of what was expected. */
@@ -54,7 +54,7 @@ final class ServerTrack {
 
   private static final int LONGEST_HOLD = 16;
 
-  /** How long a server rests whose sessions all are better where they are. */
+  /** How long a server is skipped when none of its sessions is worth moving. */
   private static final Duration REST = Duration.ofSeconds(5);
 
   private static final class Trial {
@@ -134,7 +134,7 @@ final class ServerTrack {
         && before.takenAt().equals(now.takenAt());
   }
 
-  /** How much of an average a sample makes that comes so long after the one before. */
+  /** The weight of a sample in the average, given the time since the previous sample. */
   private double share(double seconds, double times) {
     return 1 - Math.exp(-seconds * 1000 / (times * rules.smoothing().toMillis()));
   }
@@ -153,7 +153,7 @@ final class ServerTrack {
     weights = next;
   }
 
-  /** What of the server's pressure is a session's. */
+  /** A session's contribution to the server's pressure. */
   private double contribution(SessionLoad session, Sample sample) {
     Part part = load.pressure().largest();
     double own;

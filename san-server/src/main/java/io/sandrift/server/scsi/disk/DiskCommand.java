@@ -6,7 +6,7 @@ import io.sandrift.server.scsi.task.Command;
 import io.sandrift.server.scsi.task.Execution;
 
 /**
- * A row of the {@link CommandTable}: what a command looks like, and who carries it out.
+ * A row of the {@link CommandTable}: a command's format and its handler.
  *
  * @param reportsAttention whether it ends with a unit attention if one is owed; INQUIRY, REPORT
  *     LUNS and REQUEST SENSE do not (SAM-5, unit attention conditions)

@@ -5,7 +5,7 @@ package io.sandrift.server.scsi.reservation;
  * presence of reservations (SPC-4 and SBC-3).
  */
 public enum Access {
-  /** Allowed whoever has reserved the logical unit, and however. */
+  /** Allowed regardless of the reservation's holder and type. */
   ALWAYS(false, false, false),
   /** Allowed in the face of a persistent reservation; refused while another nexus has RESERVEd. */
   INFORMATION(false, false, true),
@@ -17,8 +17,8 @@ public enum Access {
   /** Writes the medium or changes the logical unit: refused by both kinds. */
   WRITE(true, true, true),
   /**
-   * Refused to anybody but by its own rules (PERSISTENT RESERVE OUT, RESERVE, RELEASE): the command
-   * itself asks.
+   * The command checks for conflicts itself, by its own rules (PERSISTENT RESERVE OUT, RESERVE,
+   * RELEASE).
    */
   OWN_RULES(false, false, false);
 

@@ -5,7 +5,7 @@ import io.sandrift.server.scsi.task.SenseData;
 import java.util.List;
 import java.util.Set;
 
-/** What a {@link ReservationRequest} comes to. */
+/** The result of a {@link ReservationRequest}. */
 public sealed interface ReservationOutcome {
 
   /** Status RESERVATION CONFLICT; nothing has changed. */

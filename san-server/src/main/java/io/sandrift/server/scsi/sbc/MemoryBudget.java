@@ -14,7 +14,7 @@ final class MemoryBudget {
     this.leftBytes = new AtomicLong(bytes);
   }
 
-  /** Takes {@code bytes}, to be given back; false if so many aren't left. */
+  /** Reserves {@code bytes}, which the caller must return; false if too few are left. */
   boolean take(long bytes) {
     if (leftBytes.addAndGet(-bytes) >= 0) {
       return true;

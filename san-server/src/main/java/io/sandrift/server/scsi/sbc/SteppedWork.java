@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Work on many blocks, one bounded step after the other.
  *
- * <p>A step's completion may come at once, on the same thread, or later on another. Whoever finds
- * nobody in the loop enters it; a completion that finds somebody there only leaves a mark, so the
- * stack does not grow. After a few steps in a row the loop moves to the executor, so that an event
- * loop is not held up; there it queues up again behind other work after as many.
+ * <p>A step may complete at once on the same thread, or later on another. A completion enters the
+ * loop if it is not running, and otherwise only leaves a mark, so the stack does not grow. After a
+ * few consecutive steps the loop moves to the executor, to avoid blocking an event loop. There it
+ * requeues behind other work after the same number of steps.
  *
  * <p>Steps and the end are sequential, though on changing threads; subclasses need no lock.
  */

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * Who a disk says it is; the same through every server and over restarts.
+ * The identity that a disk reports; the same on every server and across restarts.
  *
  * @param volume what never changes about the volume
  * @param vendor T10 vendor identification, at most 8 ASCII characters

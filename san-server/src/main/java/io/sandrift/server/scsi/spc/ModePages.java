@@ -49,7 +49,7 @@ public final class ModePages {
     SAVED
   }
 
-  /** What MODE SENSE or MODE SELECT comes to. */
+  /** The result of MODE SENSE or MODE SELECT. */
   public sealed interface Result {
     /** MODE SENSE's parameter data. */
     record Sensed(ParameterData data) implements Result {}

@@ -54,7 +54,7 @@ public final class SharedUnit {
   /** This server's nexuses of the unit. */
   public interface Nexuses {
     /**
-     * Tells those whom the event concerns, and ends their tasks.
+     * Notifies the nexuses affected by the event, and ends their tasks.
      *
      * @return completes when none of these tasks' I/O is under way any more
      */
@@ -127,7 +127,7 @@ public final class SharedUnit {
     this.lease = lease;
   }
 
-  /** Says who is to be told of events; before the first command. */
+  /** Sets the receiver of events. Call before the first command. */
   public void deliverTo(Nexuses listener) {
     nexuses = listener;
   }

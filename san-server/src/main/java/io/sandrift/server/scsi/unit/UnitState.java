@@ -44,7 +44,7 @@ public record UnitState(
   /** Nexuses that attentions are kept for after they left. */
   static final int MAX_OWED = 64;
 
-  /** Nobody has changed anything. */
+  /** The state before any change. */
   public static final UnitState INITIAL =
       new UnitState(
           0,
