@@ -91,7 +91,7 @@ static void login(struct target *t, const uint8_t *request) {
                              "MaxRecvDataSegmentLength=262144";
   t->cmd_sn = get32(request + 24);
   uint8_t *pdu = last_answer(t, ANSWER | LOGIN, request, sizeof keys);
-  memcpy(pdu + HEADER, keys, sizeof keys);
+  memcpy(memset(pdu + HEADER, 0, padded(sizeof keys)), keys, sizeof keys);
   memcpy(pdu + 8, request + 8, 6);
   pdu[1] = request[1];
   pdu[15] = 1;
