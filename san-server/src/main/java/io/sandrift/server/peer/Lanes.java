@@ -1,5 +1,6 @@
 package io.sandrift.server.peer;
 
+import java.util.HashMap;
 import io.netty.channel.EventLoop;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,21 +25,19 @@ public final class Lanes {
   public static final Lanes NONE = new Lanes(Map.of());
 
   private final Map<String, EventLoop> loops;
+  private final Map<EventLoop, String> names = new HashMap<>();
 
   /**
    * @param loops by name; the caller's to end
    */
   public Lanes(Map<String, EventLoop> loops) {
     this.loops = Map.copyOf(loops);
+    loops.forEach((name, loop) -> names.put(loop, name));
   }
 
   /** The name under which the loop is set apart; empty if it isn't. */
   String nameOf(EventLoop loop) {
-    return loops.entrySet().stream()
-        .filter(lane -> lane.getValue() == loop)
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElse("");
+    return names.getOrDefault(loop, "");
   }
 
   /** The loop of that name; null if none is set apart here. */

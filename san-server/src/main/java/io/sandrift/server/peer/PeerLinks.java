@@ -37,7 +37,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Class<? extends Channel> channelType;
   private final Function<ServerId, Optional<InetSocketAddress>> addresses;
   private final PeerNames names = new PeerNames();
-  private final Map<EventLoop, OfLoop> loops = new ConcurrentHashMap<>();
+  private final Map<Way, OfLoop> loops = new ConcurrentHashMap<>();
   private volatile boolean isClosed;
 
   /**
@@ -85,7 +85,12 @@ public final class PeerLinks implements AutoCloseable {
    * or a connection has failed a moment ago. On that event loop.
    */
   @Nullable PeerConnection find(EventLoop loop, ServerId peer) {
-    return loops.computeIfAbsent(loop, OfLoop::new).find(peer);
+    return toLane(loop, loop).find(peer);
+  }
+
+  /** An event loop's connections that the peers serve on the lane of another. */
+  OfLoop toLane(EventLoop loop, EventLoop lane) {
+    return loops.computeIfAbsent(new Way(loop, lanes.nameOf(lane)), OfLoop::new);
   }
 
   /** A server has been taken out of a set: block requests wait less long for it if it is silent. */
@@ -102,24 +107,36 @@ public final class PeerLinks implements AutoCloseable {
 
   private void onEachLoop(Consumer<OfLoop> work) {
     loops.forEach(
-        (loop, its) -> {
+        (way, its) -> {
           try {
-            loop.execute(() -> work.accept(its));
+            way.loop.execute(() -> work.accept(its));
           } catch (RejectedExecutionException e) {
             // Its connections have ended with it.
           }
         });
   }
 
+  /**
+   * @param lane where the peer serves it; empty for none
+   */
+  private record Way(EventLoop loop, String lane) {}
+
   /** Confined to its event loop. */
-  private final class OfLoop {
+  final class OfLoop {
 
     private final EventLoop loop;
+    private final String lane;
+
+    /** Whether the lane is another event loop's. */
+    private final boolean isGuest;
+
     private final Map<ServerId, PeerConnection> connections = new HashMap<>();
     private final Map<ServerId, Long> failedNanos = new HashMap<>();
 
-    OfLoop(EventLoop loop) {
-      this.loop = loop;
+    private OfLoop(Way way) {
+      this.loop = way.loop;
+      this.lane = way.lane;
+      this.isGuest = !lane.equals(lanes.nameOf(loop));
     }
 
     @Nullable PeerConnection find(ServerId peer) {
@@ -180,7 +197,7 @@ public final class PeerLinks implements AutoCloseable {
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {
       PeerConnection connection =
-          new PeerConnection(peer, lanes.nameOf(loop), handshake, limits, channel);
+          new PeerConnection(peer, lane, handshake, limits, channel);
       if (security.connecting() != null) {
         SslHandler tls = security.connecting().newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(limits.connectTimeout().toMillis());
@@ -190,13 +207,28 @@ public final class PeerLinks implements AutoCloseable {
       }
       limits.congestionControl().use(channel);
       channel.pipeline().addLast(connection.decoder(), connection);
-      channel.closeFuture().addListener(closed -> failedNanos.put(peer, System.nanoTime()));
+      channel.closeFuture().addListener(closed -> closed(peer));
       return connection;
+    }
+
+    /** A guest's connection may be idle, and wouldn't notice that the peer's machine is gone. */
+    private void closed(ServerId peer) {
+      failedNanos.put(peer, System.nanoTime());
+      if (!isGuest && lane.equals(Lanes.REPLICAS)) {
+        onEachLoop(its -> its.closeIfGuest(peer));
+      }
+    }
+
+    private void closeIfGuest(ServerId peer) {
+      PeerConnection connection = connections.get(peer);
+      if (isGuest && connection != null) {
+        connection.close("the lane's connection was lost");
+      }
     }
 
     void suspect(ServerId peer) {
       PeerConnection connection = connections.get(peer);
-      if (connection != null && lanes.nameOf(loop).isEmpty()) {
+      if (connection != null && lane.isEmpty()) {
         connection.suspect();
       }
     }

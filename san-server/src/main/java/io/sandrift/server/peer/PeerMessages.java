@@ -2,13 +2,21 @@ package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
 import io.sandrift.load.membership.ServerId;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of one topic for the data path: made and answered on one event loop, without a timer for
- * each. They end with their connection.
+ * Calls of one topic for the data path, without a timer for each. They end with their connection.
+ * Safe for all threads.
+ *
+ * <p>They are answered on one of the {@link Lanes}. An event loop of sessions sends over a
+ * connection of its own to that lane, and gets the answer itself. It can't share the one of its
+ * block requests: those may be waiting for these messages, and stop it from being read.
  */
 public final class PeerMessages {
   private final PeerServer server;
@@ -16,6 +24,14 @@ public final class PeerMessages {
   private final EventLoop loop;
   private final String topic;
   private final int version;
+
+  private final FastThreadLocal<Optional<PeerLinks.OfLoop>> ownLinks =
+      new FastThreadLocal<>() {
+        @Override
+        protected Optional<PeerLinks.OfLoop> initialValue() {
+          return findOwnLinks();
+        }
+      };
 
   /**
    * @param loop one of the {@link Lanes}; the caller's to end
@@ -32,6 +48,20 @@ public final class PeerMessages {
 
   public EventLoop loop() {
     return loop;
+  }
+
+  /** Whether the calling thread is an event loop of sessions. */
+  public boolean hasOwnConnections() {
+    return ownLinks.get().isPresent();
+  }
+
+  private Optional<PeerLinks.OfLoop> findOwnLinks() {
+    for (EventExecutor each : server.eventLoops()) {
+      if (each.inEventLoop() && !loop.inEventLoop()) {
+        return Optional.of(links.toLane((EventLoop) each, loop));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Answers from now on, on the loop. */
@@ -51,12 +81,30 @@ public final class PeerMessages {
   }
 
   /**
-   * Sends a message, and takes the reference to it. On the loop.
+   * Sends a message, and takes the reference to it. It may overtake those of other threads. While a
+   * thread has no open connection of its own, the lane's is used.
    *
-   * @param then gets the answer, or null if there will be none; never before this returns
+   * @param then gets the answer on an event loop, or null if there will be none; never within this
+   *     call
    */
   public void send(ServerId to, ByteBuf message, Consumer<byte @Nullable []> then) {
     Outcome outcome = new Outcome(then);
+    PeerLinks.OfLoop own = ownLinks.get().orElse(null);
+    PeerConnection connection = own == null ? null : own.find(to);
+    if (connection != null && isUsable(connection)) {
+      connection.call(topic, message, outcome);
+    } else if (loop.inEventLoop()) {
+      sendByLane(to, message, outcome);
+    } else {
+      try {
+        loop.execute(() -> sendByLane(to, message, outcome));
+      } catch (RejectedExecutionException e) {
+        message.release();
+      }
+    }
+  }
+
+  private void sendByLane(ServerId to, ByteBuf message, Outcome outcome) {
     PeerConnection connection = links.find(loop, to);
     if (connection == null) {
       message.release();
@@ -65,13 +113,17 @@ public final class PeerMessages {
     }
     connection.whenOpen(
         stands -> {
-          if (connection.isOpen() && connection.version() >= version) {
+          if (isUsable(connection)) {
             connection.call(topic, message, outcome);
           } else {
             message.release();
             outcome.lost();
           }
         });
+  }
+
+  private boolean isUsable(PeerConnection connection) {
+    return connection.isOpen() && connection.version() >= version;
   }
 
   private final class Outcome implements PendingCall.Listener {

@@ -31,8 +31,8 @@ public final class PeerServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
-  /** Connections of all peers together: more than event loops times servers. */
-  private static final int MAX_CONNECTIONS = 8192;
+  /** Connections of all peers together: more than twice event loops times servers. */
+  private static final int MAX_CONNECTIONS = 16384;
 
   private static final WriteBufferWaterMark SEND_MARKS = new WriteBufferWaterMark(4 << 20, 8 << 20);
 
@@ -140,6 +140,10 @@ public final class PeerServer implements AutoCloseable {
 
   @Nullable OwnedVolume volume(VolumeId id) {
     return volumes.get(id);
+  }
+
+  EventLoopGroup eventLoops() {
+    return eventLoops;
   }
 
   Lanes lanes() {

@@ -115,7 +115,7 @@ final class Assurance {
     for (Member member : counted) {
       member.ask(
           new Message.Confirm(partition, member.link),
-          Member.PATIENCE,
+          Member.PATIENCE_WITH_WRITES,
           answer -> {
             if (answer == Answer.Plain.DONE) {
               awaited.remove(member);

@@ -1,47 +1,146 @@
 package io.sandrift.server.replication;
 
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The thread that drives all replicas. What is handed to it after the server has stopped is
- * dropped.
+ * Drives all replicas, in <em>turns</em> that never overlap. What is handed to it after the server
+ * has stopped is dropped.
+ *
+ * <p>Its own thread takes most kinds of turns. A session's event loop takes those of its requests
+ * itself, since handing a write over and back costs as much as the write. It never waits for a
+ * turn: while another lasts long, the work goes to the loop's thread after all.
+ *
+ * <p>Turns only decide. What takes time, such as sending and storing, is done {@link #afterTurn},
+ * by all threads in parallel.
  */
 final class ReplicaLoop {
-  private final EventExecutor loop;
 
-  ReplicaLoop(EventExecutor loop) {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
+
+  /** Some microseconds: longer than a request's turn, shorter than a switch of threads. */
+  private static final int SPINS = 256;
+
+  private final EventExecutor loop;
+  private final ReentrantLock turn = new ReentrantLock();
+  private final FastThreadLocal<Driver> drivers;
+
+  /**
+   * @param mayTakeTurns whether the calling thread is an event loop of sessions
+   */
+  ReplicaLoop(EventExecutor loop, BooleanSupplier mayTakeTurns) {
     this.loop = loop;
+    this.drivers =
+        new FastThreadLocal<>() {
+          @Override
+          protected Driver initialValue() {
+            return new Driver(loop.inEventLoop(), mayTakeTurns.getAsBoolean());
+          }
+        };
   }
 
-  /** Runs the work at once if this is the loop's thread, else {@link #soon}. */
+  /** Runs the work at once if this thread has or gets a turn, else {@link #soon}. */
   boolean run(Runnable work) {
-    if (loop.inEventLoop()) {
+    if (turn.isHeldByCurrentThread()) {
       work.run();
       return true;
     }
-    return soon(work);
+    return drivers.get().takeTurn(work) || soon(work);
   }
 
-  /** Runs the work after what the loop is doing now; false if it has ended. */
+  /** Runs the work in a later turn, on the loop's thread; false if that has ended. */
   boolean soon(Runnable work) {
     try {
-      loop.execute(work);
+      loop.execute(() -> run(work));
       return true;
     } catch (RejectedExecutionException e) {
       return false;
     }
   }
 
-  /** Runs the work after a pause; false if the loop has ended. */
+  /** The same after a pause. */
   boolean after(Duration pause, Runnable work) {
     try {
-      loop.schedule(work, pause.toNanos(), TimeUnit.NANOSECONDS);
+      loop.schedule(() -> run(work), pause.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (RejectedExecutionException e) {
       return false;
+    }
+  }
+
+  /** Has this thread do the work when its turn is over; at once if it has none. */
+  void afterTurn(Runnable work) {
+    if (turn.isHeldByCurrentThread()) {
+      drivers.get().due.add(work);
+    } else {
+      work.run();
+    }
+  }
+
+  /** One thread's part. */
+  private final class Driver {
+    private final boolean isLoop;
+    private final boolean isGuest;
+
+    /** A queue, as each may take another turn, thousands deep. */
+    private final Queue<Runnable> due = new ArrayDeque<>();
+
+    private boolean isDoingDue;
+
+    Driver(boolean isLoop, boolean isGuest) {
+      this.isLoop = isLoop;
+      this.isGuest = isGuest;
+    }
+
+    boolean takeTurn(Runnable work) {
+      if (!begin()) {
+        return false;
+      }
+      try {
+        work.run();
+      } finally {
+        turn.unlock();
+        doDue();
+      }
+      return true;
+    }
+
+    /** Guests let the loop's thread go first: the leases depend on it. */
+    private boolean begin() {
+      for (int spin = 0; spin < SPINS && (isLoop || isGuest); spin++) {
+        if (!turn.hasQueuedThreads() && turn.tryLock()) {
+          return true;
+        }
+        Thread.onSpinWait();
+      }
+      if (isLoop) {
+        turn.lock();
+      }
+      return isLoop;
+    }
+
+    private void doDue() {
+      if (isDoingDue) {
+        return;
+      }
+      isDoingDue = true;
+      for (Runnable work = due.poll(); work != null; work = due.poll()) {
+        try {
+          work.run();
+        } catch (RuntimeException | Error e) {
+          LOG.error("a replica's I/O failed for a reason that should not be", e);
+        }
+      }
+      isDoingDue = false;
     }
   }
 }

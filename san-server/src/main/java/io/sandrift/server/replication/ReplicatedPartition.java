@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings block requests to a partition's replica. Reads stay on the thread that asks while the
- * lease holds; changes go to the loop.
+ * lease holds; changes take a turn of the loop.
  */
 final class ReplicatedPartition implements Stage {
   private final Replica replica;
@@ -111,9 +111,9 @@ final class ReplicatedPartition implements Stage {
         request.viewNumber(),
         outcome -> {
           if (outcome == Outcome.DONE) {
-            onLoop(request, () -> read(leading, request, true));
+            loop.afterTurn(() -> read(leading, request, true));
           } else {
-            endSoon(request, status(outcome));
+            endAfterTurn(request, status(outcome));
           }
         });
   }
@@ -124,20 +124,20 @@ final class ReplicatedPartition implements Stage {
     } else if (status != IoStatus.OK || leading.mayAnswer()) {
       end(request, status);
     } else {
-      onLoop(request, () -> leading.confirm(outcome -> endSoon(request, status(outcome))));
+      onLoop(request, () -> leading.confirm(outcome -> endAfterTurn(request, status(outcome))));
     }
   }
 
   /** Mending hasn't helped. The mark has the next join write the range anew. */
   private void readFailed(Leading leading, BlockRequest request) {
     copy.mark(copy.rangeOf(request));
-    leading.readFailed(outcome -> endSoon(request, status(outcome)));
+    leading.readFailed(outcome -> endAfterTurn(request, status(outcome)));
   }
 
   private void change(Leading leading, BlockRequest request) {
     NexusGate nexus = Objects.requireNonNull(request.nexus());
     if (isDraining || nexus.isShut() || !leading.admits(request.epoch()) || !hasEnoughCopies()) {
-      request.end(IoStatus.MOVED);
+      loop.afterTurn(() -> request.end(IoStatus.MOVED));
       return;
     }
     underWay++;
@@ -160,7 +160,7 @@ final class ReplicatedPartition implements Stage {
 
   private void changed(BlockRequest request, Outcome outcome) {
     boolean isInDoubt = outcome == Outcome.MOVED || (outcome == Outcome.DONE && !hasEnoughCopies());
-    endSoon(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
+    endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
     underWay--;
     if (underWay == 0 && whenDrained != null) {
       loop.soon(whenDrained);
@@ -177,14 +177,14 @@ final class ReplicatedPartition implements Stage {
   }
 
   private void onLoop(BlockRequest request, Runnable work) {
-    if (!loop.soon(work)) {
+    if (!loop.run(work)) {
       request.end(IoStatus.UNAVAILABLE);
     }
   }
 
   /** Not from within the replica: it may still use the buffer in this turn. */
-  private void endSoon(BlockRequest request, IoStatus status) {
-    onLoop(request, () -> end(request, status));
+  private void endAfterTurn(BlockRequest request, IoStatus status) {
+    loop.afterTurn(() -> end(request, status));
   }
 
   private void end(BlockRequest request, IoStatus status) {

@@ -92,11 +92,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.store = store;
     this.ledger = ledger;
     this.messages = messages;
-    this.loop = new ReplicaLoop(messages.loop());
+    this.loop = new ReplicaLoop(messages.loop(), messages::hasOwnConnections);
     this.turns = new JoinTurns(loop);
     this.around =
         new ServerSurroundings(
-            messages, volumes, turns, new Witness(self, servers, this::ping, loop));
+            messages, loop, volumes, turns, new Witness(self, servers, this::ping, loop));
     this.site =
         new Site(
             self,
@@ -213,7 +213,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         Unpooled.EMPTY_BUFFER,
         answer -> {
           if (answer != null) {
-            answered.run();
+            loop.run(answered);
           }
         });
   }
@@ -243,7 +243,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
           opener.apply(((Message.OfPartition) message).partition().volume());
       opened.whenComplete((volume, failure) -> loop.run(() -> handle(from, message, reply)));
     } else {
-      handle(from, message, reply);
+      loop.run(() -> handle(from, message, reply));
     }
   }
 

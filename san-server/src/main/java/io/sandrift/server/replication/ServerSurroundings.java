@@ -1,5 +1,6 @@
 package io.sandrift.server.replication;
 
+import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.peer.PeerMessages;
 import io.sandrift.server.replica.Answer;
@@ -23,6 +24,7 @@ final class ServerSurroundings implements Surroundings {
   private static final Logger LOG = LoggerFactory.getLogger(ServerSurroundings.class);
 
   private final PeerMessages messages;
+  private final ReplicaLoop loop;
   private final Map<VolumeId, ReplicatedVolume> volumes;
   private final JoinTurns turns;
   private final Witness witness;
@@ -30,10 +32,12 @@ final class ServerSurroundings implements Surroundings {
 
   ServerSurroundings(
       PeerMessages messages,
+      ReplicaLoop loop,
       Map<VolumeId, ReplicatedVolume> volumes,
       JoinTurns turns,
       Witness witness) {
     this.messages = messages;
+    this.loop = loop;
     this.volumes = volumes;
     this.turns = turns;
     this.witness = witness;
@@ -50,10 +54,14 @@ final class ServerSurroundings implements Surroundings {
 
   @Override
   public void send(ServerId server, Message message, Consumer<Answer> then) {
-    messages.send(
-        server,
-        MessageCodec.encode(message),
-        bytes -> then.accept(bytes == null ? Answer.Plain.LOST : decode(server, bytes)));
+    // Within the turn: after it, the request may end and its buffer be gone.
+    ByteBuf encoded = MessageCodec.encode(message);
+    Consumer<byte @Nullable []> answered =
+        bytes -> {
+          Answer answer = bytes == null ? Answer.Plain.LOST : decode(server, bytes);
+          loop.run(() -> then.accept(answer));
+        };
+    loop.afterTurn(() -> messages.send(server, encoded, answered));
   }
 
   private static Answer decode(ServerId server, byte[] bytes) {

@@ -264,7 +264,7 @@ final class StoredCopy implements LocalCopy {
           }
         };
     progress.begin();
-    work.accept(ended);
+    loop.afterTurn(() -> work.accept(ended));
   }
 
   private Consumer<IoCompletion> request(

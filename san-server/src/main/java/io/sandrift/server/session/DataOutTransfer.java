@@ -155,19 +155,21 @@ final class DataOutTransfer {
     }
     session.countWritten(useful);
     Write write = new Write(data, length);
+    // Counted first, since the call may end an earlier write of this command.
+    writesUnderWay++;
     execution.sink().write(offset, data, data.readerIndex(), useful, write);
     Response response = write.endedAtOnce();
     if (response == null) {
-      writesUnderWay++;
       if (!isAskedFor) {
         session.flow().hold(length);
       }
     } else {
+      writesUnderWay--;
       data.release();
       if (isAskedFor) {
         session.flow().giveBack(length);
       }
-      if (!response.isSuccess()) {
+      if (!response.isSuccess() && !task.isOver()) {
         end(response);
       }
     }

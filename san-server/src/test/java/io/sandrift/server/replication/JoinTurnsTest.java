@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class JoinTurnsTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private final EmbeddedChannel time = new EmbeddedChannel();
-  private final JoinTurns turns = new JoinTurns(new ReplicaLoop(time.eventLoop()));
+  private final JoinTurns turns = new JoinTurns(new ReplicaLoop(time.eventLoop(), () -> false));
   private final List<Integer> begun = new ArrayList<>();
   private final List<Consumer<Content>> ends = new ArrayList<>();
 

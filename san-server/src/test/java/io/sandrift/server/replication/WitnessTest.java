@@ -52,7 +52,7 @@ class WitnessTest {
             new ServerId("a"),
             () -> ids,
             (server, answered) -> pings.add(answered),
-            new ReplicaLoop(time.eventLoop()))
+            new ReplicaLoop(time.eventLoop(), () -> false))
         .find(() -> mayChange = true);
   }
 

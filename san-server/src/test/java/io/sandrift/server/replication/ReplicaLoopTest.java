@@ -1,0 +1,140 @@
+package io.sandrift.server.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("S12")
+@Timeout(60)
+class ReplicaLoopTest {
+  private final EventExecutor own = new DefaultEventExecutor();
+  private final EventExecutor session = new DefaultEventExecutor();
+  private final EventExecutor otherSession = new DefaultEventExecutor();
+  private final ReplicaLoop loop =
+      new ReplicaLoop(own, () -> session.inEventLoop() || otherSession.inEventLoop());
+  private final CompletableFuture<Void> begun = new CompletableFuture<>();
+  private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+  private final CompletableFuture<Thread> ranOn = new CompletableFuture<>();
+  private int unguarded;
+
+  @AfterEach
+  void stop() {
+    mayEnd.complete(null);
+    Stream.of(own, session, otherSession)
+        .forEach(thread -> thread.shutdownGracefully(0, 5, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aSessionsThreadTakesItsOwnTurn() {
+    session.execute(() -> loop.run(this::noteThread));
+
+    assertThat(session.inEventLoop(ranOn.join())).isTrue();
+  }
+
+  @Test
+  void otherThreadsHandTheirWorkOver() {
+    loop.run(this::noteThread);
+
+    assertThat(own.inEventLoop(ranOn.join())).isTrue();
+  }
+
+  @Test
+  void aSessionsThreadDoesNotWaitForALongTurn() throws Exception {
+    otherSession.execute(() -> loop.run(this::hang));
+    begun.join();
+
+    session.submit(() -> loop.run(this::noteThread)).get();
+
+    assertThat(ranOn).isNotDone();
+    mayEnd.complete(null);
+    assertThat(own.inEventLoop(ranOn.join())).isTrue();
+  }
+
+  @Test
+  void slowWorkAfterATurnHoldsUpNoOtherTurn() {
+    session.execute(() -> loop.run(() -> loop.afterTurn(this::hang)));
+    begun.join();
+
+    loop.soon(this::noteThread);
+
+    assertThat(own.inEventLoop(ranOn.join())).isTrue();
+  }
+
+  @Test
+  void workAfterATurnKeepsItsOrderAndSurvivesAFailure() throws Exception {
+    List<String> done = new ArrayList<>();
+    Runnable turn =
+        () -> {
+          loop.afterTurn(() -> done.add("first"));
+          loop.afterTurn(() -> done.get(7));
+          loop.afterTurn(() -> done.add("second"));
+          done.add("turn");
+        };
+
+    session.submit(() -> loop.run(turn)).get();
+
+    assertThat(done).containsExactly("turn", "first", "second");
+  }
+
+  @Test
+  void aLongChainOfTurnsNeedsNoDeepStack() throws Exception {
+    session.submit(() -> chain(100_000)).get();
+
+    assertThat(unguarded).isEqualTo(100_000);
+  }
+
+  @Test
+  void turnsNeverOverlap() throws Exception {
+    int each = 50_000;
+    CountDownLatch ended = new CountDownLatch(3 * each);
+    Runnable turn =
+        () -> {
+          int before = unguarded;
+          Thread.onSpinWait();
+          unguarded = before + 1;
+          ended.countDown();
+        };
+
+    for (EventExecutor thread : List.of(own, session, otherSession)) {
+      thread.execute(
+          () -> {
+            for (int i = 0; i < each; i++) {
+              loop.run(turn);
+            }
+          });
+    }
+
+    ended.await();
+    assertThat(unguarded).isEqualTo(3 * each);
+  }
+
+  private void chain(int left) {
+    if (left > 0) {
+      loop.run(
+          () -> {
+            unguarded++;
+            loop.afterTurn(() -> chain(left - 1));
+          });
+    }
+  }
+
+  private void noteThread() {
+    ranOn.complete(Thread.currentThread());
+  }
+
+  private void hang() {
+    begun.complete(null);
+    mayEnd.join();
+  }
+}
