@@ -180,12 +180,13 @@
                       </mapper>
                     </data>
                     <data>
-                      <src>${project.basedir}/src/dist/bin/sandrift</src>
-                      <dst>/usr/share/sandrift/bin/sandrift</dst>
-                      <type>file</type>
+                      <src>${project.basedir}/src/dist/bin</src>
+                      <type>directory</type>
                       <mapper>
                         <type>perm</type>
+                        <prefix>/usr/share/sandrift/bin</prefix>
                         <filemode>0755</filemode>
+                        <dirmode>0755</dirmode>
                         <user>root</user>
                         <group>root</group>
                       </mapper>
@@ -441,6 +442,10 @@
                       <arg>--add-opens=java.base/java.nio=ALL-UNNAMED</arg>
                       <arg>-Dio.netty.tryReflectionSetAccessible=true</arg>
                       <arg>-Dio.netty.leakDetection.level=disabled</arg>
+                      <arg>-XX:Tier4InvocationThreshold=100000</arg>
+                      <arg>-XX:Tier4MinInvocationThreshold=10000</arg>
+                      <arg>-XX:Tier4CompileThreshold=200000</arg>
+                      <arg>-XX:Tier4BackEdgeThreshold=400000</arg>
                       <arg>-cp</arg>
                       <arg>/app/classpath/*:/app/libs/*</arg>
                       <arg>io.sandrift.deploy.Sandrift</arg>

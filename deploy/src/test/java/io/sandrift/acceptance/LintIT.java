@@ -43,6 +43,7 @@ class LintIT {
             "bin/sandrift",
             "bench/group-portal",
             "src/dist/bin/sandrift",
+            "src/dist/bin/archive-classes",
             "src/image/lay-out",
             "src/dist/ensemble/make-certificates",
             "src/deb/control/postinst",

@@ -126,6 +126,21 @@ class DistributionIT {
   }
 
   @Test
+  void commandsUseTheArchiveOfClassesAndIgnoreOneThatIsOutdated() throws Exception {
+    Path copy = directory.resolve("archived");
+    String launcher = copy.resolve("bin/sandrift").toString();
+    succeed("cp", "-a", home.toString(), copy.toString());
+
+    // The variable must not reach the script's server.
+    succeed("env", "SANDRIFT_ZOOKEEPER_CONNECT=::", copy.resolve("bin/archive-classes").toString());
+
+    assertThat(succeed("env", "SANDRIFT_JAVA_OPTS=-Xlog:class+load", launcher, "--version"))
+        .contains("io.sandrift.deploy.Sandrift source: shared objects file");
+    succeed("touch", copy.resolve("lib/deploy-" + VERSION + ".jar").toString());
+    assertThat(succeed(launcher, "--version")).isEqualTo("sandrift " + VERSION + "\n");
+  }
+
+  @Test
   void theDebianPackageHasItsFilesItsUnitAndItsUser() throws Exception {
     Path deb = TARGET.resolve("sandrift_" + VERSION + "_all.deb");
     Assumptions.assumeTrue(Files.exists(deb), "made by mvn verify -Pdist");
@@ -137,6 +152,8 @@ class DistributionIT {
     for (String file :
         List.of(
             "usr/share/sandrift/bin/sandrift",
+            "usr/share/sandrift/bin/archive-classes",
+            "DEBIAN/triggers",
             "etc/sandrift/sandrift.yaml",
             "etc/default/sandrift",
             "lib/systemd/system/sandrift-server.service",

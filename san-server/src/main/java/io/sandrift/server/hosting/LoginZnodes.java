@@ -105,6 +105,26 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
         .handle((deleted, failure) -> null);
   }
 
+  /** The same for many: in one request, unless one of them has changed. */
+  static CompletableFuture<Void> deleteAll(CuratorFramework zookeeper, List<ChildData> logins) {
+    if (logins.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<Op> deletions =
+        logins.stream()
+            .map(login -> Op.delete(login.getPath(), login.getStat().getVersion()))
+            .toList();
+    return multi(zookeeper, deletions)
+        .thenCompose(
+            results ->
+                results.get(0) instanceof OpResult.DeleteResult
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.allOf(
+                        logins.stream()
+                            .map(login -> delete(zookeeper, login))
+                            .toArray(CompletableFuture<?>[]::new)));
+  }
+
   /** Leaves out those that are gone. */
   private static CompletableFuture<List<ChildData>> readAll(
       CuratorFramework zookeeper, String parent, List<String> names) {
@@ -119,19 +139,25 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
   }
 
   /** One request; not repeated if the connection is lost. */
-  private static CompletableFuture<List<ChildData>> readBatch(
+  static CompletableFuture<List<ChildData>> readBatch(
       CuratorFramework zookeeper, List<String> paths) {
+    return multi(zookeeper, paths.stream().map(Op::getData).toList())
+        .thenApply(results -> found(paths, results));
+  }
+
+  private static CompletableFuture<List<OpResult>> multi(
+      CuratorFramework zookeeper, List<Op> operations) {
     CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
     try {
       zookeeper
           .getZookeeperClient()
           .getZooKeeper()
           .multi(
-              paths.stream().map(Op::getData).toList(),
+              operations,
               (code, path, context, results) -> {
                 if (results == null) {
                   answer.completeExceptionally(
-                      KeeperException.create(KeeperException.Code.get(code), paths.get(0)));
+                      KeeperException.create(KeeperException.Code.get(code), operations.get(0).getPath()));
                 } else {
                   answer.complete(results);
                 }
@@ -140,7 +166,7 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
     } catch (Exception e) {
       answer.completeExceptionally(e);
     }
-    return answer.thenApply(results -> found(paths, results));
+    return answer;
   }
 
   private static List<ChildData> found(List<String> paths, List<OpResult> results) {

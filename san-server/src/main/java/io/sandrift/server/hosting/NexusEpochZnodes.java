@@ -43,19 +43,21 @@ final class NexusEpochZnodes implements NexusEpochs {
 
   private final CuratorFramework zookeeper;
   private final byte[] server;
+  private final NexusReleases releases;
 
   /**
    * @param server this server's name, see {@link LoginPlace}
    */
   NexusEpochZnodes(CuratorFramework zookeeper, String server) {
     this.zookeeper = zookeeper;
+    this.releases = new NexusReleases(zookeeper);
     this.server = server.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
   public CompletableFuture<Long> take(Volume volume, String nexus) {
     CompletableFuture<Long> taken = new CompletableFuture<>();
-    set(path(volume.id(), nexus), taken);
+    create(path(volume.id(), nexus), taken);
     return taken;
   }
 
@@ -111,26 +113,7 @@ final class NexusEpochZnodes implements NexusEpochs {
 
   @Override
   public void release(Volume volume, String nexus, long epoch) {
-    String path = path(volume.id(), nexus);
-    try {
-      zookeeper
-          .checkExists()
-          .inBackground(
-              (client, event) -> {
-                Stat stat = event.getStat();
-                if (stat != null && stat.getMzxid() == epoch) {
-                  client
-                      .delete()
-                      .withVersion(stat.getVersion())
-                      .inBackground((again, deleted) -> log.debug("{} is released", path))
-                      .forPath(path);
-                }
-              })
-          .forPath(path);
-    } catch (Exception e) {
-      // It is a small znode, and the next login of this nexus takes it over.
-      log.debug("{} was not released: {}", path, e.toString());
-    }
+    releases.release(path(volume.id(), nexus), epoch);
   }
 
   /**

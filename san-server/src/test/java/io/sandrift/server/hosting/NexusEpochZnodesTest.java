@@ -1,5 +1,10 @@
 package io.sandrift.server.hosting;
 
+import static org.awaitility.Awaitility.await;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -74,6 +79,51 @@ class NexusEpochZnodesTest {
     // ZooKeeper answers one client's requests in order: the release has had its effect by now.
     assertThat(isCurrent(second)).isTrue();
     assertThat(isCurrent(second)).isTrue();
+  }
+
+  @Test
+  void manyReleasesShareFewTransactions() throws Exception {
+    List<CompletableFuture<Long>> taken =
+        IntStream.range(0, 1200).mapToObj(i -> epochs.take(volume, "host" + i)).toList();
+    List<Long> all = taken.stream().map(CompletableFuture::join).toList();
+    long before = take(epochs);
+
+    for (int i = 0; i < all.size(); i++) {
+      epochs.release(volume, "host" + i, all.get(i));
+    }
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> zookeeper.getChildren().forPath(NexusEpochZnodes.path(volume.id())).size() == 1);
+    assertThat(take(epochs) - before).as("transactions").isLessThan(all.size() / 2);
+  }
+
+  @Test
+  void aLoginDuringADeletionStaysAndTheOthersGo() throws Exception {
+    long other = get(epochs.take(volume, "another"));
+    take(epochs);
+    List<ChildData> read =
+        get(LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.id()), name -> true));
+    long newer = take(epochs);
+
+    get(LoginZnodes.deleteAll(zookeeper, read));
+
+    assertThat(isCurrent(newer)).isTrue();
+    assertThat(get(epochs.isCurrent(volume, "another", other))).isFalse();
+  }
+
+  @Test
+  void releasesGoOnAfterAnOutage() throws Exception {
+    long epoch = take(epochs);
+    server.stop();
+    epochs.release(volume, "another", 1);
+    assertThatThrownBy(() -> isCurrent(epoch)).isInstanceOf(ExecutionException.class);
+    server.restart();
+    zookeeper.blockUntilConnected();
+
+    epochs.release(volume, NEXUS, epoch);
+
+    awaitNotCurrent(epoch);
   }
 
   @Test
