@@ -25,6 +25,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -147,6 +148,14 @@ ssize_t pread64(int fd, void *bytes, size_t length, off64_t offset) {
     }
   }
   return syscall(SYS_pread64, fd, bytes, length, offset);
+}
+
+/* A slow disk has nothing in the page cache. */
+ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t offset, int flags) {
+  if (holds(fd) && (fails_if("failed", EIO) || fails_if("slow", EAGAIN))) {
+    return -1;
+  }
+  return syscall(SYS_preadv2, fd, parts, count, offset, 0, flags);
 }
 
 int statvfs64(const char *path, struct statvfs64 *status) {

@@ -91,17 +91,15 @@ final class ReplicatedPartition implements Stage {
   }
 
   private void read(Leading leading, BlockRequest request, boolean isMended) {
-    store.watch().reads.begin();
     request.onEnd(
         (same, status) -> {
-          store.watch().reads.end();
           if (status == IoStatus.MEDIUM_ERROR && !isMended) {
             onLoop(same, () -> mendAndRead(leading, same));
           } else {
             answerRead(leading, same, status);
           }
         });
-    store.extents().submit(request);
+    store.watch().read(store.extents(), request);
   }
 
   private void mendAndRead(Leading leading, BlockRequest request) {

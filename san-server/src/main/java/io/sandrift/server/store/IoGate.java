@@ -15,6 +15,9 @@ package io.sandrift.server.store;
  * <p>Slow means longer than it takes when nothing has to be waited for that another thread could
  * wait for better: that one waited for a disk, and so would the next. One alone says nothing, as a
  * thread may be suspended at any point.
+ *
+ * <p>Where the system tells that a read needs the disk, only that read leaves the calling thread,
+ * and its wait isn't timed.
  */
 final class IoGate {
 
@@ -56,6 +59,12 @@ final class IoGate {
   /** Learns how long a read of {@code bytes} took, wherever it was done. */
   void recordRead(long nanos, int bytes) {
     reads.record(nanos > SLOW_READ_NANOS + bytes * NANOS_PER_BYTE);
+    writes.passed();
+  }
+
+  /** Learns how long it took to find that a read needs the disk, and to ask the disk for it. */
+  void recordMiss(long nanos) {
+    reads.record(nanos > SLOW_WRITE_NANOS);
     writes.passed();
   }
 

@@ -19,22 +19,23 @@ final class LayeredIo {
     this.records = records;
   }
 
-  /** One read for each run of blocks in the same slot; returns whether a file was read. */
-  boolean read(long unit, ResolvedUnit map, int offset, ByteBuffer destination) throws IOException {
+  /** One read for each run of blocks in the same slot. */
+  Fetch read(long unit, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait) throws IOException {
     long home = records.home(unit);
     int end = offset + destination.remaining();
-    boolean hasRead = false;
-    for (int at = offset; at < end; ) {
+    Fetch all = Fetch.ZEROS;
+    for (int at = offset; at < end && all != Fetch.WOULD_WAIT; ) {
       int slot = map.slotAt(at);
       int to = Blocks.next(at);
       while (to < end && map.slotAt(to) == slot) {
         to += Blocks.BYTES;
       }
-      records.slots().read(home, slot, at, take(destination, Math.min(to, end) - at));
-      hasRead |= slot != Patch.NO_SLOT;
+      ByteBuffer part = take(destination, Math.min(to, end) - at);
+      Fetch run = records.slots().read(home, slot, at, part, mayWait);
+      all = run == Fetch.ZEROS ? all : run;
       at = to;
     }
-    return hasRead;
+    return all;
   }
 
   void write(long unit, ResolvedUnit map, int offset, ByteBuffer source, long now)

@@ -128,8 +128,12 @@ public final class LocalVolume implements Stage, Extents {
 
   private void read(BlockRequest request) {
     store.syncer().loneWriter().disturb();
-    if (store.gate().isInline() && io.isAtHand(request.unit(), request.view(), false)) {
-      request.end(io.read(store.gate(), request, inline(request)));
+    IoStatus status =
+        store.gate().isInline() && io.isAtHand(request.unit(), request.view(), false)
+            ? io.readAtOnce(store.gate(), request, inline(request))
+            : null;
+    if (status != null) {
+      request.end(status);
     } else {
       pooled(request, () -> io.read(store.gate(), request, data(request)));
     }
@@ -139,10 +143,16 @@ public final class LocalVolume implements Stage, Extents {
     store.syncer().loneWriter().wrote(this);
     if (store.writeback().isBehind()) {
       store.writeback().hold(request.length(), () -> writePooled(request));
-    } else if (store.gate().isInline()
-        && io.isAtHand(request.unit(), request.view(), true)
-        && io.isPrepared(request)) {
-      request.end(io.write(store.gate(), request, inline(request)));
+      return;
+    }
+    IoStatus status =
+        store.gate().isInline()
+                && io.isAtHand(request.unit(), request.view(), true)
+                && io.isPrepared(request)
+            ? io.writeAtOnce(store.gate(), request, inline(request))
+            : null;
+    if (status != null) {
+      request.end(status);
     } else {
       writePooled(request);
     }

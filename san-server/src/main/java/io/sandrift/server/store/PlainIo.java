@@ -18,11 +18,10 @@ final class PlainIo {
     this.slots = records.slots();
   }
 
-  /** Returns whether a file was read. */
-  boolean read(long unit, int offset, ByteBuffer destination) throws IOException {
+  Fetch read(long unit, int offset, ByteBuffer destination, boolean mayWait) throws IOException {
     long home = records.home(unit);
-    slots.read(home, home == UnitMap.NONE ? Patch.NO_SLOT : Patch.HOME, offset, destination);
-    return home != UnitMap.NONE;
+    int slot = home == UnitMap.NONE ? Patch.NO_SLOT : Patch.HOME;
+    return slots.read(home, slot, offset, destination, mayWait);
   }
 
   void write(long unit, int offset, ByteBuffer source, long now)

@@ -229,6 +229,12 @@ final class SlotFamily implements Closeable {
     fileOf(slot).read(destination, position(slot) + offset);
   }
 
+  /** See {@link CheckedFile#readCached}. Opens no file. */
+  boolean readCached(long slot, int offset, ByteBuffer destination) throws IOException {
+    CheckedFile file = files.get(fileIndexOf(slot));
+    return file != null && file.readCached(destination, position(slot) + offset);
+  }
+
   void write(long slot, int offset, ByteBuffer source) throws IOException {
     int index = fileIndexOf(slot);
     long position = position(slot) + offset;

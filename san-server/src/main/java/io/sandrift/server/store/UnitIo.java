@@ -1,5 +1,7 @@
 package io.sandrift.server.store;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksumException;
@@ -99,7 +101,7 @@ final class UnitIo {
     } catch (IOException | UncheckedIOException e) {
       return failed(write.unit(), "written", e);
     }
-    return write(gate, write, source);
+    return writeAndUnlock(locks.of(write.unit()).writeLock(), gate, write, source);
   }
 
   private int likelySlot(BlockRequest write) {
@@ -114,6 +116,20 @@ final class UnitIo {
         : map.open().get(map.open().size() - 1).patch(Blocks.pieceOf(write.offset())).slot();
   }
 
+  /** Null if it would have to wait for the unit's lock or for the disk. */
+  @Nullable IoStatus readAtOnce(IoGate gate, BlockRequest request, ByteBuffer destination) {
+    StampedLock lock = locks.of(request.unit());
+    long stamp = lock.tryReadLock();
+    if (stamp == 0) {
+      return null;
+    }
+    try {
+      return attempt(gate, request.view(), request.unit(), request.offset(), destination, false);
+    } finally {
+      lock.unlockRead(stamp);
+    }
+  }
+
   IoStatus read(IoGate gate, BlockRequest request, ByteBuffer destination) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.readLock();
@@ -125,43 +141,59 @@ final class UnitIo {
   }
 
   /**
-   * @param gate learns how long the files took, if there was anything to read from them
+   * @param gate learns how long an event loop would have been held up
    */
   IoStatus readLocked(IoGate gate, View view, long unit, int offset, ByteBuffer destination) {
+    int start = destination.position();
+    IoStatus cached = attempt(gate, view, unit, offset, destination, false);
+    return cached != null
+        ? cached
+        : Objects.requireNonNull(
+            attempt(gate, view, unit, offset, destination.position(start), true));
+  }
+
+  private @Nullable IoStatus attempt(
+      IoGate gate, View view, long unit, int offset, ByteBuffer destination, boolean mayWait) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
     try {
       ResolvedUnit map = records.isLayered(unit) ? records.resolve(unit, view, false) : null;
       int length = destination.remaining();
-      boolean hasRead = true;
+      Fetch fetch = Fetch.FROM_FILE;
       long began = System.nanoTime();
       try {
-        hasRead =
+        fetch =
             map == null
-                ? plain.read(unit, offset, destination)
-                : layered.read(unit, map, offset, destination);
+                ? plain.read(unit, offset, destination, mayWait)
+                : layered.read(unit, map, offset, destination, mayWait);
       } finally {
-        if (hasRead) {
+        if (fetch == Fetch.WOULD_WAIT) {
+          gate.recordMiss(System.nanoTime() - began);
+        } else if (fetch == Fetch.FROM_FILE && !mayWait) {
           gate.recordRead(System.nanoTime() - began, length);
         }
       }
-      if (hasRead) {
+      if (fetch == Fetch.FROM_FILE) {
         failures.succeeded();
       }
-      return IoStatus.OK;
+      return fetch == Fetch.WOULD_WAIT ? null : IoStatus.OK;
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "read", e);
     }
   }
 
-  IoStatus write(IoGate gate, BlockRequest request, ByteBuffer source) {
-    StampedLock lock = locks.of(request.unit());
-    long stamp = lock.writeLock();
+  /** Null if it would have to wait for the unit's lock, which a read may hold across the disk. */
+  @Nullable IoStatus writeAtOnce(IoGate gate, BlockRequest request, ByteBuffer source) {
+    long stamp = locks.of(request.unit()).tryWriteLock();
+    return stamp == 0 ? null : writeAndUnlock(stamp, gate, request, source);
+  }
+
+  private IoStatus writeAndUnlock(long stamp, IoGate gate, BlockRequest request, ByteBuffer source) {
     try {
       return writeLocked(gate, request.view(), request.unit(), request.offset(), source);
     } finally {
-      lock.unlockWrite(stamp);
+      locks.of(request.unit()).unlockWrite(stamp);
     }
   }
 

@@ -93,12 +93,22 @@ final class VolumeSlots {
     allPieces.stream().forEach(pieces::free);
   }
 
-  void read(long home, int slot, int offset, ByteBuffer destination) throws IOException {
+  /**
+   * @param mayWait whether it may wait for the disk
+   */
+  Fetch read(long home, int slot, int offset, ByteBuffer destination, boolean mayWait)
+      throws IOException {
     if (slot == Patch.NO_SLOT) {
       Zeros.fill(destination);
-    } else {
-      family(slot).read(number(home, slot), within(slot, offset), destination);
+      return Fetch.ZEROS;
     }
+    if (mayWait) {
+      family(slot).read(number(home, slot), within(slot, offset), destination);
+      return Fetch.FROM_FILE;
+    }
+    return family(slot).readCached(number(home, slot), within(slot, offset), destination)
+        ? Fetch.FROM_FILE
+        : Fetch.WOULD_WAIT;
   }
 
   /** Reads whole blocks, damaged or not; see {@link CheckedFile#salvage}. */

@@ -1,5 +1,7 @@
 package io.sandrift.server.replication;
 
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.BlockRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
@@ -24,6 +26,30 @@ class DiskWatchTest {
     watch.reads.end();
 
     assertThat(watch.isWell(2 * SECOND)).isFalse();
+  }
+
+  @Test
+  void aHungReadIsNoticedThoughCachedOnesGoOn() {
+    watch.read(hung -> {}, read());
+    watch.isWell(0);
+    watch.read(cached -> cached.end(IoStatus.OK), read());
+
+    assertThat(watch.isWell(2 * SECOND)).isFalse();
+  }
+
+  @Test
+  void readsThatHaveEndedAreNoHang() {
+    BlockRequest late = read();
+    watch.read(cached -> cached.end(IoStatus.OK), read());
+    watch.read(waiting -> {}, late);
+    late.end(IoStatus.OK);
+    watch.isWell(0);
+
+    assertThat(watch.isWell(2 * SECOND)).isTrue();
+  }
+
+  private static BlockRequest read() {
+    return new BlockRequest(BlockRequest.Operation.READ, 0, 0, 0, (request, status) -> {});
   }
 
   @Test

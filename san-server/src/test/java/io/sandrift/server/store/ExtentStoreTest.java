@@ -113,6 +113,46 @@ class ExtentStoreTest {
   }
 
   @Test
+  void neitherAnUncachedReadNorAWriteBehindItHoldsUpTheCaller() throws Exception {
+    VolatileFiles files = new VolatileFiles();
+    CompletableFuture<Void> answers = new CompletableFuture<>();
+    CompletableFuture<IoStatus> read = new CompletableFuture<>();
+    CompletableFuture<IoStatus> written = new CompletableFuture<>();
+    ByteBuf found = Unpooled.buffer(4096).writeZero(4096);
+    ByteBuf newer = Unpooled.wrappedBuffer(filled(4096, 7));
+    try (ExtentStore store = open(files)) {
+      disk(store, A).write(0, 0, filled(4096, 9));
+      files.evictUntil(answers.completeOnTimeout(null, 20, TimeUnit.SECONDS).copy());
+
+      store.replica(A, UNIT).submit(Requests.read(0, 0, found, 0, 4096, read::complete));
+      await().until(files::isDiskAwaited);
+      store.replica(A, UNIT).submit(Requests.write(0, 0, newer, 0, 4096, written::complete));
+
+      assertThat(answers.complete(null)).as("both calls returned before the disk").isTrue();
+      assertThat(List.of(read.join(), written.join())).containsOnly(IoStatus.OK);
+      assertThat(found.array()).isEqualTo(filled(4096, 9));
+    }
+  }
+
+  @Test
+  void uncachedReadsDoNotSendCachedOnesToOtherThreads() throws Exception {
+    VolatileFiles files = new VolatileFiles();
+    try (ExtentStore store = open(files)) {
+      disk(store, A).write(0, 0, filled(4096, 9));
+      for (int i = 0; i < 8; i++) {
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        CompletableFuture<IoStatus> read = new CompletableFuture<>();
+        files.evictUntil(answers);
+        store.replica(A, UNIT).submit(Requests.read(0, 0, Unpooled.buffer(4096), 0, 4096, read::complete));
+        await().pollInterval(Duration.ofMillis(5)).until(files::isDiskAwaited);
+        answers.complete(null);
+        read.join();
+      }
+      assertThat(threadsThatReadAndWrite(store)).containsOnly(Thread.currentThread());
+    }
+  }
+
+  @Test
   void onceWritesWaitForADiskOtherThreadsReadAndWrite() throws Exception {
     VolatileFiles files = new VolatileFiles();
     try (ExtentStore store = open(files)) {

@@ -91,6 +91,49 @@ public final class CheckedFile implements ExtentFile {
     }
   }
 
+  /** Also leaves a block that doesn't match its sum to {@link #read}, which may wait for locks. */
+  @Override
+  public boolean readCached(ByteBuffer destination, long position) throws IOException {
+    int wanted = destination.remaining();
+    int skipped = (int) (position % BLOCK_BYTES);
+    if (skipped == 0 && wanted % BLOCK_BYTES == 0) {
+      int start = destination.position();
+      return data.readCached(destination, position)
+          && firstMismatch(destination, start, position, 0, wanted) == wanted;
+    }
+    int length = blocksIn(position, wanted) * BLOCK_BYTES;
+    ByteBuf scratch = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
+    try {
+      ByteBuffer blocks = scratch.nioBuffer(0, length);
+      boolean isRead = readCached(blocks, position - skipped);
+      if (isRead) {
+        destination.put(blocks.slice(skipped, wanted));
+      }
+      return isRead;
+    } finally {
+      scratch.release();
+    }
+  }
+
+  /**
+   * Finds the first block from {@code from} on that doesn't match its sum; {@code length} if all do.
+   *
+   * @param start the buffer's index of the bytes at {@code position}, from which the others count
+   */
+  private int firstMismatch(ByteBuffer blocks, int start, long position, int from, int length)
+      throws IOException {
+    for (int done = from; done < length; ) {
+      int count = lengthInSpan(position + done, length - done) / BLOCK_BYTES;
+      for (long sum : sums.get(blockAt(position + done), count)) {
+        if (sum != Sum.NONE && sum != Sum.of(Sum.crc(blocks, start + done), 0)) {
+          return done;
+        }
+        done += BLOCK_BYTES;
+      }
+    }
+    return length;
+  }
+
   private void readPart(ByteBuffer destination, long position, int skipped) throws IOException {
     int end = skipped + destination.remaining();
     int length = blocksIn(0, end) * BLOCK_BYTES;
@@ -123,16 +166,11 @@ public final class CheckedFile implements ExtentFile {
     int length = destination.remaining();
     data.read(destination, position);
     long[] damaged = null;
-    for (int done = 0; done < length; ) {
-      int count = lengthInSpan(position + done, length - done) / BLOCK_BYTES;
-      for (long sum : sums.get(blockAt(position + done), count)) {
-        if (sum != Sum.NONE && sum != Sum.of(Sum.crc(destination, start + done), 0)) {
-          damaged = damaged == null ? new long[length / BLOCK_BYTES] : damaged;
-          damaged[done / BLOCK_BYTES] =
-              inspect(position + done, destination.slice(start + done, BLOCK_BYTES));
-        }
-        done += BLOCK_BYTES;
-      }
+    for (int at = firstMismatch(destination, start, position, 0, length);
+        at < length;
+        at = firstMismatch(destination, start, position, at + BLOCK_BYTES, length)) {
+      damaged = damaged == null ? new long[length / BLOCK_BYTES] : damaged;
+      damaged[at / BLOCK_BYTES] = inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
     }
     return damaged != null && Sum.isAnyDamaged(damaged) ? damaged : null;
   }

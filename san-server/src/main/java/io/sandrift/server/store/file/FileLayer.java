@@ -42,6 +42,17 @@ public interface FileLayer {
     void read(ByteBuffer destination, long position) throws IOException;
 
     /**
+     * The same, unless that is known to need the disk.
+     *
+     * @return false if {@link #read} has to do it; the buffer's position and bytes are then
+     *     undefined
+     */
+    default boolean readCached(ByteBuffer destination, long position) throws IOException {
+      read(destination, position);
+      return true;
+    }
+
+    /**
      * Writes all of the buffer at {@code position}. After a failure the buffer tells how far it
      * came.
      */

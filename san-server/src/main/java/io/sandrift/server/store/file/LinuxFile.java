@@ -1,5 +1,7 @@
 package io.sandrift.server.store.file;
 
+import java.lang.ref.Reference;
+import com.sun.jna.NativeLibrary;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file's holes and writeback, which Java has no calls for: a second descriptor of a file that is
+ * A file's holes, writeback and cached pages, which Java has no calls for: a second descriptor of a file that is
  * open already. Safe for all threads, but for {@link #close}.
  */
 final class LinuxFile implements AutoCloseable {
@@ -50,6 +52,9 @@ final class LinuxFile implements AutoCloseable {
   /** sync_file_range(2): SYNC_FILE_RANGE_WAIT_AFTER. */
   private static final int AWAIT_WRITING = 4;
 
+  /** preadv2(2): RWF_NOWAIT. */
+  private static final int WITHOUT_WAITING = 8;
+
   private static final int EINTR = 4;
   private static final int ENXIO = 6;
 
@@ -57,6 +62,9 @@ final class LinuxFile implements AutoCloseable {
   private static final Set<Integer> REFUSALS = Set.of(1, 19, 38, 95);
 
   private final int descriptor;
+
+  /** True until the C library, the kernel or the file system turns out to lack it. */
+  private volatile boolean knowsItsCache = true;
 
   private LinuxFile(int descriptor) {
     this.descriptor = descriptor;
@@ -126,6 +134,35 @@ final class LinuxFile implements AutoCloseable {
     }
   }
 
+  /** Whether {@link #readCached} can succeed. */
+  boolean knowsItsCache() {
+    return knowsItsCache;
+  }
+
+  /**
+   * Fills a direct buffer from the page cache. Returns false if anything is missing there, lies
+   * behind the file's end, or fails; the kernel has then begun to fetch what is missing.
+   */
+  boolean readCached(ByteBuffer destination, long position) {
+    int length = destination.remaining();
+    long address = Pointer.nativeValue(Native.getDirectBufferPointer(destination));
+    long[] vector = {address + destination.position(), length};
+    long count;
+    try {
+      count = CachedReads.preadv2(descriptor, vector, 1, position, WITHOUT_WAITING);
+    } catch (LinkageError e) {
+      knowsItsCache = false;
+      return false;
+    } finally {
+      Reference.reachabilityFence(destination);
+    }
+    if (count < 0 && REFUSALS.contains(Native.getLastError())) {
+      knowsItsCache = false;
+    }
+    destination.position(destination.limit());
+    return count == length;
+  }
+
   void startWriteback(long position, long length) throws IOException {
     syncRange(position, length, START_WRITING);
   }
@@ -173,6 +210,15 @@ final class LinuxFile implements AutoCloseable {
   @Override
   public void close() {
     Calls.close(descriptor);
+  }
+
+  /** Linked apart, since older C libraries lack it; a preloaded library may replace it. */
+  private static final class CachedReads {
+    static {
+      Native.register(CachedReads.class, NativeLibrary.getProcess());
+    }
+
+    static native long preadv2(int descriptor, long[] vector, int count, long position, int flags);
   }
 
   /** The C library's. Linked when the first of them is called; a LinkageError if that fails. */

@@ -101,6 +101,14 @@ public final class SystemFiles implements FileLayer {
     }
 
     @Override
+    public boolean readCached(ByteBuffer destination, long position) throws IOException {
+      if (linux == null || !linux.knowsItsCache() || !destination.isDirect() || !channel.isOpen()) {
+        return ExtentFile.super.readCached(destination, position);
+      }
+      return linux.readCached(destination, position);
+    }
+
+    @Override
     public void write(ByteBuffer source, long position) throws IOException {
       long at = position;
       while (source.hasRemaining()) {

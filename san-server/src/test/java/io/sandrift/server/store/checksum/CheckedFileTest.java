@@ -64,6 +64,17 @@ class CheckedFileTest {
   }
 
   @Test
+  void aCachedReadGivesUpAtAFlippedBit() throws IOException {
+    write(0, 2 * BLOCK, 1);
+
+    flip(BLOCK + 4000);
+
+    assertThat(file.readCached(ByteBuffer.allocate(2 * BLOCK), 0)).isFalse();
+    assertThat(file.readCached(ByteBuffer.allocate(512), BLOCK + 512)).isFalse();
+    assertThat(file.readCached(ByteBuffer.allocate(512), 512)).isTrue();
+  }
+
+  @Test
   void zerosAreCheckedWhetherNeverWrittenOrPunched() throws IOException {
     write(BLOCK, 2 * BLOCK, 1);
     file.punch(BLOCK, BLOCK);

@@ -51,6 +51,34 @@ class SystemFilesTest {
   }
 
   @Test
+  void aCachedReadFillsItsPartOfTheBuffer() throws Exception {
+    try (ExtentFile file = files.open(directory.resolve("file"))) {
+      file.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5}), 0);
+      ByteBuffer found = ByteBuffer.allocateDirect(8).slice(2, 4);
+
+      // The first call may only find out that this file system can't tell.
+      boolean isRead =
+          file.readCached(found.position(1).limit(3), 2)
+              || file.readCached(found.position(1).limit(3), 2);
+
+      assertThat(isRead).isTrue();
+      assertThat(found.clear()).isEqualTo(ByteBuffer.wrap(new byte[] {0, 3, 4, 0}));
+    }
+  }
+
+  @Test
+  void aCachedReadPastTheEndLeavesNoOldBytes() throws Exception {
+    try (ExtentFile file = files.open(directory.resolve("file"))) {
+      file.write(ByteBuffer.wrap(new byte[] {1}), 0);
+      ByteBuffer found = ByteBuffer.allocateDirect(2).put(1, (byte) 9);
+
+      boolean isRead = file.readCached(found, 0);
+
+      assertThat(isRead && found.clear().get(1) != 0).isFalse();
+    }
+  }
+
+  @Test
   @EnabledOnOs(OS.LINUX)
   void aHoleReadsAsZerosAndGivesItsBlocksBack() throws Exception {
     Path path = directory.resolve("file");

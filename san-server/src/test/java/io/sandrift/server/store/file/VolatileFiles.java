@@ -1,5 +1,6 @@
 package io.sandrift.server.store.file;
 
+import java.util.concurrent.CompletableFuture;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.writeback.Writeback;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class VolatileFiles implements FileLayer {
   private int boots;
   private boolean hasHoles = true;
   private volatile long readNanos;
+  private volatile CompletableFuture<Void> diskAnswers = CompletableFuture.completedFuture(null);
   private volatile long writeNanos;
 
   /** Why nothing can be written, and nothing be read; null if it can. */
@@ -94,6 +96,16 @@ public final class VolatileFiles implements FileLayer {
   public synchronized void setFailures(String writing, String reading) {
     writeFailure = writing;
     readFailure = reading;
+  }
+
+  /** From now on nothing is cached, and reads wait until the disk answers. */
+  public void evictUntil(CompletableFuture<Void> answers) {
+    diskAnswers = answers;
+  }
+
+  /** Whether a read waits for that. */
+  public boolean isDiskAwaited() {
+    return diskAnswers.getNumberOfDependents() > 0;
   }
 
   /** From now on every read takes at least so long. */
@@ -218,7 +230,15 @@ public final class VolatileFiles implements FileLayer {
     }
 
     @Override
+    public boolean readCached(ByteBuffer destination, long position) throws IOException {
+      return diskAnswers.isDone() && ExtentFile.super.readCached(destination, position);
+    }
+
+    @Override
     public void read(ByteBuffer destination, long position) throws IOException {
+      if (isExtents) {
+        diskAnswers.join();
+      }
       take(isExtents ? readNanos : 0);
       synchronized (VolatileFiles.this) {
         if (readFailure != null && isExtents) {
