@@ -342,14 +342,18 @@ final class SlotFamily implements Closeable {
       CheckedFile file = files.get(i);
       if (file != null) {
         file.sync();
-        lengths.put(String.valueOf(path(i).getFileName()), file.size());
+        lengths.put(name(i), file.size());
       }
     }
     return lengths;
   }
 
   Path path(int fileIndex) {
-    return directory.resolve("extents-" + slotBytes / 1024 + "k-" + fileIndex);
+    return directory.resolve(name(fileIndex));
+  }
+
+  String name(int fileIndex) {
+    return "extents-" + slotBytes / 1024 + "k-" + fileIndex;
   }
 
   @Override

@@ -295,7 +295,7 @@ final class Syncer implements AutoCloseable {
         throw e;
       }
     }
-    index.fileSynced(String.valueOf(slots.path(file).getFileName()), length);
+    index.fileSynced(slots.name(file), length);
   }
 
   /**

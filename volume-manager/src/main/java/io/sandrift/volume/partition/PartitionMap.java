@@ -56,6 +56,12 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
 
   /** Whether some partition has more than one replica. */
   public boolean isReplicated() {
-    return entries.stream().anyMatch(PartitionEntry::isReplicated);
+    // Asked at each flush.
+    for (PartitionEntry entry : entries) {
+      if (entry.isReplicated()) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -52,9 +52,6 @@ final class LinuxFile implements AutoCloseable {
   /** sync_file_range(2): SYNC_FILE_RANGE_WAIT_AFTER. */
   private static final int AWAIT_WRITING = 4;
 
-  /** preadv2(2): RWF_NOWAIT. */
-  private static final int WITHOUT_WAITING = 8;
-
   private static final int EINTR = 4;
   private static final int ENXIO = 6;
 
@@ -144,23 +141,19 @@ final class LinuxFile implements AutoCloseable {
    * behind the file's end, or fails; the kernel has then begun to fetch what is missing.
    */
   boolean readCached(ByteBuffer destination, long position) {
-    int length = destination.remaining();
-    long address = Pointer.nativeValue(Native.getDirectBufferPointer(destination));
-    long[] vector = {address + destination.position(), length};
-    long count;
     try {
-      count = CachedReads.preadv2(descriptor, vector, 1, position, WITHOUT_WAITING);
+      long count = CachedReads.read(descriptor, destination, position);
+      if (count == destination.remaining()) {
+        destination.position(destination.limit());
+        return true;
+      }
+      if (REFUSALS.contains((int) -count)) {
+        knowsItsCache = false;
+      }
     } catch (LinkageError e) {
       knowsItsCache = false;
-      return false;
-    } finally {
-      Reference.reachabilityFence(destination);
     }
-    if (count < 0 && REFUSALS.contains(Native.getLastError())) {
-      knowsItsCache = false;
-    }
-    destination.position(destination.limit());
-    return count == length;
+    return false;
   }
 
   void startWriteback(long position, long length) throws IOException {
@@ -210,15 +203,6 @@ final class LinuxFile implements AutoCloseable {
   @Override
   public void close() {
     Calls.close(descriptor);
-  }
-
-  /** Linked apart, since older C libraries lack it; a preloaded library may replace it. */
-  private static final class CachedReads {
-    static {
-      Native.register(CachedReads.class, NativeLibrary.getProcess());
-    }
-
-    static native long preadv2(int descriptor, long[] vector, int count, long position, int flags);
   }
 
   /** The C library's. Linked when the first of them is called; a LinkageError if that fails. */

@@ -1,0 +1,54 @@
+package io.sandrift.server.store.file;
+
+import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import com.sun.jna.Pointer;
+import io.netty.util.internal.PlatformDependent;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * Reads that never wait for a disk, on 64-bit Linux. Linked apart from the other calls, since older
+ * C libraries lack this one: the first use then throws a {@link LinkageError}.
+ */
+final class CachedReads {
+
+  /** preadv2(2): RWF_NOWAIT. */
+  private static final int WITHOUT_WAITING = 8;
+
+  /** A struct iovec for each thread. JNA would copy an array at each call. */
+  private static final ThreadLocal<ByteBuffer> VECTORS =
+      ThreadLocal.withInitial(
+          () -> ByteBuffer.allocateDirect(2 * Long.BYTES).order(ByteOrder.nativeOrder()));
+
+  static {
+    // Not libc's own: a preloaded library may replace it, as it may Java's reads.
+    Native.register(CachedReads.class, NativeLibrary.getProcess());
+  }
+
+  private CachedReads() {}
+
+  /**
+   * Reads into what remains of a direct buffer, and leaves its position alone.
+   *
+   * @return the number of bytes, or the negative errno
+   */
+  static long read(int descriptor, ByteBuffer destination, long position) {
+    ByteBuffer vector = VECTORS.get();
+    vector.putLong(0, addressOf(destination) + destination.position());
+    vector.putLong(Long.BYTES, destination.remaining());
+    long count = preadv2(descriptor, addressOf(vector), 1, position, WITHOUT_WAITING);
+    Reference.reachabilityFence(destination);
+    return count < 0 ? -Native.getLastError() : count;
+  }
+
+  private static long addressOf(ByteBuffer direct) {
+    return PlatformDependent.hasUnsafe()
+        ? PlatformDependent.directBufferAddress(direct)
+        : Pointer.nativeValue(Native.getDirectBufferPointer(direct));
+  }
+
+  private static native long preadv2(
+      int descriptor, long vector, int count, long position, int flags);
+}
