@@ -157,7 +157,8 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
               (code, path, context, results) -> {
                 if (results == null) {
                   answer.completeExceptionally(
-                      KeeperException.create(KeeperException.Code.get(code), operations.get(0).getPath()));
+                      KeeperException.create(
+                          KeeperException.Code.get(code), operations.get(0).getPath()));
                 } else {
                   answer.complete(results);
                 }

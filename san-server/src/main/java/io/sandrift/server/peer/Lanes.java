@@ -1,7 +1,7 @@
 package io.sandrift.server.peer;
 
-import java.util.HashMap;
 import io.netty.channel.EventLoop;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

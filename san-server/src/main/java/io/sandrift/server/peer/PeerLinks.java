@@ -196,8 +196,7 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {
-      PeerConnection connection =
-          new PeerConnection(peer, lane, handshake, limits, channel);
+      PeerConnection connection = new PeerConnection(peer, lane, handshake, limits, channel);
       if (security.connecting() != null) {
         SslHandler tls = security.connecting().newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(limits.connectTimeout().toMillis());

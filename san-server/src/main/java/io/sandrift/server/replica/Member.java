@@ -17,8 +17,8 @@ final class Member {
   static final long PATIENCE = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The same for writes, which may queue at a busy disk, and for confirmations, which may queue behind them. A server that hangs, or whose disk does,
-   * loses its lease long before.
+   * The same for writes, which may queue at a busy disk, and for confirmations, which may queue
+   * behind them. A server that hangs, or whose disk does, loses its lease long before.
    */
   static final long PATIENCE_WITH_WRITES = Duration.ofSeconds(10).toNanos();
 

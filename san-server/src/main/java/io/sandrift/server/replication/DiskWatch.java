@@ -1,8 +1,8 @@
 package io.sandrift.server.replication;
 
-import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.EndListener;
 import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.EndListener;
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;

@@ -20,7 +20,8 @@ final class LayeredIo {
   }
 
   /** One read for each run of blocks in the same slot. */
-  Fetch read(long unit, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait) throws IOException {
+  Fetch read(long unit, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait)
+      throws IOException {
     long home = records.home(unit);
     int end = offset + destination.remaining();
     Fetch all = Fetch.ZEROS;

@@ -1,7 +1,5 @@
 package io.sandrift.server.store;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksumException;
@@ -15,7 +13,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.locks.StampedLock;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,7 +189,8 @@ final class UnitIo {
     return stamp == 0 ? null : writeAndUnlock(stamp, gate, request, source);
   }
 
-  private IoStatus writeAndUnlock(long stamp, IoGate gate, BlockRequest request, ByteBuffer source) {
+  private IoStatus writeAndUnlock(
+      long stamp, IoGate gate, BlockRequest request, ByteBuffer source) {
     try {
       return writeLocked(gate, request.view(), request.unit(), request.offset(), source);
     } finally {

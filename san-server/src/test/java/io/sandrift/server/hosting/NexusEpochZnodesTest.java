@@ -1,24 +1,24 @@
 package io.sandrift.server.hosting;
 
-import static org.awaitility.Awaitility.await;
-import org.apache.curator.framework.recipes.cache.ChildData;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
@@ -94,7 +94,8 @@ class NexusEpochZnodesTest {
 
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> zookeeper.getChildren().forPath(NexusEpochZnodes.path(volume.id())).size() == 1);
+        .until(
+            () -> zookeeper.getChildren().forPath(NexusEpochZnodes.path(volume.id())).size() == 1);
     assertThat(take(epochs) - before).as("transactions").isLessThan(all.size() / 2);
   }
 

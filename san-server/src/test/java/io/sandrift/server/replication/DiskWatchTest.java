@@ -1,9 +1,9 @@
 package io.sandrift.server.replication;
 
-import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.BlockRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

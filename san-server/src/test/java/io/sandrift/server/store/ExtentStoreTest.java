@@ -143,7 +143,9 @@ class ExtentStoreTest {
         CompletableFuture<Void> answers = new CompletableFuture<>();
         CompletableFuture<IoStatus> read = new CompletableFuture<>();
         files.evictUntil(answers);
-        store.replica(A, UNIT).submit(Requests.read(0, 0, Unpooled.buffer(4096), 0, 4096, read::complete));
+        store
+            .replica(A, UNIT)
+            .submit(Requests.read(0, 0, Unpooled.buffer(4096), 0, 4096, read::complete));
         await().pollInterval(Duration.ofMillis(5)).until(files::isDiskAwaited);
         answers.complete(null);
         read.join();

@@ -116,7 +116,8 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
-   * Finds the first block from {@code from} on that doesn't match its sum; {@code length} if all do.
+   * Finds the first block from {@code from} on that doesn't match its sum; {@code length} if all
+   * do.
    *
    * @param start the buffer's index of the bytes at {@code position}, from which the others count
    */
@@ -170,7 +171,8 @@ public final class CheckedFile implements ExtentFile {
         at < length;
         at = firstMismatch(destination, start, position, at + BLOCK_BYTES, length)) {
       damaged = damaged == null ? new long[length / BLOCK_BYTES] : damaged;
-      damaged[at / BLOCK_BYTES] = inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
+      damaged[at / BLOCK_BYTES] =
+          inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
     }
     return damaged != null && Sum.isAnyDamaged(damaged) ? damaged : null;
   }

@@ -1,7 +1,5 @@
 package io.sandrift.server.store.file;
 
-import java.lang.ref.Reference;
-import com.sun.jna.NativeLibrary;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
@@ -18,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file's holes, writeback and cached pages, which Java has no calls for: a second descriptor of a file that is
- * open already. Safe for all threads, but for {@link #close}.
+ * A file's holes, writeback and cached pages, which Java has no calls for: a second descriptor of a
+ * file that is open already. Safe for all threads, but for {@link #close}.
  */
 final class LinuxFile implements AutoCloseable {
 

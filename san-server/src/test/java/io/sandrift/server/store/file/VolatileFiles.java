@@ -1,6 +1,5 @@
 package io.sandrift.server.store.file;
 
-import java.util.concurrent.CompletableFuture;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.writeback.Writeback;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
