@@ -105,24 +105,19 @@ record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Log
         .handle((deleted, failure) -> null);
   }
 
-  /** The same for many: in one request, unless one of them has changed. */
-  static CompletableFuture<Void> deleteAll(CuratorFramework zookeeper, List<ChildData> logins) {
+  /**
+   * Deletes all of them in one request, or none if one has changed; completes with which it was.
+   */
+  static CompletableFuture<Boolean> deleteAll(CuratorFramework zookeeper, List<ChildData> logins) {
     if (logins.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(true);
     }
     List<Op> deletions =
         logins.stream()
             .map(login -> Op.delete(login.getPath(), login.getStat().getVersion()))
             .toList();
     return multi(zookeeper, deletions)
-        .thenCompose(
-            results ->
-                results.get(0) instanceof OpResult.DeleteResult
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.allOf(
-                        logins.stream()
-                            .map(login -> delete(zookeeper, login))
-                            .toArray(CompletableFuture<?>[]::new)));
+        .thenApply(results -> results.get(0) instanceof OpResult.DeleteResult);
   }
 
   /** Leaves out those that are gone. */

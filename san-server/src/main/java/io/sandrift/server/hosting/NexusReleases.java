@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,10 @@ final class NexusReleases {
 
   /** Further znodes stay, as after a kill. */
   private static final int MAX_WAITING = 100_000;
+
+  private static final int MAX_ATTEMPTS = 60;
+  private static final Executor AFTER_PAUSE =
+      CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
   private record Login(String path, long epoch) {}
 
@@ -53,18 +60,27 @@ final class NexusReleases {
 
   private void nextRound() {
     Map<String, Long> epochs = takeWaiting();
-    if (epochs.isEmpty()) {
-      return;
+    if (!epochs.isEmpty()) {
+      attempt(epochs, MAX_ATTEMPTS);
     }
+  }
+
+  /** Reads anew each time: a znode that was deleted and made again may have the same version. */
+  private void attempt(Map<String, Long> epochs, int left) {
     LoginZnodes.readBatch(zookeeper, new ArrayList<>(epochs.keySet()))
         .thenCompose(found -> deleteEnded(found, epochs))
         .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                // They are small, and the next login of each nexus takes its znode over.
-                LOG.debug("{} nexuses were not released: {}", epochs.size(), failure.toString());
+            (areGone, failure) -> {
+              if (failure == null && areGone) {
+                nextRound();
+              } else if (left == 1 || zookeeper.getState() != CuratorFrameworkState.STARTED) {
+                LOG.debug("{} nexuses were not released", epochs.size(), failure);
+                nextRound();
+              } else if (failure == null) {
+                attempt(epochs, left - 1);
+              } else {
+                AFTER_PAUSE.execute(() -> attempt(epochs, left - 1));
               }
-              nextRound();
             });
   }
 
@@ -78,7 +94,7 @@ final class NexusReleases {
     return epochs;
   }
 
-  private CompletableFuture<Void> deleteEnded(List<ChildData> found, Map<String, Long> epochs) {
+  private CompletableFuture<Boolean> deleteEnded(List<ChildData> found, Map<String, Long> epochs) {
     return LoginZnodes.deleteAll(
         zookeeper,
         found.stream()

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 
 /**
  * What this server's disk says of one replica: its record, and which of its pieces have changed.
- * Called by one thread, an event loop, and never waits for the disk; what is handed in is run on
- * any thread.
+ * Called by one thread at a time, an event loop, and never waits for the disk; what is handed in is
+ * run on any thread.
  */
 public interface PartitionLedger {
 

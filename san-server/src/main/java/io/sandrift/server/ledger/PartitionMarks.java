@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's marks, shared by its event loop and the ledger's thread. The lock is never held
- * during a write or a sync, and a piece that is marked already takes none.
+ * A partition's marks, shared by its replica and the ledger's thread. The lock is never held during
+ * a write or a sync, and a piece that is marked already takes none.
  */
 final class PartitionMarks implements Change {
 

@@ -25,7 +25,7 @@ final class Span {
   private int row = Table.NO_ROW;
   private PiecePage page;
 
-  /** As long as it has to be. Only the partition's event loop touches it. */
+  /** As long as it has to be. Only the partition's replica touches it. */
   private int[] young = NO_WORDS;
 
   private long regionsWithYoungPieces;

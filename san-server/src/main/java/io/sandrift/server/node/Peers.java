@@ -192,7 +192,7 @@ final class Peers implements AutoCloseable {
     return bulk;
   }
 
-  /** What replicas say to each other, and the thread that drives them. */
+  /** What replicas say to each other, and their thread. */
   PeerMessages replicas() {
     return replicas;
   }

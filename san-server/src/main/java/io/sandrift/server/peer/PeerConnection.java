@@ -119,10 +119,23 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   /** Ends it, or the attempt at it; what is under way is cut off. */
   void close(String why) {
+    end(why, state == State.OPEN);
+  }
+
+  /** The same for one whose end is no news. */
+  void closeQuietly(String why) {
+    end(why, false);
+  }
+
+  /** Whether it is open, and was not used for so long. */
+  boolean isIdleFor(Duration time) {
+    return isOpen() && underWay.isEmpty() && System.nanoTime() - lastHeardNanos > time.toNanos();
+  }
+
+  private void end(String why, boolean isLoss) {
     if (state == State.CLOSED) {
       return;
     }
-    boolean wasOpen = state == State.OPEN;
     state = State.CLOSED;
     reason = why;
     handshakeTimer.cancel(false);
@@ -130,7 +143,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     // then: whoever is cut off asks again for the same ones.
     decoder.stop();
     channel.close();
-    if (wasOpen) {
+    if (isLoss) {
       LOG.info("connection to {} is lost: {}", peer, why);
     } else {
       LOG.debug("no connection to {}: {}", peer, why);
@@ -288,10 +301,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       isPingUnderWay = false;
       return false;
     }
-    boolean isSuspected = suspectedUntil - System.nanoTime() > 0;
-    if (silence > limits.silence().toNanos()
-        || (isSuspected && isPingUnderWay && silence > SUSPECT_SILENCE_NANOS)) {
-      close("it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms");
+    if (isSilentTooLong()) {
+      // This thread may have stood still itself. Unlike execute, this has it read its sockets
+      // first.
+      channel.eventLoop().schedule(this::closeIfSilent, 0, TimeUnit.NANOSECONDS);
     } else if (silence > Math.min(limits.silence().toNanos(), SUSPECT_SILENCE_NANOS) / 3) {
       if (!isPingUnderWay) {
         isPingUnderWay = true;
@@ -299,6 +312,21 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       }
     }
     return true;
+  }
+
+  private boolean isSilentTooLong() {
+    long now = System.nanoTime();
+    long silence = now - lastHeardNanos;
+    boolean isSuspected = suspectedUntil - now > 0;
+    return silence > limits.silence().toNanos()
+        || (isSuspected && isPingUnderWay && silence > SUSPECT_SILENCE_NANOS);
+  }
+
+  private void closeIfSilent() {
+    if (!underWay.isEmpty() && isSilentTooLong()) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNanos);
+      close("it has been silent for " + millis + " ms");
+    }
   }
 
   @Override

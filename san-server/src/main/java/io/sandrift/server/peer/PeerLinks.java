@@ -10,6 +10,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.sandrift.load.membership.ServerId;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,13 +22,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's connections to the others: one for each event loop and peer, made when it is needed
- * and again, after a pause, when it was lost. Safe for all threads; what it returns for an event
- * loop is used on that event loop only.
+ * This server's connections to the others: one for each event loop, lane and peer, made when it is
+ * needed and again, after a pause, when it was lost. Safe for all threads; what it returns for an
+ * event loop is used on that event loop only.
  */
 public final class PeerLinks implements AutoCloseable {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A firewall may have forgotten an idle connection, and a write lost there costs a replica. */
+  private static final Duration GUEST_IDLE_LIMIT = Duration.ofMinutes(1);
 
   private final ServerId self;
   private final PeerSecurity security;
@@ -141,6 +145,9 @@ public final class PeerLinks implements AutoCloseable {
 
     @Nullable PeerConnection find(ServerId peer) {
       PeerConnection connection = connections.get(peer);
+      if (isGuest && connection != null && connection.isIdleFor(GUEST_IDLE_LIMIT)) {
+        connection.closeQuietly("it was idle");
+      }
       if (connection != null && !connection.isClosed()) {
         return connection;
       }
@@ -221,7 +228,7 @@ public final class PeerLinks implements AutoCloseable {
     private void closeIfGuest(ServerId peer) {
       PeerConnection connection = connections.get(peer);
       if (isGuest && connection != null) {
-        connection.close("the lane's connection was lost");
+        connection.closeQuietly("the lane's connection was lost");
       }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All replicas of one run of a server, and the leases that they share. Whoever drives it calls
- * {@link #tick} several times a second, and hands in what other servers send, on one thread.
+ * {@link #tick} several times a second, and hands in what other servers send, one call at a time.
  */
 public final class Replicas {
 

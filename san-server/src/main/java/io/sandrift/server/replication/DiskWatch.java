@@ -2,16 +2,23 @@ package io.sandrift.server.replication;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.EndListener;
+import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /**
  * Notices a disk that hangs: reads, writes or syncs are under way, and none of them ends. A long
  * queue that moves is no hang.
  */
 final class DiskWatch {
+
+  private static final Duration LIMIT = Duration.ofSeconds(1);
 
   /** Counts on any thread. */
   static final class Progress {
@@ -33,6 +40,18 @@ final class DiskWatch {
       ended.increment();
     }
 
+    /** The same work, counted until it completes. */
+    Consumer<IoCompletion> around(Consumer<IoCompletion> work) {
+      return completion -> {
+        begin();
+        work.accept(
+            status -> {
+              end();
+              completion.done(status);
+            });
+      };
+    }
+
     private boolean moves(long now) {
       long endedNow = ended.sum();
       if (endedNow != seenEnded || begun.sum() == endedNow) {
@@ -43,22 +62,33 @@ final class DiskWatch {
     }
   }
 
-  final Progress reads = new Progress(Duration.ofSeconds(1));
+  /** Only those that wait on another thread: cached ones go on beside a disk that hangs. */
+  final Progress reads = new Progress(LIMIT);
 
-  /** The reads that wait on another thread. Cached ones may go on beside a disk that hangs. */
-  private final Progress waitingReads = new Progress(Duration.ofSeconds(1));
-
-  final Progress writes = new Progress(Duration.ofSeconds(1));
+  final Progress writes = new Progress(LIMIT);
 
   /** A healthy disk with much to write back takes its time. */
   final Progress syncs = new Progress(Duration.ofSeconds(30));
 
-  /** Submits a read, and watches it. */
+  /** Each thread's calls of the store. One may hang while the others go on. */
+  private final Map<Thread, Progress> callers = new ConcurrentHashMap<>();
+
+  /** Submits a request, and watches the call. The caller watches what goes on after it. */
+  void submit(Stage store, BlockRequest request) {
+    Progress calls = callers.computeIfAbsent(Thread.currentThread(), any -> new Progress(LIMIT));
+    calls.begin();
+    try {
+      store.submit(request);
+    } finally {
+      calls.end();
+    }
+  }
+
+  /** Submits a read, and watches it to its end. */
   void read(Stage store, BlockRequest request) {
     Read read = new Read();
-    reads.begin();
     request.onEnd(read);
-    store.submit(request);
+    submit(store, request);
     read.submitted();
   }
 
@@ -73,17 +103,16 @@ final class DiskWatch {
     void submitted() {
       isSubmitting = false;
       if (!hasEndedAtOnce) {
-        waitingReads.begin();
+        reads.begin();
       }
     }
 
     @Override
     public void ended(BlockRequest request, IoStatus status) {
-      reads.end();
       if (Thread.currentThread().equals(submitter) && isSubmitting) {
         hasEndedAtOnce = true;
       } else {
-        waitingReads.end();
+        reads.end();
       }
       request.end(status);
     }
@@ -91,9 +120,14 @@ final class DiskWatch {
 
   /** To be asked several times a second, by one thread. */
   boolean isWell(long now) {
-    boolean readsMove = reads.moves(now);
-    boolean waitingReadsMove = waitingReads.moves(now);
-    boolean writesMove = writes.moves(now);
-    return syncs.moves(now) && readsMove && waitingReadsMove && writesMove;
+    callers.keySet().removeIf(thread -> !thread.isAlive());
+    boolean allMove = true;
+    for (Progress calls : callers.values()) {
+      allMove &= calls.moves(now);
+    }
+    for (Progress kind : List.of(reads, writes, syncs)) {
+      allMove &= kind.moves(now);
+    }
+    return allMove;
   }
 }

@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 
-/** How fast joins copy. Asked on one event loop; must not block. */
+/** How fast joins copy. Asked by one event loop at a time; must not block. */
 @FunctionalInterface
 public interface JoinPace {
 

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives all replicas, in <em>turns</em> that never overlap. What is handed to it after the server
- * has stopped is dropped.
+ * Drives all replicas, in <em>turns</em> that never overlap. What is handed to its thread after the
+ * server has stopped is dropped.
  *
  * <p>Its own thread takes most kinds of turns. A session's event loop takes those of its requests
  * itself, since handing a write over and back costs as much as the write. It never waits for a

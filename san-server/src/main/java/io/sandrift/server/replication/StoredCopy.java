@@ -76,7 +76,6 @@ final class StoredCopy implements LocalCopy {
     int length = (int) range.length();
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length).writerIndex(length);
     submit(
-        store.watch().reads,
         request(Operation.READ, range, view, buffer),
         buffer,
         status -> then.accept(status == IoStatus.OK ? Payload.of(view, buffer) : null));
@@ -164,9 +163,14 @@ final class StoredCopy implements LocalCopy {
     long unit = unitAt(range.offset());
     int offset = layout.offsetInUnit(range.offset());
     submit(
-        store.watch().syncs,
-        done ->
-            store.extents().mend(() -> views.view(good.view()), unit, offset, good.sectors(), done),
+        store
+            .watch()
+            .syncs
+            .around(
+                done ->
+                    store
+                        .extents()
+                        .mend(() -> views.view(good.view()), unit, offset, good.sectors(), done)),
         Unpooled.EMPTY_BUFFER,
         status -> then.accept(written(status)));
   }
@@ -224,14 +228,14 @@ final class StoredCopy implements LocalCopy {
       Consumer<Written> then) {
     IoCompletion ended = status -> then.accept(written(status));
     if (mark(range)) {
-      submit(progress, work, data, ended);
+      submit(progress.around(work), data, ended);
       return;
     }
     store.watch().syncs.begin();
     ledger.whenDurable(
         isDurable -> {
           store.watch().syncs.end();
-          if (!isDurable || !loop.soon(() -> submit(progress, work, data, ended))) {
+          if (!isDurable || !loop.soon(() -> submit(progress.around(work), data, ended))) {
             data.release();
             loop.soon(
                 () -> then.accept(store.hasRoom().getAsBoolean() ? Written.FAILED : Written.FULL));
@@ -249,21 +253,18 @@ final class StoredCopy implements LocalCopy {
   /**
    * @param buffer released after {@code then}
    */
-  private void submit(
-      DiskWatch.Progress progress, Consumer<IoCompletion> work, ByteBuf buffer, IoCompletion then) {
+  private void submit(Consumer<IoCompletion> work, ByteBuf buffer, IoCompletion then) {
     IoCompletion ended =
         status -> {
-          progress.end();
           boolean isQueueFull = status == IoStatus.UNAVAILABLE && !isClosed;
           boolean isTaken =
               isQueueFull
-                  ? loop.after(WAIT_FOR_QUEUE, () -> submit(progress, work, buffer, then))
+                  ? loop.after(WAIT_FOR_QUEUE, () -> submit(work, buffer, then))
                   : loop.run(() -> end(then, status, buffer));
           if (!isTaken) {
             buffer.release();
           }
         };
-    progress.begin();
     loop.afterTurn(() -> work.accept(ended));
   }
 
@@ -280,7 +281,11 @@ final class StoredCopy implements LocalCopy {
               (int) range.length(),
               done);
       request.setView(view);
-      store.extents().submit(request);
+      if (operation == Operation.READ) {
+        store.watch().read(store.extents(), request);
+      } else {
+        store.watch().submit(store.extents(), request);
+      }
     };
   }
 

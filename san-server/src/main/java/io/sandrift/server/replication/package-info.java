@@ -2,10 +2,10 @@
  * Runs the rules of {@code replica} in a server: connects them with the gates, the store, the
  * ledger, the other servers and ZooKeeper.
  *
- * <p>Opened by the node, and given its volumes by {@code hosting}. All replicas are driven on one
- * event loop, {@code peer-replicas}, which also carries their messages. Which servers should have a
- * partition is decided elsewhere, and said through {@link
- * io.sandrift.server.replication.ReplicaControl}.
+ * <p>Opened by the node, and given its volumes by {@code hosting}. All replicas are driven by one
+ * {@code ReplicaLoop}. "On the loop" means in one of its turns, which the thread {@code
+ * peer-replicas} and the sessions' event loops take. Which servers should have a partition is
+ * decided elsewhere, and said through {@link io.sandrift.server.replication.ReplicaControl}.
  */
 @NullMarked
 package io.sandrift.server.replication;

@@ -50,7 +50,7 @@ final class IoGate {
 
   /**
    * Whether the next I/O is done on the thread that asks for it. Either kind takes the other along,
-   * as a unit's lock that is held across a wait for the disk makes both wait.
+   * as both wait for the same disk.
    */
   boolean isInline() {
     return !reads.areSlow && !writes.areSlow;

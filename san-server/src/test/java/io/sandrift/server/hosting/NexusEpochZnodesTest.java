@@ -100,29 +100,25 @@ class NexusEpochZnodesTest {
   }
 
   @Test
-  void aLoginDuringADeletionStaysAndTheOthersGo() throws Exception {
-    long other = get(epochs.take(volume, "another"));
+  void aLoginBetweenReadingAndDeletingStays() throws Exception {
     take(epochs);
     List<ChildData> read =
         get(LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.id()), name -> true));
     long newer = take(epochs);
 
-    get(LoginZnodes.deleteAll(zookeeper, read));
-
+    assertThat(get(LoginZnodes.deleteAll(zookeeper, read))).isFalse();
     assertThat(isCurrent(newer)).isTrue();
-    assertThat(get(epochs.isCurrent(volume, "another", other))).isFalse();
   }
 
   @Test
-  void releasesGoOnAfterAnOutage() throws Exception {
+  void aReleaseDuringAnOutageIsMadeAfterIt() throws Exception {
     long epoch = take(epochs);
     server.stop();
-    epochs.release(volume, "another", 1);
+    epochs.release(volume, NEXUS, epoch);
     assertThatThrownBy(() -> isCurrent(epoch)).isInstanceOf(ExecutionException.class);
+
     server.restart();
     zookeeper.blockUntilConnected();
-
-    epochs.release(volume, NEXUS, epoch);
 
     awaitNotCurrent(epoch);
   }

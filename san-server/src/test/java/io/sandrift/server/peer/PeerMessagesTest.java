@@ -40,6 +40,7 @@ class PeerMessagesTest {
   private final PeerServer server =
       new PeerServer(
           B, SECURITY, PeerLimits.DEFAULT, lanes, sessions, NioServerSocketChannel.class);
+  private volatile CompletableFuture<byte[]> reply = CompletableFuture.completedFuture(new byte[0]);
   private CuttableLink link;
   private PeerLinks links;
   private PeerMessages messages;
@@ -60,7 +61,7 @@ class PeerMessagesTest {
     messages.serve(
         (from, request) -> {
           request.release();
-          return CompletableFuture.completedFuture(new byte[0]);
+          return reply;
         });
   }
 
@@ -93,6 +94,33 @@ class PeerMessagesTest {
     lane.execute(() -> links.find(lane, B).close("the peer is silent"));
 
     await().atMost(SOON).until(() -> session.submit(own::isClosed).get());
+  }
+
+  @Test
+  void aSessionsThreadThatStandsStillDoesNotBlameThePeer() {
+    awaitOwnConnection();
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CallLinks calls = new CallLinks(server, links, session);
+    reply = new CompletableFuture<>();
+    // Served while the session's thread reads its sockets, so its timers come next.
+    calls.serve(
+        "stall",
+        (from, request) -> {
+          reply.complete(request);
+          standStill();
+          return reply;
+        });
+
+    session.execute(
+        () -> messages.send(B, Unpooled.wrappedBuffer(new byte[] {1}), answer::complete));
+    calls.call(B, "stall", new byte[0], SOON);
+
+    assertThat(answer.join()).isNotNull();
+  }
+
+  private void standStill() {
+    long longer = PeerLimits.DEFAULT.silence().toMillis() + 500;
+    new CompletableFuture<>().completeOnTimeout(null, longer, TimeUnit.MILLISECONDS).join();
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.Stage;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,26 @@ class DiskWatchTest {
     watch.read(cached -> cached.end(IoStatus.OK), read());
 
     assertThat(watch.isWell(2 * SECOND)).isFalse();
+  }
+
+  @Test
+  void oneThreadThatHangsIsNoticedThoughOthersGoOn() {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> answers = new CompletableFuture<>();
+    Stage hung =
+        request -> {
+          begun.complete(null);
+          answers.join();
+        };
+    new Thread(() -> watch.submit(hung, read())).start();
+    begun.join();
+    watch.isWell(0);
+    watch.submit(cached -> cached.end(IoStatus.OK), read());
+
+    boolean isWell = watch.isWell(2 * SECOND);
+
+    answers.complete(null);
+    assertThat(isWell).isFalse();
   }
 
   @Test

@@ -38,9 +38,12 @@ final class CachedReads {
     ByteBuffer vector = VECTORS.get();
     vector.putLong(0, addressOf(destination) + destination.position());
     vector.putLong(Long.BYTES, destination.remaining());
-    long count = preadv2(descriptor, addressOf(vector), 1, position, WITHOUT_WAITING);
-    Reference.reachabilityFence(destination);
-    return count < 0 ? -Native.getLastError() : count;
+    try {
+      long count = preadv2(descriptor, addressOf(vector), 1, position, WITHOUT_WAITING);
+      return count < 0 ? -Native.getLastError() : count;
+    } finally {
+      Reference.reachabilityFence(destination);
+    }
   }
 
   private static long addressOf(ByteBuffer direct) {
