@@ -12,15 +12,11 @@ import io.sandrift.client.InitiatorOptions;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -72,8 +68,8 @@ class BitRotIT {
 
     assertThat(read("twice", 0, WRITTEN_BYTES)).isEqualTo(image);
 
-    assertThat(find(cluster.server(1), image, 0)).isPresent();
-    assertThat(find(cluster.server(2), image, BLOCK)).isPresent();
+    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(1)), image, 0)).isTrue();
+    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(2)), image, BLOCK)).isTrue();
   }
 
   @Test
@@ -88,8 +84,8 @@ class BitRotIT {
 
     cluster.sandrift("store", "scrub", "--rate", "1GiB");
 
-    assertThat(find(cluster.server(1), monday, 0)).isPresent();
-    assertThat(find(cluster.server(2), monday, 32 * BLOCK)).isPresent();
+    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(1)), monday, 0)).isTrue();
+    assertThat(Rot.isWhole(cluster.dataOf(cluster.server(2)), monday, 32 * BLOCK)).isTrue();
   }
 
   @Test
@@ -179,32 +175,7 @@ class BitRotIT {
     return initiator.open(DeviceUrl.parse(cluster.server(1).url(volume)));
   }
 
-  private record Place(Path file, int position) {}
-
-  /** Returns whether the server had that block of the image. */
   private static boolean flip(Server server, byte[] image, int offset) throws IOException {
-    Optional<Place> place = find(server, image, offset);
-    if (place.isPresent()) {
-      try (FileChannel file = FileChannel.open(place.get().file(), StandardOpenOption.WRITE)) {
-        file.write(
-            ByteBuffer.wrap(new byte[] {(byte) (image[offset] ^ 1)}), place.get().position());
-      }
-    }
-    return place.isPresent();
-  }
-
-  private static Optional<Place> find(Server server, byte[] image, int offset) throws IOException {
-    try (var files =
-        Files.newDirectoryStream(cluster.dataOf(server).resolve("store"), "extents-*")) {
-      for (Path file : files) {
-        byte[] bytes = Files.readAllBytes(file);
-        for (int at = 0; at + BLOCK <= bytes.length; at += BLOCK) {
-          if (Arrays.equals(bytes, at, at + BLOCK, image, offset, offset + BLOCK)) {
-            return Optional.of(new Place(file, at));
-          }
-        }
-      }
-    }
-    return Optional.empty();
+    return Rot.flip(cluster.dataOf(server), image, offset);
   }
 }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -158,10 +157,7 @@ class RedundancyCommandsIT {
   }
 
   private static void eventually(String command, String expected) {
-    Awaitility.await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(250))
-        .untilAsserted(() -> assertThat(run(0, command)).containsPattern(expected));
+    cluster.awaitOutput(command, expected, SOON);
   }
 
   private static String run(int exitCode, String command) {

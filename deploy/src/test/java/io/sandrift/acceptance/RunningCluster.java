@@ -1,5 +1,7 @@
 package io.sandrift.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -518,6 +520,15 @@ final class RunningCluster implements AutoCloseable {
       throw new AssertionError(String.join(" ", arguments) + ":\n" + result.output());
     }
     return result.output();
+  }
+
+  /** Repeats a command, which must succeed, until its output has the pattern. */
+  void awaitOutput(String command, String pattern, Duration limit) {
+    Awaitility.await()
+        .atMost(limit)
+        .pollInterval(Duration.ofMillis(250))
+        .untilAsserted(
+            () -> assertThat(Sandrift.runHere(liveAdmin(), 0, command)).containsPattern(pattern));
   }
 
   /** Makes a volume of 64 partitions, and returns when it can be mounted at every server. */

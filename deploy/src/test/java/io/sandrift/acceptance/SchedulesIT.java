@@ -123,10 +123,7 @@ class SchedulesIT {
   }
 
   private static void eventually(String command, String expected) {
-    Awaitility.await()
-        .atMost(SOON)
-        .pollInterval(Duration.ofMillis(250))
-        .untilAsserted(() -> assertThat(run(0, command)).containsPattern(expected));
+    cluster.awaitOutput(command, expected, SOON);
   }
 
   private static String run(int exitCode, String command) {
