@@ -17,6 +17,8 @@ import io.sandrift.volume.lineage.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,7 @@ final class StoreStartBench {
   private static final int CHANGED = 20;
 
   private final ExtentStore store;
+  private final List<VolumeId> found;
   private final int volumes;
   private final int units;
   private final int snapshots;
@@ -44,6 +47,7 @@ final class StoreStartBench {
 
   private StoreStartBench(ExtentStore store, long gibibytes, int volumes, int snapshots) {
     this.store = store;
+    this.found = store.volumes().stream().sorted(Comparator.comparing(VolumeId::toString)).toList();
     this.volumes = volumes;
     this.units = (int) (gibibytes * 1024 / volumes);
     this.snapshots = snapshots;
@@ -140,8 +144,9 @@ final class StoreStartBench {
     }
   }
 
-  private static VolumeId id(int number) {
-    return new VolumeId(new UUID(1, number));
+  /** The volumes that the store has already come first. */
+  private VolumeId id(int number) {
+    return number < found.size() ? found.get(number) : new VolumeId(new UUID(1, number));
   }
 
   private static long usedHeap() {

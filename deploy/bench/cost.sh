@@ -52,6 +52,10 @@ measure() { # measure FILE URL PATTERN BLOCK DEPTH: appends "µs of processor ti
 warm_up() { # warm_up VOLUME...: has the JVMs compile what the workloads need
   local volume workload
   for volume; do
+    for workload in 'randwrite 4KiB 32' 'randread 4KiB 32'; do
+      # shellcheck disable=SC2086  # three words
+      seconds=10 bench "$(way "$volume")" $workload >/dev/null
+    done
     for workload in "${workloads[@]}" "${workloads[@]}"; do
       # shellcheck disable=SC2086  # three words
       seconds=1 bench "$(way "$volume")" $workload >/dev/null
@@ -60,12 +64,15 @@ warm_up() { # warm_up VOLUME...: has the JVMs compile what the workloads need
 }
 
 in_turn() { # in_turn WORKLOAD VOLUME...: the rounds of a workload, into $work/VOLUME.WORKLOAD; the first doesn't count
-  local name=$1 pattern block depth round volume measured
+  local name=$1 pattern block depth round volume measured lead_in=scan
   read -r pattern block depth <<<"${workloads[$name]}"
+  # While others had their turns, the volume's pages may have been written back or evicted.
+  [[ $pattern != *write ]] || lead_in=fill
   for ((round = -1; round < rounds; round++)); do
     for volume in "${@:2}"; do
       measured=$work/$volume.$name
       ((round >= 0)) || measured=/dev/null
+      bench "$(way "$volume")" $lead_in 1MiB 8 >/dev/null
       serving=${pids_of[$volume]:-} measure "$measured" "$(way "$volume")" "$pattern" "$block" "$depth"
     done
   done

@@ -2,7 +2,7 @@
  *
  *   load URL SPAN_BYTES SECONDS PATTERN BLOCK_BYTES DEPTH
  *
- * PATTERN is randread, randwrite, randwrite-durable, seqread, seqwrite, or fill, which writes the span once.
+ * PATTERN is randread, randwrite, randwrite-durable, seqread, seqwrite, or fill or scan, which write or read the span once.
  * Prints the accesses, accesses a second, and the 99th percentile of their latency in microseconds. */
 #include <poll.h>
 #include <stdbool.h>
@@ -23,7 +23,7 @@ struct access {
 };
 
 static struct iscsi_context *iscsi;
-static bool is_fill, is_write, is_random, is_durable;
+static bool is_once, is_write, is_random, is_durable;
 static long lun, block_bytes, blocks, deadline, begun, ended;
 static int latencies[LONGEST_MICROS + 1];
 
@@ -53,7 +53,7 @@ static void end(struct iscsi_context *same, int status, void *task, void *access
 
 static void begin(struct access *access) {
   access->began = micros();
-  if (is_fill ? begun == blocks : access->began >= deadline) return;
+  if (is_once ? begun == blocks : access->began >= deadline) return;
   uint64_t lba = (is_random ? random() : begun) % blocks * (block_bytes / SECTOR);
   struct scsi_task *task =
       is_write ? iscsi_write16_task(iscsi, lun, lba, access->data, block_bytes, SECTOR, 0, 0, is_durable, 0, 0, end, access)
@@ -85,8 +85,8 @@ int main(int argc, char **argv) {
     fputs("usage: load URL SPAN_BYTES SECONDS PATTERN BLOCK_BYTES DEPTH\n", stderr);
     return 2;
   }
-  is_fill = strstr(argv[4], "fill");
-  is_write = is_fill || strstr(argv[4], "write");
+  is_once = strstr(argv[4], "fill") || strstr(argv[4], "scan");
+  is_write = strstr(argv[4], "fill") || strstr(argv[4], "write");
   is_random = strstr(argv[4], "rand");
   is_durable = strstr(argv[4], "durable");
   block_bytes = atol(argv[5]);
