@@ -1,16 +1,11 @@
 package io.sandrift.iscsi.codec;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-
 /**
  * Has a socket receive into the {@link ReceiveBuffers} of its {@link PduDecoder}. One object serves
  * one connection.
  */
-public final class PduReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
+public final class PduReceiveAllocator extends ReceiveAllocator {
 
-  private final ReceiveBuffers buffers;
   private volatile int batchBytes;
   private volatile boolean isFixed;
 
@@ -18,7 +13,7 @@ public final class PduReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllo
    * @param batchBytes the largest size of a fresh buffer
    */
   public PduReceiveAllocator(PduDecoder decoder, int batchBytes) {
-    this.buffers = decoder.buffers();
+    super(decoder.buffers());
     this.batchBytes = batchBytes;
   }
 
@@ -29,28 +24,7 @@ public final class PduReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllo
   }
 
   @Override
-  @SuppressWarnings(
-      "deprecation") // RecvByteBufAllocator.newHandle returns its deprecated base type
-  public Handle newHandle() {
-    return new PduHandle();
-  }
-
-  private final class PduHandle extends MaxMessageHandle {
-
-    @Override
-    public ByteBuf allocate(ByteBufAllocator allocator) {
-      return buffers.next(allocator, guess());
-    }
-
-    @Override
-    public void lastBytesRead(int bytes) {
-      super.lastBytesRead(bytes);
-      buffers.received(bytes, attemptedBytesRead());
-    }
-
-    @Override
-    public int guess() {
-      return isFixed ? batchBytes : buffers.freshBytes(batchBytes);
-    }
+  protected int freshBytes(ReceiveBuffers of) {
+    return isFixed ? batchBytes : of.freshBytes(batchBytes);
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -30,7 +31,7 @@ record CallFrame(int id, String topic, ByteBuf request) implements PeerFrame {
 
   @Override
   public void putFields(ByteBuf header, int at) {
-    header.setInt(at + 36, prefix().length);
+    header.setInt(at + 36, ByteBufUtil.utf8Bytes(topic));
   }
 
   @Override

@@ -1,12 +1,11 @@
 package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.sandrift.iscsi.codec.ReceiveAllocator;
 import io.sandrift.iscsi.codec.ReceiveBuffers;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -217,40 +216,21 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
    * another way.
    */
   void sizeReceives(Channel channel) {
-    channel.config().setRecvByteBufAllocator(new ReceiveAllocator());
+    channel.config().setRecvByteBufAllocator(new FrameAllocator());
   }
 
-  private int receiveBytes() {
-    int missing = data == null ? 0 : data.writableBytes();
-    long expected = Math.max(destination.expectedBytes(), missing + FrameHeader.BYTES);
-    return (int)
-        Math.min(Math.max(expected, buffers.freshBytes(MOST_RECEIVE_BYTES)), MOST_RECEIVE_BYTES);
-  }
+  private final class FrameAllocator extends ReceiveAllocator {
 
-  /** See {@link #sizeReceives}. */
-  private final class ReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
+    FrameAllocator() {
+      super(buffers);
+    }
 
     @Override
-    @SuppressWarnings(
-        "deprecation") // RecvByteBufAllocator.newHandle returns its deprecated base type
-    public Handle newHandle() {
-      return new MaxMessageHandle() {
-        @Override
-        public ByteBuf allocate(ByteBufAllocator allocator) {
-          return buffers.next(allocator, guess());
-        }
-
-        @Override
-        public void lastBytesRead(int bytes) {
-          super.lastBytesRead(bytes);
-          buffers.received(bytes, attemptedBytesRead());
-        }
-
-        @Override
-        public int guess() {
-          return receiveBytes();
-        }
-      };
+    protected int freshBytes(ReceiveBuffers of) {
+      int missing = data == null ? 0 : data.writableBytes();
+      long expected = Math.max(destination.expectedBytes(), missing + FrameHeader.BYTES);
+      return (int)
+          Math.min(Math.max(expected, of.freshBytes(MOST_RECEIVE_BYTES)), MOST_RECEIVE_BYTES);
     }
   }
 }
