@@ -55,13 +55,10 @@ class SystemFilesTest {
     try (ExtentFile file = files.open(directory.resolve("file"))) {
       file.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4, 5}), 0);
       ByteBuffer found = ByteBuffer.allocateDirect(8).slice(2, 4);
+      // May find out that this file system can't tell.
+      file.readCached(ByteBuffer.allocateDirect(1), 0);
 
-      // The first call may only find out that this file system can't tell.
-      boolean isRead =
-          file.readCached(found.position(1).limit(3), 2)
-              || file.readCached(found.position(1).limit(3), 2);
-
-      assertThat(isRead).isTrue();
+      assertThat(file.readCached(found.position(1).limit(3), 2)).isTrue();
       assertThat(found.clear()).isEqualTo(ByteBuffer.wrap(new byte[] {0, 3, 4, 0}));
     }
   }
