@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.api.CuratorEventType;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
@@ -46,6 +47,12 @@ final class NexusEpochZnodes implements NexusEpochs {
   private final NexusReleases releases;
 
   /**
+   * Whether the last login found its znode. In a storm all do, or none; a wrong guess costs a
+   * request.
+   */
+  private volatile boolean wasLastThere;
+
+  /**
    * @param server this server's name, see {@link LoginPlace}
    */
   NexusEpochZnodes(CuratorFramework zookeeper, String server) {
@@ -57,7 +64,12 @@ final class NexusEpochZnodes implements NexusEpochs {
   @Override
   public CompletableFuture<Long> take(Volume volume, String nexus) {
     CompletableFuture<Long> taken = new CompletableFuture<>();
-    create(path(volume.id(), nexus), taken);
+    String path = path(volume.id(), nexus);
+    if (wasLastThere) {
+      set(path, taken);
+    } else {
+      create(path, taken);
+    }
     return taken;
   }
 
@@ -248,9 +260,10 @@ final class NexusEpochZnodes implements NexusEpochs {
     }
   }
 
-  private static void finish(String path, CuratorEvent event, CompletableFuture<Long> taken) {
+  private void finish(String path, CuratorEvent event, CompletableFuture<Long> taken) {
     Code code = Code.get(event.getResultCode());
     if (code == Code.OK) {
+      wasLastThere = event.getType() == CuratorEventType.SET_DATA;
       taken.complete(event.getStat().getMzxid());
     } else {
       taken.completeExceptionally(failure(path, code));

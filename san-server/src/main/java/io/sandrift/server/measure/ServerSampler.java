@@ -12,11 +12,14 @@ import io.sandrift.server.store.StoreUsage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,12 @@ public final class ServerSampler implements Sampler {
   private static final int MAX_RESOURCES = 64;
 
   private static final int MAX_CLIENTS = 256;
+
+  private static final Comparator<SessionLoad> BUSIEST_FIRST =
+      Comparator.comparingDouble(SessionLoad::queue)
+          .thenComparingDouble(SessionLoad::operationsPerSecond)
+          .reversed()
+          .thenComparing(SessionLoad::session);
 
   /** Delay after which the operating system has started its own write-back. */
   private static final Duration WRITE_BACK = Duration.ofSeconds(30);
@@ -263,14 +272,21 @@ public final class ServerSampler implements Sampler {
     }
     sessions = seen;
     sessionLoads = loads;
-    return loads.values().stream()
-        .sorted(
-            Comparator.comparingDouble(SessionLoad::queue)
-                .thenComparingDouble(SessionLoad::operationsPerSecond)
-                .reversed()
-                .thenComparing(SessionLoad::session))
-        .limit(MAX_CLIENTS)
-        .toList();
+    return busiest(loads.values());
+  }
+
+  /** Without sorting all, which may be thousands. */
+  private static List<SessionLoad> busiest(Collection<SessionLoad> all) {
+    NavigableSet<SessionLoad> kept = new TreeSet<>(BUSIEST_FIRST);
+    for (SessionLoad load : all) {
+      if (kept.size() < MAX_CLIENTS) {
+        kept.add(load);
+      } else if (BUSIEST_FIRST.compare(load, kept.last()) < 0) {
+        kept.pollLast();
+        kept.add(load);
+      }
+    }
+    return List.copyOf(kept);
   }
 
   private SessionLoad load(MeasuredSession now, @Nullable MeasuredSession before, double seconds) {
