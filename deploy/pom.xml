@@ -442,10 +442,10 @@
                       <arg>--add-opens=java.base/java.nio=ALL-UNNAMED</arg>
                       <arg>-Dio.netty.tryReflectionSetAccessible=true</arg>
                       <arg>-Dio.netty.leakDetection.level=disabled</arg>
-                      <arg>-XX:Tier4InvocationThreshold=100000</arg>
-                      <arg>-XX:Tier4MinInvocationThreshold=10000</arg>
-                      <arg>-XX:Tier4CompileThreshold=200000</arg>
-                      <arg>-XX:Tier4BackEdgeThreshold=400000</arg>
+                      <arg>-XX:Tier4InvocationThreshold=30000</arg>
+                      <arg>-XX:Tier4MinInvocationThreshold=3000</arg>
+                      <arg>-XX:Tier4CompileThreshold=75000</arg>
+                      <arg>-XX:Tier4BackEdgeThreshold=200000</arg>
                       <arg>-cp</arg>
                       <arg>/app/classpath/*:/app/libs/*</arg>
                       <arg>io.sandrift.deploy.Sandrift</arg>

@@ -45,6 +45,11 @@ final class IoGate {
   /** After so many calls of one kind there is nothing left of the other one that was slow. */
   private static final int GONE = 1024;
 
+  /** After so many fast reads in a row, the next ones are taken to be cached, too. */
+  static final int HITS_UNTIL_TRUST = 1024;
+
+  private int hitsInARow;
+
   private final Kind reads = new Kind();
   private final Kind writes = new Kind();
 
@@ -56,14 +61,26 @@ final class IoGate {
     return !reads.areSlow && !writes.areSlow;
   }
 
+  /** Whether a read should ask the page cache first, which costs a tenth of a short one. */
+  boolean expectsMisses() {
+    return hitsInARow < HITS_UNTIL_TRUST;
+  }
+
   /** Learns how long a read of {@code bytes} took, wherever it was done. */
   void recordRead(long nanos, int bytes) {
-    reads.record(nanos > SLOW_READ_NANOS + bytes * NANOS_PER_BYTE);
+    boolean isSlow = nanos > SLOW_READ_NANOS + bytes * NANOS_PER_BYTE;
+    if (isSlow) {
+      hitsInARow = 0;
+    } else if (expectsMisses()) {
+      hitsInARow++;
+    }
+    reads.record(isSlow);
     writes.passed();
   }
 
   /** Learns how long it took to find that a read needs the disk, and to ask the disk for it. */
   void recordMiss(long nanos) {
+    hitsInARow = 0;
     reads.record(nanos > SLOW_WRITE_NANOS);
     writes.passed();
   }

@@ -116,7 +116,7 @@ final class UnitIo {
         : map.open().get(map.open().size() - 1).patch(Blocks.pieceOf(write.offset())).slot();
   }
 
-  /** Null if it would have to wait for the unit's lock or for the disk. */
+  /** Null if it would have to wait for the unit's lock, or is found to need the disk. */
   @Nullable IoStatus readAtOnce(IoGate gate, BlockRequest request, ByteBuffer destination) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.tryReadLock();
@@ -124,7 +124,7 @@ final class UnitIo {
       return null;
     }
     try {
-      return attempt(gate, request.view(), request.unit(), request.offset(), destination, false);
+      return attempt(gate, request.view(), request.unit(), request.offset(), destination, true);
     } finally {
       lock.unlockRead(stamp);
     }
@@ -145,21 +145,23 @@ final class UnitIo {
    */
   IoStatus readLocked(IoGate gate, View view, long unit, int offset, ByteBuffer destination) {
     int start = destination.position();
-    IoStatus cached = attempt(gate, view, unit, offset, destination, false);
+    IoStatus cached = attempt(gate, view, unit, offset, destination, true);
     return cached != null
         ? cached
         : Objects.requireNonNull(
-            attempt(gate, view, unit, offset, destination.position(start), true));
+            attempt(gate, view, unit, offset, destination.position(start), false));
   }
 
+  /** A first attempt is what an event loop would do, and is timed; the second one waits. */
   private @Nullable IoStatus attempt(
-      IoGate gate, View view, long unit, int offset, ByteBuffer destination, boolean mayWait) {
+      IoGate gate, View view, long unit, int offset, ByteBuffer destination, boolean isFirst) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
     try {
       ResolvedUnit map = records.isLayered(unit) ? records.resolve(unit, view, false) : null;
       int length = destination.remaining();
+      boolean mayWait = !isFirst || !gate.expectsMisses();
       Fetch fetch = Fetch.FROM_FILE;
       long began = System.nanoTime();
       try {
@@ -170,7 +172,7 @@ final class UnitIo {
       } finally {
         if (fetch == Fetch.WOULD_WAIT) {
           gate.recordMiss(System.nanoTime() - began);
-        } else if (fetch == Fetch.FROM_FILE && !mayWait) {
+        } else if (fetch == Fetch.FROM_FILE && isFirst) {
           gate.recordRead(System.nanoTime() - began, length);
         }
       }

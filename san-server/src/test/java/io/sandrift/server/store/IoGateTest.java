@@ -14,6 +14,30 @@ class IoGateTest {
   private final IoGate gate = new IoGate();
 
   @Test
+  void theCacheIsTrustedAfterManyHitsAndUntilOneReadIsSlow() {
+    for (int i = 0; i < IoGate.HITS_UNTIL_TRUST; i++) {
+      assertThat(gate.expectsMisses()).isTrue();
+      gate.recordRead(2_000, BLOCK);
+    }
+    assertThat(gate.expectsMisses()).isFalse();
+
+    gate.recordRead(200_000, BLOCK);
+
+    assertThat(gate.expectsMisses()).isTrue();
+  }
+
+  @Test
+  void missesKeepReadsAskingAndInline() {
+    for (int i = 0; i < 2 * IoGate.HITS_UNTIL_TRUST; i++) {
+      gate.recordRead(2_000, BLOCK);
+      gate.recordMiss(100_000);
+    }
+
+    assertThat(gate.expectsMisses()).isTrue();
+    assertThat(gate.isInline()).isTrue();
+  }
+
+  @Test
   void readsThatWaitForADiskGoToThreadsOfTheirOwn() {
     read(8, 100);
     assertThat(gate.isInline()).isFalse();
