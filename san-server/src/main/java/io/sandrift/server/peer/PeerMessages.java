@@ -29,7 +29,7 @@ public final class PeerMessages {
       new FastThreadLocal<>() {
         @Override
         protected Optional<PeerLinks.OfLoop> initialValue() {
-          return findOwnLinks();
+          return sessionLoop().map(own -> links.toLane(own, loop));
         }
       };
 
@@ -50,15 +50,11 @@ public final class PeerMessages {
     return loop;
   }
 
-  /** Whether the calling thread is an event loop of sessions. */
-  public boolean hasOwnConnections() {
-    return ownLinks.get().isPresent();
-  }
-
-  private Optional<PeerLinks.OfLoop> findOwnLinks() {
+  /** The calling thread, if it is an event loop of sessions. */
+  public Optional<EventLoop> sessionLoop() {
     for (EventExecutor each : server.eventLoops()) {
       if (each.inEventLoop() && !loop.inEventLoop()) {
-        return Optional.of(links.toLane((EventLoop) each, loop));
+        return Optional.of((EventLoop) each);
       }
     }
     return Optional.empty();

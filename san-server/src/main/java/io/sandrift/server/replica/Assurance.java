@@ -1,59 +1,32 @@
 package io.sandrift.server.replica;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Queue;
-import java.util.Set;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets an answer go once it is certain that no other server has taken over since the request came:
- * by the leases of all members, or, where clocks can't be relied on, by asking all members each
- * time, once for all that wait.
+ * by the leases of all members, or, where clocks can't be relied on, by {@link Renewals} that were
+ * asked for later.
  */
 final class Assurance {
 
-  private final Surroundings around;
-  private final PartitionId partition;
+  private record Waiting(long renewal, Runnable answer) {}
+
+  private final Replica replica;
   private final Collection<Member> members;
-  private final boolean hasLeases;
-  private final Consumer<Member> refused;
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
 
-  /** Those that the members are being asked for, without leases. */
-  private List<Runnable> asked = List.of();
-
-  private Set<Member> awaited = new HashSet<>();
+  /** The renewal that the latest request needs. */
+  private long needed;
 
   /**
    * @param members the servers that the primary has links to; maintained by the primary
-   * @param refused told of a member that doesn't confirm
    */
-  Assurance(
-      Surroundings around,
-      PartitionId partition,
-      Collection<Member> members,
-      boolean hasLeases,
-      Consumer<Member> refused) {
-    this.around = around;
-    this.partition = partition;
+  Assurance(Replica replica, Collection<Member> members) {
+    this.replica = replica;
     this.members = members;
-    this.hasLeases = hasLeases;
-    this.refused = refused;
-  }
-
-  /** Whether an answer may go now. Without leases only a server that is alone knows. */
-  private boolean isSure() {
-    long now = around.now();
-    for (Member member : members) {
-      if (member.isCounted && (!hasLeases || !member.lets(now))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** Until when answers may go if the members stay the same; {@code now} if none may. */
@@ -61,9 +34,9 @@ final class Assurance {
     long left = Leases.SERVE;
     for (Member member : members) {
       if (member.isCounted) {
-        Term lease = member.lease;
+        Term lease = member.usableLease();
         left =
-            hasLeases && lease != null && member.lets(now)
+            replica.hasLeases() && lease != null && lease.holds(now)
                 ? Math.min(left, lease.until() - now)
                 : 0;
       }
@@ -72,61 +45,67 @@ final class Assurance {
   }
 
   /**
+   * Begins to make sure for a request that has come.
+   *
+   * @return the renewal that it needs
+   */
+  long begin() {
+    boolean mustBeNew = replica.rules().has(Rule.CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS);
+    needed = mustBeNew ? replica.renewals().next() : 0;
+    askMembers();
+    return needed;
+  }
+
+  /**
    * @param answer run when it may go, perhaps before this returns
    */
   void whenSure(Runnable answer) {
-    if (isSure()) {
+    whenSure(begin(), answer);
+  }
+
+  /** The same for a request that has {@linkplain #begin begun} earlier. */
+  void whenSure(long renewal, Runnable answer) {
+    if (isSure(renewal)) {
       answer.run();
     } else {
-      waiting.add(answer);
-      check();
+      waiting.add(new Waiting(renewal, answer));
+      askMembers();
     }
   }
 
   /** A lease was renewed, or the members have changed. */
   void check() {
-    if (hasLeases) {
-      while (!waiting.isEmpty() && isSure()) {
-        waiting.remove().run();
-      }
-      return;
+    while (!waiting.isEmpty() && isSure(waiting.element().renewal)) {
+      waiting.remove().answer.run();
     }
-    if (!asked.isEmpty()) {
-      awaited.removeIf(member -> !member.isCounted);
-      if (awaited.isEmpty()) {
-        List<Runnable> sure = asked;
-        asked = List.of();
-        sure.forEach(Runnable::run);
-      }
-    }
-    if (asked.isEmpty() && !waiting.isEmpty()) {
-      askAll();
+    if (!waiting.isEmpty()) {
+      askMembers();
     }
   }
 
-  private void askAll() {
-    List<Member> counted = members.stream().filter(member -> member.isCounted).toList();
-    if (counted.stream().anyMatch(m -> m.isLost || m.step.compareTo(Member.Step.COPYING) <= 0)) {
+  private boolean isSure(long renewal) {
+    for (Member member : members) {
+      if (member.isCounted && !assures(member.usableLease(), renewal)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean assures(@Nullable Term lease, long renewal) {
+    return lease != null
+        && (replica.hasLeases() ? lease.holds(replica.now()) : lease.isRenewedSince(renewal));
+  }
+
+  private void askMembers() {
+    if (replica.hasLeases()) {
       return;
     }
-    asked = new ArrayList<>(waiting);
-    waiting.clear();
-    awaited = new HashSet<>(counted);
-    for (Member member : counted) {
-      member.ask(
-          new Message.Confirm(partition, member.link),
-          Member.PATIENCE_WITH_WRITES,
-          answer -> {
-            if (answer == Answer.Plain.DONE) {
-              awaited.remove(member);
-              check();
-            } else {
-              refused.accept(member);
-            }
-          });
-    }
-    if (counted.isEmpty()) {
-      check();
+    for (Member member : members) {
+      if (member.isCounted && member.awaitedRenewal < needed && member.usableLease() != null) {
+        member.awaitedRenewal = needed;
+        replica.renewals().renewSoon(member.server, replica);
+      }
     }
   }
 }

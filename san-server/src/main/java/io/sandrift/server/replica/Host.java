@@ -7,7 +7,7 @@ import io.sandrift.load.membership.ServerId;
  *
  * @param self this server
  * @param process tells this run from others
- * @param hasLeases whether clocks can be relied on; otherwise members are asked each time
+ * @param hasLeases whether clocks can be relied on; otherwise members are asked for each batch
  * @param clearEvery how often marks are cleared, in nanoseconds
  * @param rules all of them, except in a simulation
  */
@@ -16,6 +16,7 @@ record Host(
     long process,
     Surroundings around,
     Leases leases,
+    Renewals renewals,
     boolean hasLeases,
     long clearEvery,
     Rule.Book rules) {}

@@ -79,13 +79,7 @@ public final class Leading {
     this.membership = new Membership(replica, this);
     this.writes = new Writes(replica, membership.members(), this::lost);
     this.joining = new Joining(replica, this, ranges, writes, isResumed);
-    this.assurance =
-        new Assurance(
-            replica.around(),
-            replica.partition(),
-            membership.members(),
-            replica.hasLeases(),
-            this::lost);
+    this.assurance = new Assurance(replica, membership.members());
     this.clearing = new Clearing(replica, this, membership, writes);
     settled.forEach(
         (server, unfinished) -> joining.begin(membership.open(server, true), unfinished));
@@ -332,15 +326,16 @@ public final class Leading {
     } else if (membership.isGrowing() && replica.rules().has(Rule.FLUSHES_WAIT_FOR_ADDITIONS)) {
       flushes.add(() -> flush(request, epoch));
     } else {
-      replica.copy().sync(isDone -> flushed(request, isDone));
+      long renewal = assurance.begin();
+      replica.copy().sync(isDone -> flushed(request, renewal, isDone));
     }
   }
 
-  private void flushed(Request request, boolean isDone) {
+  private void flushed(Request request, long renewal, boolean isDone) {
     if (!isDone) {
       fail(request, Outcome.FAILED);
     } else if (replica.rules().has(Rule.FLUSHES_ARE_CONFIRMED)) {
-      assurance.whenSure(() -> request.end(Outcome.DONE));
+      assurance.whenSure(renewal, () -> request.end(Outcome.DONE));
     } else {
       request.end(Outcome.DONE);
     }

@@ -63,10 +63,13 @@ final class Leases {
   /**
    * The primary's lease begins when it asked.
    *
+   * @param renewal the number that {@link Renewals} gave it
    * @param askedAt on this server's clock
    */
-  void granted(ServerId secondary, Answer.Granted answer, long askedAt) {
-    from(new Run(secondary, answer.process()), askedAt).extend(askedAt + SERVE);
+  void granted(ServerId secondary, Answer.Granted answer, long renewal, long askedAt) {
+    Term lease = from(new Run(secondary, answer.process()), askedAt);
+    lease.extend(askedAt + SERVE);
+    lease.renewedBy(renewal);
     heard.put(secondary, answer.left());
   }
 

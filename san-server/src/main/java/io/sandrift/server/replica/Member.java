@@ -17,8 +17,8 @@ final class Member {
   static final long PATIENCE = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The same for writes, which may queue at a busy disk, and for confirmations, which may queue
-   * behind them. A server that hangs, or whose disk does, loses its lease long before.
+   * The same for writes, which may queue at a busy disk. A server that hangs, or whose disk does,
+   * loses its lease long before.
    */
   static final long PATIENCE_WITH_WRITES = Duration.ofSeconds(10).toNanos();
 
@@ -57,6 +57,11 @@ final class Member {
 
   /** What it has promised; nothing before it has accepted the link. */
   @Nullable Term lease;
+
+  /**
+   * Without leases: a renewal of this number or a higher one was asked of it, or is about to be.
+   */
+  long awaitedRenewal;
 
   /** When the lease was first seen to have ended, or 0. */
   long withoutLeaseSince;
@@ -113,10 +118,9 @@ final class Member {
     return false;
   }
 
-  /** Whether the primary may answer, as far as this member matters. */
-  boolean lets(long now) {
-    return !isCounted
-        || (!isLost && lease != null && lease.holds(now) && step.compareTo(Step.COPYING) > 0);
+  /** Its lease, if answers may rest on it; null while it is lost, or not whole. */
+  @Nullable Term usableLease() {
+    return isLost || step.compareTo(Step.COPYING) <= 0 ? null : lease;
   }
 
   /** Whether it has granted a lease that was asked for later than that. */

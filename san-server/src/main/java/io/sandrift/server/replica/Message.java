@@ -53,7 +53,7 @@ public sealed interface Message {
   record Complete(PartitionId partition, Link link, PartitionEntry entry, RequestIds.Known ids)
       implements OfPartition {}
 
-  /** Asks whether the receiver still follows; instead of a lease. */
+  /** Asks whether the receiver still follows. Only earlier builds send it, instead of a renewal. */
   record Confirm(PartitionId partition, Link link) implements OfPartition {}
 
   /**

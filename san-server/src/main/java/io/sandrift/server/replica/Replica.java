@@ -402,6 +402,10 @@ public final class Replica {
     return host.leases();
   }
 
+  Renewals renewals() {
+    return host.renewals();
+  }
+
   long clearEvery() {
     return host.clearEvery();
   }

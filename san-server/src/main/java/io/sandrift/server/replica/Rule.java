@@ -17,6 +17,9 @@ enum Rule {
    * last.
    */
   READS_END_WITH_THEIR_REIGN,
+  /** Without leases: a renewal that was asked for before a request came says nothing of it. */
+  CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS,
+
   /** A new process can't know what the one before it promised. */
   A_NEW_PROCESS_PROMISES,
   /** An answer that renews the lease for all partitions names those that its sender has left. */

@@ -22,6 +22,9 @@ public interface Surroundings {
    */
   void send(ServerId server, Message message, Consumer<Answer> then);
 
+  /** Runs something once the requests that have arrived together were all handed in. */
+  void afterBatch(Runnable then);
+
   /**
    * Replaces an entry if it still has the epoch of {@code from}.
    *

@@ -9,6 +9,9 @@ final class Term {
 
   private long until;
 
+  /** Of a lease: the highest number among the {@link Renewals} that were granted. */
+  private long renewal;
+
   /**
    * @param until on this server's clock
    */
@@ -20,6 +23,14 @@ final class Term {
     if (newUntil - until > 0) {
       until = newUntil;
     }
+  }
+
+  void renewedBy(long number) {
+    renewal = Math.max(renewal, number);
+  }
+
+  boolean isRenewedSince(long number) {
+    return renewal >= number;
   }
 
   boolean holds(long now) {

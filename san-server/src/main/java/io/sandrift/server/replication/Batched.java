@@ -2,10 +2,11 @@ package io.sandrift.server.replication;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Does something once for all that ask in the same turn of the loop, or while it is being done.
+ * Does something once for all that ask in the same batch of requests, or while it is being done.
  * Each gets the result of a run that began after it asked. On the loop.
  */
 final class Batched {
@@ -26,22 +27,22 @@ final class Batched {
     waiting.add(then);
     if (!isRunning) {
       isRunning = true;
-      loop.soon(this::run);
+      loop.here().execute(this::run);
     }
   }
 
   private void run() {
     List<Consumer<Boolean>> served = waiting;
     waiting = new ArrayList<>();
-    work.accept(
-        isDone ->
-            loop.soon(
-                () -> {
-                  isRunning = !waiting.isEmpty();
-                  if (isRunning) {
-                    run();
-                  }
-                  served.forEach(then -> then.accept(isDone));
-                }));
+    Executor here = loop.here();
+    loop.afterTurn(() -> work.accept(isDone -> here.execute(() -> ended(served, isDone))));
+  }
+
+  private void ended(List<Consumer<Boolean>> served, boolean isDone) {
+    isRunning = !waiting.isEmpty();
+    if (isRunning) {
+      run();
+    }
+    served.forEach(then -> then.accept(isDone));
   }
 }

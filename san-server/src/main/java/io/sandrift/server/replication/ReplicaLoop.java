@@ -4,11 +4,14 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +38,15 @@ final class ReplicaLoop {
   private final FastThreadLocal<Driver> drivers;
 
   /**
-   * @param mayTakeTurns whether the calling thread is an event loop of sessions
+   * @param sessionLoop gives the calling thread if it is an event loop of sessions
    */
-  ReplicaLoop(EventExecutor loop, BooleanSupplier mayTakeTurns) {
+  ReplicaLoop(EventExecutor loop, Supplier<Optional<? extends Executor>> sessionLoop) {
     this.loop = loop;
     this.drivers =
         new FastThreadLocal<>() {
           @Override
           protected Driver initialValue() {
-            return new Driver(loop.inEventLoop(), mayTakeTurns.getAsBoolean());
+            return new Driver(loop.inEventLoop(), sessionLoop.get().orElse(null));
           }
         };
   }
@@ -67,7 +70,15 @@ final class ReplicaLoop {
     }
   }
 
-  /** The same after a pause. */
+  /**
+   * Runs work in later turns on the calling thread, after what it has received so far. For threads
+   * that take no turns it is the loop's. So a request that waits for the disk is woken only once.
+   */
+  Executor here() {
+    return drivers.get();
+  }
+
+  /** Runs the work after a pause, on the loop's thread; false if that has ended. */
   boolean after(Duration pause, Runnable work) {
     try {
       loop.schedule(() -> run(work), pause.toNanos(), TimeUnit.NANOSECONDS);
@@ -87,18 +98,34 @@ final class ReplicaLoop {
   }
 
   /** One thread's part. */
-  private final class Driver {
+  private final class Driver implements Executor {
     private final boolean isLoop;
-    private final boolean isGuest;
+
+    /** Null unless the thread is a guest. */
+    private final @Nullable Executor guest;
 
     /** A queue, as each may take another turn, thousands deep. */
     private final Queue<Runnable> due = new ArrayDeque<>();
 
     private boolean isDoingDue;
 
-    Driver(boolean isLoop, boolean isGuest) {
+    Driver(boolean isLoop, @Nullable Executor guest) {
       this.isLoop = isLoop;
-      this.isGuest = isGuest;
+      this.guest = guest;
+    }
+
+    /** On any thread. */
+    @Override
+    public void execute(Runnable work) {
+      try {
+        if (guest != null) {
+          guest.execute(() -> run(work));
+          return;
+        }
+      } catch (RejectedExecutionException e) {
+        // Its sessions have ended; those of others may wait for the same work.
+      }
+      soon(work);
     }
 
     boolean takeTurn(Runnable work) {
@@ -116,7 +143,7 @@ final class ReplicaLoop {
 
     /** Guests let the loop's thread go first: the leases depend on it. */
     private boolean begin() {
-      for (int spin = 0; spin < SPINS && (isLoop || isGuest); spin++) {
+      for (int spin = 0; spin < SPINS && (isLoop || guest != null); spin++) {
         if (!turn.hasQueuedThreads() && turn.tryLock()) {
           return true;
         }

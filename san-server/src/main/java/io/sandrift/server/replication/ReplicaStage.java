@@ -12,7 +12,6 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * The stage that takes the requests of replicated partitions, and hands all others on. Safe for all
@@ -45,7 +44,7 @@ final class ReplicaStage implements Stage {
       } else {
         partition.submit(request);
       }
-    } else if (!site.loop().soon(() -> toRange(request))) {
+    } else if (!site.loop().run(() -> toRange(request))) {
       request.end(IoStatus.UNAVAILABLE);
     }
   }
@@ -65,12 +64,12 @@ final class ReplicaStage implements Stage {
   private void toRange(BlockRequest request) {
     PartitionMap map = volume.map();
     if (volume.isClosed()) {
-      request.end(IoStatus.UNAVAILABLE);
+      endAfterTurn(request, IoStatus.UNAVAILABLE);
       return;
     }
     if (request.epoch() > map.version()) {
       volume.refresh();
-      request.end(IoStatus.MOVED);
+      endAfterTurn(request, IoStatus.MOVED);
       return;
     }
     boolean isFlush = request.operation() == BlockRequest.Operation.FLUSH;
@@ -79,7 +78,7 @@ final class ReplicaStage implements Stage {
     for (Custody custody : inRange(request)) {
       PartitionEntry entry = custody.entry();
       if (request.epoch() < custody.changedBy()) {
-        request.end(IoStatus.MOVED);
+        endAfterTurn(request, IoStatus.MOVED);
         return;
       }
       if (isFlush ? entry.inSync().contains(site.self()) : entry.primary().equals(site.self())) {
@@ -92,7 +91,8 @@ final class ReplicaStage implements Stage {
     }
     if (needsStore) {
       request.onEnd((same, status) -> afterStore(same, status, questions));
-      next.submit(request);
+      request.setMayWait(false); // this may be the thread that renews the leases
+      site.loop().afterTurn(() -> next.submit(request));
     } else {
       askAll(request, questions);
     }
@@ -104,9 +104,11 @@ final class ReplicaStage implements Stage {
     if (request.length() <= 0 || request.length() >= all.size()) {
       return all;
     }
-    return IntStream.range(0, request.length())
-        .mapToObj(i -> all.get(Math.floorMod(request.unit() + i, all.size())))
-        .toList();
+    List<Custody> some = new ArrayList<>(request.length());
+    for (int i = 0; i < request.length(); i++) {
+      some.add(all.get(Math.floorMod(request.unit() + i, all.size())));
+    }
+    return some;
   }
 
   private static Consumer<Reply> question(Custody custody, boolean isFlush) {
@@ -122,7 +124,7 @@ final class ReplicaStage implements Stage {
   private void afterStore(BlockRequest request, IoStatus status, List<Consumer<Reply>> questions) {
     if (status != IoStatus.OK) {
       request.end(status);
-    } else if (!site.loop().soon(() -> askAll(request, questions))) {
+    } else if (!site.loop().run(() -> askAll(request, questions))) {
       request.end(IoStatus.UNAVAILABLE);
     }
   }
@@ -132,6 +134,10 @@ final class ReplicaStage implements Stage {
     volume.awaited().add(all);
     questions.forEach(question -> question.accept(all));
     all.end(Outcome.DONE);
+  }
+
+  private void endAfterTurn(BlockRequest request, IoStatus status) {
+    site.loop().afterTurn(() -> request.end(status));
   }
 
   /** Ends a request with the first failure, or when all have replied. */
@@ -150,7 +156,7 @@ final class ReplicaStage implements Stage {
         awaited = outcome == Outcome.DONE ? awaited - 1 : 0;
         if (awaited == 0) {
           volume.awaited().remove(this);
-          site.loop().soon(() -> request.end(ReplicatedPartition.status(outcome)));
+          endAfterTurn(request, ReplicatedPartition.status(outcome));
         }
       }
     }

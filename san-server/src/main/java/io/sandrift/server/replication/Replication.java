@@ -92,7 +92,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.store = store;
     this.ledger = ledger;
     this.messages = messages;
-    this.loop = new ReplicaLoop(messages.loop(), messages::hasOwnConnections);
+    this.loop = new ReplicaLoop(messages.loop(), messages::sessionLoop);
     this.turns = new JoinTurns(loop);
     this.around =
         new ServerSurroundings(

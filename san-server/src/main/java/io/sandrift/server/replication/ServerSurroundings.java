@@ -64,6 +64,11 @@ final class ServerSurroundings implements Surroundings {
     loop.afterTurn(() -> messages.send(server, encoded, answered));
   }
 
+  @Override
+  public void afterBatch(Runnable then) {
+    loop.here().execute(then);
+  }
+
   private static Answer decode(ServerId server, byte[] bytes) {
     try {
       return AnswerCodec.decode(bytes);

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.ledger.VolumeLedger;
 import io.sandrift.server.store.LocalVolume;
@@ -42,12 +42,8 @@ record VolumeStore(
 
   private static void flush(
       LocalVolume extents, DiskWatch.Progress progress, Consumer<Boolean> then) {
-    IoCompletion ended =
-        status -> {
-          progress.end();
-          then.accept(status == IoStatus.OK);
-        };
-    progress.begin();
-    extents.submit(new BlockRequest(BlockRequest.Operation.FLUSH, 0, 0, 0, ended));
+    progress
+        .around(done -> extents.submit(new BlockRequest(Operation.FLUSH, 0, 0, 0, done)))
+        .accept(status -> then.accept(status == IoStatus.OK));
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,21 +38,23 @@ class RuleTest {
   private static Schedule against(Rule rule) {
     return switch (rule) {
       case READS_NEED_THE_LEASE -> seed(rule, 50);
-      case OVERLAPPING_WRITES_WAIT -> seed(rule, 10);
+      case CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS ->
+          scene(Scene::withoutLeases, RuleTest::aReplacedPrimaryWakesUp);
+      case OVERLAPPING_WRITES_WAIT -> seed(rule, 11);
       case COPIES_HOLD_THEIR_RANGE -> seed(rule, 0);
-      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 101);
-      case OLDER_REIGNS_ARE_REFUSED -> seed(rule, 37);
+      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 241);
+      case OLDER_REIGNS_ARE_REFUSED -> seed(rule, 39);
       case COPIES_ARE_QUIET_FIRST -> seed(rule, 260);
-      case THE_PRIMARY_WRITES_LAST -> seed(rule, 13);
+      case THE_PRIMARY_WRITES_LAST -> seed(rule, 22);
       case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 0);
       case JOINS_END_WITH_A_FLUSH -> seed(rule, 0);
       case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 22);
       case MEMBERS_ARE_WHOLE -> seed(rule, 0);
-      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 45);
+      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 94);
       case ONLY_MEMBERS_LEAD -> seed(rule, 6);
-      case UNSURE_COPIES_WAIT -> seed(rule, 151);
+      case UNSURE_COPIES_WAIT -> seed(rule, 208);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
-      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 35);
+      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 39);
       case FLUSHES_ARE_CONFIRMED -> seed(rule, 248);
       case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
           scene(2, RuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
@@ -83,8 +86,12 @@ class RuleTest {
   }
 
   private static Schedule scene(int servers, Consumer<Scene> script) {
+    return scene(rules -> new Scene(servers, rules), script);
+  }
+
+  private static Schedule scene(Function<Rule.Book, Scene> stage, Consumer<Scene> script) {
     return rules -> {
-      Scene scene = new Scene(servers, rules);
+      Scene scene = stage.apply(rules);
       try {
         script.accept(scene);
         scene.pass(1000);
@@ -93,6 +100,15 @@ class RuleTest {
         return Optional.of(violation.getMessage());
       }
     };
+  }
+
+  private static void aReplacedPrimaryWakesUp(Scene scene) {
+    scene.a.pause();
+    scene.awaitLead(scene.b);
+    scene.write(scene.b);
+    scene.isolate(scene.a);
+    scene.read(scene.a);
+    scene.a.resume();
   }
 
   private static void aWriteEndsAfterTheSuccessorHasLostIt(Scene scene) {

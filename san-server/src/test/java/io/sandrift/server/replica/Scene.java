@@ -23,19 +23,31 @@ final class Scene {
   final SimulatedServer a;
   final SimulatedServer b;
 
-  private final Check check = new Check(world, List.of(PARTITION), 2, true);
-  private final Register register = check.register(PARTITION, 0);
+  private final Check check;
+  private final Register register;
 
   Scene(int servers, Rule.Book rules) {
     this(servers, rules, 0.1);
   }
 
   Scene(int servers, Rule.Book rules, double slower) {
+    this(servers, rules, slower, true);
+  }
+
+  static Scene withoutLeases(Rule.Book rules) {
+    return new Scene(2, rules, 0.1, false);
+  }
+
+  private Scene(int servers, Rule.Book rules, double slower, boolean hasLeases) {
+    check = new Check(world, List.of(PARTITION), 2, hasLeases);
+    register = check.register(PARTITION, 0);
     world.trouble = 0;
     world.changed = check::lost;
     for (int i = 0; i < servers; i++) {
       // Each clock is slower than the one before, so they take over in this order.
-      world.servers().add(new SimulatedServer(world, "server-" + i, 1.2 - slower * i, true, rules));
+      world
+          .servers()
+          .add(new SimulatedServer(world, "server-" + i, 1.2 - slower * i, hasLeases, rules));
     }
     a = world.servers().get(0);
     b = world.servers().get(1);

@@ -247,6 +247,12 @@ final class SimulatedServer implements Surroundings {
   }
 
   @Override
+  public void afterBatch(Runnable then) {
+    long which = run;
+    world.after(world.random(0, World.MILLI), () -> run(which, then));
+  }
+
+  @Override
   public void change(
       PartitionId partition,
       PartitionEntry from,

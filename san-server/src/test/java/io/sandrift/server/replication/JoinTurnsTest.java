@@ -10,6 +10,7 @@ import io.sandrift.server.replica.PartitionId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class JoinTurnsTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private final EmbeddedChannel time = new EmbeddedChannel();
-  private final JoinTurns turns = new JoinTurns(new ReplicaLoop(time.eventLoop(), () -> false));
+  private final JoinTurns turns = new JoinTurns(new ReplicaLoop(time.eventLoop(), Optional::empty));
   private final List<Integer> begun = new ArrayList<>();
   private final List<Consumer<Content>> ends = new ArrayList<>();
 

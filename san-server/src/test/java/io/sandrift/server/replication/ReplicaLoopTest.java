@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,8 @@ class ReplicaLoopTest {
   private final EventExecutor session = new DefaultEventExecutor();
   private final EventExecutor otherSession = new DefaultEventExecutor();
   private final ReplicaLoop loop =
-      new ReplicaLoop(own, () -> session.inEventLoop() || otherSession.inEventLoop());
+      new ReplicaLoop(
+          own, () -> Stream.of(session, otherSession).filter(EventExecutor::inEventLoop).findAny());
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
   private final CompletableFuture<Thread> ranOn = new CompletableFuture<>();
@@ -45,6 +47,25 @@ class ReplicaLoopTest {
   @Test
   void otherThreadsHandTheirWorkOver() {
     loop.run(this::noteThread);
+
+    assertThat(own.inEventLoop(ranOn.join())).isTrue();
+  }
+
+  @Test
+  void workComesBackToTheSessionsThreadThatAskedForIt() throws Exception {
+    Executor back = session.submit(loop::here).get();
+
+    back.execute(this::noteThread);
+
+    assertThat(session.inEventLoop(ranOn.join())).isTrue();
+  }
+
+  @Test
+  void workForAStoppedSessionsThreadGoesToTheLoop() throws Exception {
+    Executor back = session.submit(loop::here).get();
+    session.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
+
+    back.execute(this::noteThread);
 
     assertThat(own.inEventLoop(ranOn.join())).isTrue();
   }

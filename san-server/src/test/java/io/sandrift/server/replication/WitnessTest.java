@@ -7,6 +7,7 @@ import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -52,7 +53,7 @@ class WitnessTest {
             new ServerId("a"),
             () -> ids,
             (server, answered) -> pings.add(answered),
-            new ReplicaLoop(time.eventLoop(), () -> false))
+            new ReplicaLoop(time.eventLoop(), Optional::empty))
         .find(() -> mayChange = true);
   }
 
