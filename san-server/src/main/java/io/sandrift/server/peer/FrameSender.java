@@ -152,6 +152,10 @@ final class FrameSender {
     onFlushed.run();
   }
 
+  boolean isOnLoop() {
+    return channel.eventLoop().inEventLoop();
+  }
+
   /** Has the work done on the channel's event loop; from any thread. */
   void onLoop(Runnable work) {
     try {

@@ -220,14 +220,14 @@ public final class PeerLinks implements AutoCloseable {
     /** A guest's connection may be idle, and wouldn't notice that the peer's machine is gone. */
     private void closed(ServerId peer) {
       failedNanos.put(peer, System.nanoTime());
-      if (!isGuest && lane.equals(Lanes.REPLICAS)) {
-        onEachLoop(its -> its.closeIfGuest(peer));
+      if (!isGuest && !lane.isEmpty()) {
+        onEachLoop(its -> its.closeIfGuestOf(lane, peer));
       }
     }
 
-    private void closeIfGuest(ServerId peer) {
+    private void closeIfGuestOf(String lost, ServerId peer) {
       PeerConnection connection = connections.get(peer);
-      if (isGuest && connection != null) {
+      if (isGuest && lane.equals(lost) && connection != null) {
         connection.closeQuietly("the lane's connection was lost");
       }
     }

@@ -186,7 +186,7 @@ final class ServedNexuses {
 
   /** The store has answered; on any thread. */
   private void ended(int id, BlockRequest request, IoStatus status) {
-    if (channel.eventLoop().inEventLoop()) {
+    if (sender.isOnLoop()) {
       answer(id, request, status);
     } else {
       sender.onLoop(() -> answer(id, request, status));

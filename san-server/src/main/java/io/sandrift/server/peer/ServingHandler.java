@@ -147,12 +147,11 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
 
   /** From any thread. */
   private void send(PeerFrame answer) {
-    sender.onLoop(
-        () -> {
-          if (state != State.CLOSED) {
-            sender.send(answer);
-          }
-        });
+    if (!sender.isOnLoop()) {
+      sender.onLoop(() -> send(answer));
+    } else if (state != State.CLOSED) {
+      sender.send(answer);
+    }
   }
 
   @Override

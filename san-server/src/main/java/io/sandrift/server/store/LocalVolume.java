@@ -128,14 +128,16 @@ public final class LocalVolume implements Stage, Extents {
 
   private void read(BlockRequest request) {
     store.syncer().loneWriter().disturb();
-    IoStatus status =
-        store.gate().isInline() && io.isAtHand(request.unit(), request.view(), false)
-            ? io.readAtOnce(store.gate(), request, inline(request))
-            : null;
+    IoGate gate = store.gate();
+    if (!gate.isInline() || !io.isAtHand(request.unit(), request.view(), false)) {
+      pooled(request, () -> io.read(gate, request, data(request)));
+      return;
+    }
+    IoStatus status = io.readAtOnce(gate, request, inline(request));
     if (status != null) {
       request.end(status);
     } else {
-      pooled(request, () -> io.read(store.gate(), request, data(request)));
+      pooled(request, () -> io.readWaiting(gate, request, data(request)));
     }
   }
 

@@ -159,20 +159,22 @@ final class Syncer implements AutoCloseable {
   }
 
   private void run() {
-    List<Runnable> taken = new ArrayList<>();
     try {
       while (!isClosed || !requests.isEmpty()) {
-        taken.add(requests.take());
-        requests.drainTo(taken);
-        taken.forEach(Runnable::run);
-        taken.clear();
-        round.lock();
-        serveAndUnlock(waiting);
-        waiting.clear();
+        serveNextRound();
       }
     } catch (InterruptedException e) {
       LOG.error("the syncing thread was interrupted, which nobody should do", e);
     }
+  }
+
+  private void serveNextRound() throws InterruptedException {
+    for (Runnable request = requests.take(); request != null; request = requests.poll()) {
+      request.run();
+    }
+    round.lock();
+    serveAndUnlock(waiting);
+    waiting.clear();
   }
 
   private void serveAndUnlock(List<Flush> batch) {

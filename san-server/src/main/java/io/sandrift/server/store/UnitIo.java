@@ -140,6 +140,18 @@ final class UnitIo {
     }
   }
 
+  /** For a read that {@link #readAtOnce} has left. */
+  IoStatus readWaiting(IoGate gate, BlockRequest request, ByteBuffer destination) {
+    StampedLock lock = locks.of(request.unit());
+    long stamp = lock.readLock();
+    try {
+      return Objects.requireNonNull(
+          attempt(gate, request.view(), request.unit(), request.offset(), destination, false));
+    } finally {
+      lock.unlockRead(stamp);
+    }
+  }
+
   /**
    * @param gate learns how long an event loop would have been held up
    */
