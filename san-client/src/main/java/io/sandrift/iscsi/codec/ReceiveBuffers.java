@@ -25,6 +25,7 @@ public final class ReceiveBuffers {
   /** With less room than this, a copy costs less than a receive of its own. */
   private static final int LEAST_ROOM = 16 * 1024;
 
+  private static final int CACHE_LINE = 64;
   private static final int MOST_BYTES_WHEN_SCARCE = 64 * 1024;
 
   /** Memory is scarce once the pool has taken this much. */
@@ -86,11 +87,24 @@ public final class ReceiveBuffers {
   public ByteBuf next(ByteBufAllocator allocator, int freshBytes) {
     if (partial != null && partial.writableBytes() >= LEAST_ROOM && partial.hasMemoryAddress()) {
       offered = partial.retainedSlice(partial.writerIndex(), partial.writableBytes()).clear();
-
     } else {
-      offered = allocator.directBuffer(freshBytes, freshBytes);
+      offered = fresh(allocator, freshBytes);
     }
     return offered;
+  }
+
+  /**
+   * The pool's long buffers begin 16 bytes behind a page's start. From the start of its own pages,
+   * the kernel copies to there at half speed on AMD processors. So a cache line is skipped, unless
+   * the pool would give out twice as much for that.
+   */
+  private static ByteBuf fresh(ByteBufAllocator allocator, int bytes) {
+    int padded = bytes + CACHE_LINE;
+    if (bytes < LEAST_ROOM
+        || Integer.highestOneBit(bytes - 1) != Integer.highestOneBit(padded - 1)) {
+      return allocator.directBuffer(bytes, bytes);
+    }
+    return allocator.directBuffer(padded, padded).slice(CACHE_LINE, bytes).clear();
   }
 
   /** Learns how much a receive has brought, of the room that it had. */
