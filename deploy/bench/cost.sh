@@ -30,37 +30,46 @@ start_former() { # start_former LAUNCHER: a server of an earlier version, with t
   url_of[earlier]=$(url former earlier)
 }
 
-thread_times() { # "thread nanoseconds" for the processes in $serving; the JIT compilers' work ends, so they are left out
-  local pid thread name nanos
+thread_times() { # "thread nanoseconds kind" for the processes in $serving; the kind is compiler or other
+  local pid thread name nanos kind
   for pid in ${serving:-${pids[*]}}; do
     for thread in /proc/"$pid"/task/*; do
-      if read -r name <"$thread/comm" && read -r nanos _ <"$thread/schedstat" && [[ $name != *Compiler* ]]; then
-        echo "$thread $nanos"
+      if read -r name <"$thread/comm" && read -r nanos _ <"$thread/schedstat"; then
+        [[ $name == *Compiler* ]] && kind=compiler || kind=other
+        echo "$thread $nanos $kind"
       fi
     done 2>/dev/null
   done
 }
 
-measure() { # measure FILE URL PATTERN BLOCK DEPTH: appends "µs of processor time per access, accesses per second, p99 in µs"
+timed() { # timed URL PATTERN BLOCK DEPTH: "µs of the JIT compilers, µs of the other threads, accesses, accesses per second, p99 in µs"
   local result
   thread_times >"$work/before"
-  result=$(bench "${@:2}")
-  thread_times | awk -v accesses="${result%% *}" -v rest="${result#* }" \
-    'NR == FNR {before[$1] = $2; next} {sum += $2 - before[$1]} END {print sum / 1000 / accesses, rest}' "$work/before" - >>"$1"
+  result=$(bench "$@")
+  thread_times | awk -v result="$result" 'NR == FNR {before[$1] = $2; next} {sum[$3] += ($2 - before[$1]) / 1000}
+    END {printf "%d %d %s\n", sum["compiler"], sum["other"], result}' "$work/before" -
 }
 
-warm_up() { # warm_up VOLUME...: has the JVMs compile what the workloads need
-  local volume workload
-  for volume; do
-    for workload in 'randwrite 4KiB 32' 'randread 4KiB 32'; do
-      # shellcheck disable=SC2086  # three words
-      seconds=10 bench "$(way "$volume")" $workload >/dev/null
-    done
-    for workload in "${workloads[@]}" "${workloads[@]}"; do
-      # shellcheck disable=SC2086  # three words
-      seconds=1 bench "$(way "$volume")" $workload >/dev/null
-    done
+measure() { # measure FILE URL PATTERN BLOCK DEPTH: appends "µs of processor time per access, accesses per second, p99 in µs"
+  timed "${@:2}" | awk '{print $2 / $3, $4, $5}' >>"$1"
+}
+
+warm_up() { # warm_up URL PATTERN BLOCK DEPTH: runs until the JVMs have optimized what it needs, for 40 s at most
+  local second compiling accesses all=0
+  [[ $(thread_times) == *compiler* ]] || return 0
+  for ((second = 1; second <= 40; second++)); do
+    read -r compiling _ accesses _ < <(seconds=1 timed "$@")
+    all=$((all + accesses))
+    # Code is optimized after 30,000 calls; long accesses make several.
+    (((all < 50000 && second < 20) || compiling > 30000)) || break
   done
+}
+
+refill() { # refill VOLUME...: the kernel caches a file in longer pieces after long accesses, so all get the same history
+  local volume
+  sync -f "$work"
+  find "$work" -type f \( -name 'extents-*' -o -name '*.img*' \) -exec dd if={} iflag=nocache count=0 status=none \;
+  for volume; do fill "$volume"; done
 }
 
 in_turn() { # in_turn WORKLOAD VOLUME...: the rounds of a workload, into $work/VOLUME.WORKLOAD; the first doesn't count
@@ -68,6 +77,11 @@ in_turn() { # in_turn WORKLOAD VOLUME...: the rounds of a workload, into $work/V
   read -r pattern block depth <<<"${workloads[$name]}"
   # While others had their turns, the volume's pages may have been written back or evicted.
   [[ $pattern != *write ]] || lead_in=fill
+  for volume in "${@:2}"; do
+    bench "$(way "$volume")" $lead_in 1MiB 8 >/dev/null
+    serving=${pids_of[$volume]:-} warm_up "$(way "$volume")" "$pattern" "$block" "$depth"
+  done
+  refill "${@:2}"
   for ((round = -1; round < rounds; round++)); do
     for volume in "${@:2}"; do
       measured=$work/$volume.$name
