@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
@@ -20,13 +21,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 
-/** The first stage of a start: the data directory, the store and its ledger, and ZooKeeper. */
+/** The first stage of a start: the data directory, the store and its ledger, and ZooKeeper.
+ *
+ * @param mirror is still loading
+ */
 record Ground(
     DataDirectory directory,
     ExtentStore store,
     Ledger ledger,
     Ensemble ensemble,
-    CuratorFramework zookeeper) {
+    CuratorFramework zookeeper,
+    CatalogMirror mirror) {
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
@@ -41,9 +46,12 @@ record Ground(
         CompletableFuture.supplyAsync(() -> openStore(settings, directory.store()));
     Ensemble ensemble;
     CuratorFramework zookeeper;
+    CatalogMirror mirror;
     try {
       ensemble = ensemble(settings, directory, parts);
       zookeeper = connect(settings, ensemble, directory, parts);
+      mirror = parts.add(new CatalogMirror(zookeeper));
+      mirror.preload();
     } finally {
       // Also when ZooKeeper failed, so that the store is closed too.
       opening.handle((store, failure) -> store == null ? null : parts.add(store)).join();
@@ -52,7 +60,7 @@ record Ground(
     DataIdentity.verify(zookeeper, directory.serverId(), directory.dataId(), settings);
     DataIdentity.noteVersion(zookeeper, directory.serverId());
 
-    return new Ground(directory, store, openLedger(directory, store, parts), ensemble, zookeeper);
+    return new Ground(directory, store, openLedger(directory, store, parts), ensemble, zookeeper, mirror);
   }
 
   /** This server's id. */

@@ -71,7 +71,7 @@ record Volumes(
       Clock clock,
       OpenParts parts)
       throws StartupException {
-    CatalogMirror mirror = parts.add(new CatalogMirror(ground.zookeeper()));
+    CatalogMirror mirror = ground.mirror();
     VolumeCatalog catalog =
         new MirroredCatalog(
             new ZooKeeperVolumeCatalog(

@@ -41,6 +41,11 @@ public final class CatalogMirror implements AutoCloseable {
             zookeeper, CatalogReader.ROOTS, new CatalogReader(zookeeper, contents, listeners));
   }
 
+  /** Begins to load in the background, so that {@link #start} has less to wait for. */
+  public void preload() {
+    watch.reload();
+  }
+
   /**
    * Loads everything, with two requests for every 250 volumes, and follows from then on.
    *

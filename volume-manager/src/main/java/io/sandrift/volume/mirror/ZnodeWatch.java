@@ -139,7 +139,8 @@ public final class ZnodeWatch implements AutoCloseable {
     return !isStale.get();
   }
 
-  private void reload() {
+  /** Has everything read again, in the background. */
+  void reload() {
     isStale.set(true);
     thread.execute(() -> readInBackground(0));
   }
