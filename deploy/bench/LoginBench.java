@@ -25,6 +25,7 @@ public final class LoginBench {
   private static final double GOAL_SECONDS = 10;
   private static final int VISITORS_AT_ONCE = 64;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
 
   // RFC 7143 clause 11.
@@ -94,8 +95,10 @@ public final class LoginBench {
       host.socket.close();
     }
     double second = row("all lose their connections and return", staying, count);
-    // Lets the compiler finish, which would count against the first row.
-    serve(hosts(count, false), VISITORS_AT_ONCE);
+    // The storms have met new code; the rates are those of code that is optimized.
+    for (long end = System.nanoTime() + WARM_UP_NANOS; System.nanoTime() - end < 0; ) {
+      serve(hosts(count / 10, false), VISITORS_AT_ONCE);
+    }
     for (int sessions : new int[] {count, count / 10, Math.min(10, count / 10)}) {
       for (Host host : staying.subList(sessions, count)) {
         host.socket.close();

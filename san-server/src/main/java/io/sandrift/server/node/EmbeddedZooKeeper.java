@@ -85,6 +85,9 @@ final class EmbeddedZooKeeper implements AutoCloseable {
     configuration.setProperty("autopurge.purgeInterval", "24");
     // The log grows in steps of 64 MiB otherwise; a catalog needs a few hundred KiB.
     System.setProperty("zookeeper.preAllocSize", "1024");
+    // It has few clients, and handing their requests to further threads costs more than reading
+    // them.
+    System.setProperty("zookeeper.nio.numWorkerThreads", "0");
     try {
       requireFree(port);
       PrivateFile.createDirectory(directory);

@@ -1,6 +1,5 @@
 package io.sandrift.server.node;
 
-import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
@@ -10,6 +9,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreException;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 
-/** The first stage of a start: the data directory, the store and its ledger, and ZooKeeper.
+/**
+ * The first stage of a start: the data directory, the store and its ledger, and ZooKeeper.
  *
  * @param mirror is still loading
  */
@@ -60,7 +61,8 @@ record Ground(
     DataIdentity.verify(zookeeper, directory.serverId(), directory.dataId(), settings);
     DataIdentity.noteVersion(zookeeper, directory.serverId());
 
-    return new Ground(directory, store, openLedger(directory, store, parts), ensemble, zookeeper, mirror);
+    return new Ground(
+        directory, store, openLedger(directory, store, parts), ensemble, zookeeper, mirror);
   }
 
   /** This server's id. */
