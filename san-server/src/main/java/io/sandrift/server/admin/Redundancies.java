@@ -227,10 +227,20 @@ public final class Redundancies {
 
     /** Of all volumes that are placed, the worst first, then by name. */
     List<Redundancy> all() {
-      List<Redundancy> all = new ArrayList<>();
-      listed.get().forEach(volume -> of(volume).ifPresent(all::add));
+      List<Redundancy> all = assessAll();
       assessments.keep(all);
       all.sort(Comparator.comparing(Redundancy::state).thenComparing(each -> each.volume().name()));
+      return all;
+    }
+
+    /** The same without an order. */
+    Map<VolumeId, Redundancy> byVolume() {
+      return assessments.keep(assessAll());
+    }
+
+    private List<Redundancy> assessAll() {
+      List<Redundancy> all = new ArrayList<>();
+      listed.get().forEach(volume -> of(volume).ifPresent(all::add));
       return all;
     }
 

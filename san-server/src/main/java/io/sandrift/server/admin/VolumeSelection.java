@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +68,9 @@ final class VolumeSelection {
 
   List<Volume> matching(List<Volume> volumes) {
     String typed = request.search().toLowerCase(Locale.ROOT).replace(VolumeName.TARGET_PREFIX, "");
+    if (typed.isEmpty() && serviceClass.isEmpty() && states.isEmpty() && server.isEmpty()) {
+      return volumes;
+    }
     Search search = new Search(typed);
     return volumes.stream()
         .filter(
@@ -134,9 +136,7 @@ final class VolumeSelection {
 
   private Optional<Redundancy> health(Volume volume) {
     if (health == null) {
-      health =
-          redundancies.survey().all().stream()
-              .collect(Collectors.toMap(each -> each.volume().id(), each -> each));
+      health = redundancies.survey().byVolume();
     }
     return Optional.ofNullable(health.get(volume.id()));
   }

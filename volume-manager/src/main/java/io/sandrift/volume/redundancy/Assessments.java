@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +40,12 @@ public final class Assessments {
     return new Round(servers, answers);
   }
 
-  /** Keeps the results of a look at all volumes, in place of the last. */
-  public void keep(List<Redundancy> results) {
+  /** Keeps the results of a look at all volumes, in place of the last; returns them by volume. */
+  public Map<VolumeId, Redundancy> keep(List<Redundancy> results) {
     Map<VolumeId, Redundancy> byVolume = new HashMap<>(2 * results.size());
     results.forEach(each -> byVolume.put(each.volume().id(), each));
     known = byVolume;
+    return Collections.unmodifiableMap(byVolume);
   }
 
   /** The assessments by one round of answers. */
