@@ -35,6 +35,9 @@ final class LinuxFile implements AutoCloseable {
   /** fallocate(2): FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE. */
   private static final int PUNCH_HOLE = 1 | 2;
 
+  /** lseek(2): SEEK_END. */
+  private static final int END = 2;
+
   /** lseek(2): SEEK_HOLE. */
   private static final int NEXT_HOLE = 4;
 
@@ -169,6 +172,18 @@ final class LinuxFile implements AutoCloseable {
       if (e.getErrorCode() != EINTR && !REFUSALS.contains(e.getErrorCode())) {
         throw new IOException(e.getMessage(), e);
       }
+    }
+  }
+
+  /**
+   * The file's length, without stat(2). After that call Linux gives the next write a time stamp of
+   * its own, and ext4 may write the inode with each sync: half as much again for a durable write.
+   */
+  long size() throws IOException {
+    try {
+      return Calls.lseek(descriptor, 0, END);
+    } catch (LastErrorException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 

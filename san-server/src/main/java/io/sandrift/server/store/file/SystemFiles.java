@@ -189,7 +189,7 @@ public final class SystemFiles implements FileLayer {
 
     @Override
     public long size() throws IOException {
-      return channel.size();
+      return linux != null && channel.isOpen() ? linux.size() : channel.size();
     }
 
     @Override
