@@ -83,7 +83,10 @@ public final class CheckedFile implements ExtentFile {
     int length = destination.remaining();
     int skipped = (int) (position % BLOCK_BYTES);
     if (skipped != 0 || length % BLOCK_BYTES != 0) {
-      readPart(destination, position - skipped, skipped);
+      readAround(
+          destination,
+          skipped,
+          blocks -> readChecking(blocks, position - skipped, skipped, skipped + length));
       return;
     }
     if (salvage(destination, position) != null) {
@@ -101,13 +104,27 @@ public final class CheckedFile implements ExtentFile {
       return data.readCached(destination, position)
           && firstMismatch(destination, start, position, 0, wanted) == wanted;
     }
-    int length = blocksIn(position, wanted) * BLOCK_BYTES;
+    return readAround(destination, skipped, blocks -> readCached(blocks, position - skipped));
+  }
+
+  private interface BlockReader {
+    boolean read(ByteBuffer blocks) throws IOException;
+  }
+
+  /**
+   * Fills the destination out of the whole blocks that it lies in, if the reader gets those.
+   *
+   * @param skipped how many bytes of the first block come before it
+   */
+  private static boolean readAround(ByteBuffer destination, int skipped, BlockReader reader)
+      throws IOException {
+    int length = blocksIn(0, skipped + destination.remaining()) * BLOCK_BYTES;
     ByteBuf scratch = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
     try {
       ByteBuffer blocks = scratch.nioBuffer(0, length);
-      boolean isRead = readCached(blocks, position - skipped);
+      boolean isRead = reader.read(blocks);
       if (isRead) {
-        destination.put(blocks.slice(skipped, wanted));
+        destination.put(blocks.slice(skipped, destination.remaining()));
       }
       return isRead;
     } finally {
@@ -135,26 +152,20 @@ public final class CheckedFile implements ExtentFile {
     return length;
   }
 
-  private void readPart(ByteBuffer destination, long position, int skipped) throws IOException {
-    int end = skipped + destination.remaining();
-    int length = blocksIn(0, end) * BLOCK_BYTES;
-    ByteBuf scratch = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
-    try {
-      ByteBuffer blocks = scratch.nioBuffer(0, length);
-      long[] damaged = salvage(blocks, position);
-      for (int i = 0; damaged != null && i < damaged.length; i++) {
-        int at = i * BLOCK_BYTES;
-        int unread =
-            Sum.sectorsWithin(0, Math.max(0, skipped - at))
-                | Sum.sectorsWithin(Math.min(BLOCK_BYTES, end - at), BLOCK_BYTES);
-        if ((Sum.lostSectors(damaged[i], Sum.crc(blocks, at)) & ~unread) != 0) {
-          throw new ChecksumException(path, position + at);
-        }
+  /** Reads whole blocks, and throws if a sector between two offsets in them is lost. */
+  private boolean readChecking(ByteBuffer blocks, long position, int from, int to)
+      throws IOException {
+    long[] damaged = salvage(blocks, position);
+    for (int i = 0; damaged != null && i < damaged.length; i++) {
+      int at = i * BLOCK_BYTES;
+      int unread =
+          Sum.sectorsWithin(0, Math.max(0, from - at))
+              | Sum.sectorsWithin(Math.min(BLOCK_BYTES, to - at), BLOCK_BYTES);
+      if ((Sum.lostSectors(damaged[i], Sum.crc(blocks, at)) & ~unread) != 0) {
+        throw new ChecksumException(path, position + at);
       }
-      destination.put(blocks.slice(skipped, destination.remaining()));
-    } finally {
-      scratch.release();
     }
+    return true;
   }
 
   /**
