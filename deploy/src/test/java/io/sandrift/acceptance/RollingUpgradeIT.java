@@ -21,6 +21,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A server of an earlier release and one of this version, side by side and through the upgrade.
  * {@code SANDRIFT_PREVIOUS} is the class path of that release, such as {@code
- * /opt/sandrift-0.1.0/lib/*}; without it there is nothing to test.
+ * /opt/sandrift-0.1.0/lib/*}; without it there is nothing to test. From 0.2 on, add {@code
+ * -Dsandrift.replicas=true}.
  */
 @EnabledIfEnvironmentVariable(named = "SANDRIFT_PREVIOUS", matches = ".+")
 @Tag("S12")
@@ -44,6 +46,10 @@ class RollingUpgradeIT {
 
   @TempDir Path directory;
 
+  @DisabledIfSystemProperty(
+      named = "sandrift.replicas",
+      matches = "true",
+      disabledReason = "for 0.1")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void bothServeAndMoveSessionsAndPartitionsMoveOnceAllAreNew(boolean isOlderFirst)
@@ -87,6 +93,10 @@ class RollingUpgradeIT {
     }
   }
 
+  @DisabledIfSystemProperty(
+      named = "sandrift.replicas",
+      matches = "true",
+      disabledReason = "for 0.1")
   @Test
   void anOlderServerThatComesLateRefusesAMigratedVolume() throws Exception {
     try (RunningCluster cluster = RunningCluster.start(1, directory)) {
@@ -118,7 +128,6 @@ class RollingUpgradeIT {
     return Sandrift.run("repartition", "run", "--remove", leaving.id(), "--admin", by.admin());
   }
 
-  /** Waits until that is said of the only plan. */
   /** From any release; {@code -Dsandrift.replicas=true} uses two copies, which 0.1 lacks. */
   @Test
   void hostsWorkWhileOneServerAfterTheOtherIsUpgraded() throws Exception {
@@ -148,6 +157,7 @@ class RollingUpgradeIT {
     }
   }
 
+  /** Waits until that is said of the only plan. */
   private static void awaitPlan(RunningCluster cluster, Server asked, String said) {
     Awaitility.await()
         .atMost(PATIENCE)
