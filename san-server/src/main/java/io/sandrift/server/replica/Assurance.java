@@ -45,11 +45,11 @@ final class Assurance {
   }
 
   /**
-   * Begins to make sure for a request that has come.
+   * Has the members asked for a request that has come, where there are no leases.
    *
    * @return the renewal that it needs
    */
-  long begin() {
+  long askFromNow() {
     boolean mustBeNew = replica.rules().has(Rule.CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS);
     needed = mustBeNew ? replica.renewals().next() : 0;
     askMembers();
@@ -60,10 +60,10 @@ final class Assurance {
    * @param answer run when it may go, perhaps before this returns
    */
   void whenSure(Runnable answer) {
-    whenSure(begin(), answer);
+    whenSure(askFromNow(), answer);
   }
 
-  /** The same for a request that has {@linkplain #begin begun} earlier. */
+  /** The same for a request that has {@linkplain #askFromNow asked} earlier. */
   void whenSure(long renewal, Runnable answer) {
     if (isSure(renewal)) {
       answer.run();

@@ -326,7 +326,7 @@ public final class Leading {
     } else if (membership.isGrowing() && replica.rules().has(Rule.FLUSHES_WAIT_FOR_ADDITIONS)) {
       flushes.add(() -> flush(request, epoch));
     } else {
-      long renewal = assurance.begin();
+      long renewal = assurance.askFromNow();
       replica.copy().sync(isDone -> flushed(request, renewal, isDone));
     }
   }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 
 /**
  * What this server has been granted by others, and has promised them. One lease with each server
@@ -91,8 +92,12 @@ final class Leases {
     return term == null ? now : term.until();
   }
 
-  /** This server follows no longer; from now on answers say so. */
+  /**
+   * This server follows no longer; from now on answers say so. The newest link counts: a replica
+   * that was opened again may have accepted an older one that came late.
+   */
   void left(ServerId primary, PartitionId partition, Link link) {
-    left.computeIfAbsent(primary, by -> new HashMap<>()).put(partition, link);
+    left.computeIfAbsent(primary, by -> new HashMap<>())
+        .merge(partition, link, BinaryOperator.maxBy(Link::compareTo));
   }
 }

@@ -118,7 +118,7 @@ final class Member {
     return false;
   }
 
-  /** Its lease, if answers may rest on it; null while it is lost, or not whole. */
+  /** Its lease, which may be over; null while the member is lost, or not whole. */
   @Nullable Term usableLease() {
     return isLost || step.compareTo(Step.COPYING) <= 0 ? null : lease;
   }

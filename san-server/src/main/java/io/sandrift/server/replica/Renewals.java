@@ -13,9 +13,9 @@ import java.util.TreeSet;
 /**
  * Asks other servers for {@link Leases}, and tells the primaries here of the answers.
  *
- * <p>An answer also shows that its sender still followed when it gave it, in all partitions that it
- * doesn't name. That holds without any clock. So where clocks can't be relied on, one renewal
- * confirms all reads and flushes that came before it was asked for.
+ * <p>An answer also shows that its sender still follows all links that this run of it has accepted,
+ * but for those that it names. That holds without any clock. So where clocks can't be relied on,
+ * one renewal confirms all reads and flushes that came before it was asked for.
  */
 final class Renewals {
 
@@ -24,7 +24,7 @@ final class Renewals {
   private final Leases leases;
   private final Map<PartitionId, Replica> replicas;
 
-  /** Those that were asked since the last periodic renewal began. */
+  /** Those that the last periodic renewal has asked, or that were met since. */
   private final Set<ServerId> asked = new HashSet<>();
 
   /** Those that are asked at the end of this batch, and who waits for each. */
@@ -115,8 +115,8 @@ final class Renewals {
         leases.ask(server),
         answer -> {
           if (answer instanceof Answer.Granted granted) {
-            leases.granted(server, granted, number, askedAt);
             granted.left().forEach((partition, link) -> heardOfLeft(server, partition, link));
+            leases.granted(server, granted, number, askedAt);
             concerned.forEach(replica -> renewed(replica, server, granted));
           } else if (answer == Answer.Plain.LOST) {
             concerned.forEach(replica -> unreachable(replica, server, askedAt));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,18 @@ class RenewalsTest {
     scene.a.isCutFromZooKeeper = false;
     scene.await(() -> !outcomes.isEmpty());
     assertThat(scene.entry().inSync()).hasSize(1);
+  }
+
+  @Test
+  void anOlderLinkThatIsLeftLaterDoesNotHideTheNewerOne() {
+    Leases leases = new Leases(1, Rule.Book.ALL);
+    PartitionId partition = scene.replica(scene.a).partition();
+    leases.left(scene.a.id, partition, new Link(5, 2));
+    leases.left(scene.a.id, partition, new Link(5, 1));
+
+    Answer.Granted granted = leases.answer(scene.a.id, new Message.AskLease(7, Map.of()), 0);
+
+    assertThat(granted.left()).containsEntry(partition, new Link(5, 2));
   }
 
   @Test
