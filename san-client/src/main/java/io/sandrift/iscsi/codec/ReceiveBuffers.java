@@ -94,9 +94,9 @@ public final class ReceiveBuffers {
   }
 
   /**
-   * The pool's long buffers begin 16 bytes behind a page's start. From the start of its own pages,
-   * the kernel copies to there at half speed on AMD processors. So a cache line is skipped, unless
-   * the pool would give out twice as much for that.
+   * Skips a cache line, unless the pool would give out twice as much for that. Its buffers begin 16
+   * bytes into a page, and AMD processors copy at half speed from a page's start to such an
+   * address.
    */
   private static ByteBuf fresh(ByteBufAllocator allocator, int bytes) {
     int padded = bytes + CACHE_LINE;

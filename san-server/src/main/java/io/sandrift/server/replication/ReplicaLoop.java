@@ -71,8 +71,9 @@ final class ReplicaLoop {
   }
 
   /**
-   * Runs work in later turns on the calling thread, after what it has received so far. For threads
-   * that take no turns it is the loop's. So a request that waits for the disk is woken only once.
+   * Leads back to the thread that calls this, so that a request which waits for the disk wakes no
+   * other. Work runs in a later turn, after what that thread has received so far; or on the loop's
+   * thread, if it gets no turn. No order is kept.
    */
   Executor here() {
     return drivers.get();

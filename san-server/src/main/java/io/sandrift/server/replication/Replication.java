@@ -220,7 +220,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private CompletableFuture<byte[]> receive(ServerId from, ByteBuf bytes) {
     CompletableFuture<byte[]> answered = new CompletableFuture<>();
-    Consumer<Answer> reply = answer -> answered.complete(AnswerCodec.encode(answer));
+    Consumer<Answer> reply =
+        answer -> {
+          byte[] encoded = AnswerCodec.encode(answer);
+          loop.afterTurn(() -> answered.complete(encoded));
+        };
     try {
       if (bytes.isReadable()) {
         openAndHandle(from, MessageCodec.decode(bytes), reply);

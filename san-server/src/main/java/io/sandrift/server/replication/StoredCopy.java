@@ -312,7 +312,7 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public void sync(Consumer<Boolean> then) {
-    store.syncs().ask(then);
+    store.sync(then);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.sandrift.server.replication;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
+import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.ledger.VolumeLedger;
 import io.sandrift.server.store.LocalVolume;
@@ -30,7 +31,7 @@ record VolumeStore(
       DiskWatch watch,
       BooleanSupplier hasRoom,
       ReplicaLoop loop) {
-    Batched syncs = new Batched(loop, then -> flush(extents, watch.syncs, then));
+    Batched syncs = new Batched(loop, then -> flush(extents, then));
     return new VolumeStore(
         new StripeLayout(volume.fixed().stripeUnitBytes(), volume.fixed().partitions()),
         extents,
@@ -40,10 +41,18 @@ record VolumeStore(
         syncs);
   }
 
-  private static void flush(
-      LocalVolume extents, DiskWatch.Progress progress, Consumer<Boolean> then) {
-    progress
-        .around(done -> extents.submit(new BlockRequest(Operation.FLUSH, 0, 0, 0, done)))
-        .accept(status -> then.accept(status == IoStatus.OK));
+  /** Watched from here on, since the thread that is to begin it may hang at the disk. */
+  void sync(Consumer<Boolean> then) {
+    watch.syncs.begin();
+    syncs.ask(
+        isDone -> {
+          watch.syncs.end();
+          then.accept(isDone);
+        });
+  }
+
+  private static void flush(LocalVolume extents, Consumer<Boolean> then) {
+    IoCompletion ended = status -> then.accept(status == IoStatus.OK);
+    extents.submit(new BlockRequest(Operation.FLUSH, 0, 0, 0, ended));
   }
 }
