@@ -186,7 +186,11 @@ final class Joining {
             range,
             after,
             content -> {
-              if (content == null || member.isClosed()) {
+              if (content == null && member.isCounted && !member.isLost) {
+                // This copy has failed, and the other one has all that was acknowledged.
+                leading.stepDown();
+                ended.accept(null);
+              } else if (content == null || member.isClosed()) {
                 member.hasFailed = true;
                 ended.accept(null);
                 leading.lost(member);

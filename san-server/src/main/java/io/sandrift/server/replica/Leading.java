@@ -368,7 +368,8 @@ public final class Leading {
     if (isOver) {
       return;
     }
-    ServerId next = next();
+    ServerId whole = next();
+    ServerId next = whole != null ? whole : stillSettling();
     if (next != null) {
       release(next, false);
     } else if (membership.members().stream().anyMatch(member -> member.isCounted)) {
@@ -411,6 +412,17 @@ public final class Leading {
 
   private @Nullable ServerId next() {
     return replica.entry().inSync().stream().filter(this::mayLead).findFirst().orElse(null);
+  }
+
+  /** A member of the set that this reign hasn't evened out yet. It can lead, though only alone. */
+  private @Nullable ServerId stillSettling() {
+    for (ServerId server : replica.entry().inSync()) {
+      Member member = membership.member(server);
+      if (member != null && !member.isLost) {
+        return server;
+      }
+    }
+    return null;
   }
 
   private boolean mayLead(ServerId server) {

@@ -169,6 +169,30 @@ class ReplicaTest {
   }
 
   @Test
+  void aSuccessorThatCantReadItsCopyGivesTheLeadBack() {
+    scene.write(a);
+    scene.disk(b).failsReads = true;
+
+    scene.leading(a).handOver(b.id);
+    scene.pass(400);
+
+    assertThat(scene.entry().primary()).isEqualTo(a.id);
+  }
+
+  @Test
+  void aSuccessorThatFailsWhileItSettlesGivesTheLeadBack() {
+    scene.world.swallows = (to, message) -> message instanceof Message.Complete;
+    scene.leading(a).handOver(b.id);
+    scene.awaitLead(b);
+    scene.pass(50);
+
+    scene.leading(b).readFailed(outcome -> {});
+    scene.pass(300);
+
+    assertThat(scene.entry().inSync()).containsExactly(a.id);
+  }
+
+  @Test
   void aHandOverWaitsForAChangeOfTheEntryThatIsUnderWay() {
     scene.leading(a).place(scene.entry().epoch(), List.of(b.id, a.id));
     scene.leading(a).handOver(b.id);
