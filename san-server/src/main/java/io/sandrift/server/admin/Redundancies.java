@@ -235,7 +235,7 @@ public final class Redundancies {
 
     /** The same without an order. */
     Map<VolumeId, Redundancy> byVolume() {
-      return assessments.keep(assessAll());
+      return assessments.keepByVolume(assessAll());
     }
 
     private List<Redundancy> assessAll() {

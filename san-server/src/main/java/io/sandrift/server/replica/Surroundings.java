@@ -23,7 +23,9 @@ public interface Surroundings {
   void send(ServerId server, Message message, Consumer<Answer> then);
 
   /** Runs something once the requests that have arrived together were all handed in. */
-  void afterBatch(Runnable then);
+  default void afterBatch(Runnable then) {
+    then.run();
+  }
 
   /**
    * Replaces an entry if it still has the epoch of {@code from}.

@@ -40,8 +40,13 @@ public final class Assessments {
     return new Round(servers, answers);
   }
 
-  /** Keeps the results of a look at all volumes, in place of the last; returns them by volume. */
-  public Map<VolumeId, Redundancy> keep(List<Redundancy> results) {
+  /** Keeps the results of a look at all volumes, in place of the last. */
+  public void keep(List<Redundancy> results) {
+    keepByVolume(results);
+  }
+
+  /** The same; returns them by volume. */
+  public Map<VolumeId, Redundancy> keepByVolume(List<Redundancy> results) {
     Map<VolumeId, Redundancy> byVolume = new HashMap<>(2 * results.size());
     results.forEach(each -> byVolume.put(each.volume().id(), each));
     known = byVolume;
