@@ -433,7 +433,7 @@
                     <entrypoint>
                       <arg>/opt/java/bin/java</arg>
                       <arg>-Dfile.encoding=UTF-8</arg>
-                      <arg>-Xms64m</arg>
+                      <arg>-Xms256m</arg>
                       <arg>-Xmx1g</arg>
                       <arg>-XX:MaxDirectMemorySize=1g</arg>
                       <arg>-XX:+UseG1GC</arg>
@@ -442,6 +442,7 @@
                       <arg>--add-opens=java.base/java.nio=ALL-UNNAMED</arg>
                       <arg>-Dio.netty.tryReflectionSetAccessible=true</arg>
                       <arg>-Dio.netty.leakDetection.level=disabled</arg>
+                      <arg>-Dio.netty.jfr.enabled=false</arg>
                       <arg>-XX:Tier4InvocationThreshold=30000</arg>
                       <arg>-XX:Tier4MinInvocationThreshold=3000</arg>
                       <arg>-XX:Tier4CompileThreshold=75000</arg>

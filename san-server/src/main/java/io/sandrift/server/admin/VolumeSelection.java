@@ -17,7 +17,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,24 +70,29 @@ final class VolumeSelection {
 
   List<Volume> matching(List<Volume> volumes) {
     String typed = request.search().toLowerCase(Locale.ROOT).replace(VolumeName.TARGET_PREFIX, "");
-    if (typed.isEmpty() && serviceClass.isEmpty() && states.isEmpty() && server.isEmpty()) {
-      return volumes;
+    Stream<Volume> matching = volumes.stream();
+    if (!typed.isEmpty()) {
+      Search search = new Search(typed);
+      matching =
+          matching.filter(
+              each ->
+                  search.matches(each.name().value(), each.fixed().serviceClass())
+                      || (typed.length() == ID_CHARACTERS && typed.equals(each.id().toString())));
     }
-    Search search = new Search(typed);
-    return volumes.stream()
-        .filter(
-            each ->
-                search.matches(each.name().value(), each.fixed().serviceClass())
-                    || (typed.length() == ID_CHARACTERS && typed.equals(each.id().toString())))
-        .filter(each -> serviceClass.isEmpty() || serviceClass.equals(each.fixed().serviceClass()))
-        .filter(
-            each ->
-                states.isEmpty()
-                    || health(each).filter(now -> states.contains(now.state())).isPresent())
-        .filter(
-            each ->
-                server.isEmpty() || health(each).filter(now -> now.isAt(server.get())).isPresent())
-        .toList();
+    if (!serviceClass.isEmpty()) {
+      matching = matching.filter(each -> serviceClass.equals(each.fixed().serviceClass()));
+    }
+    if (!states.isEmpty()) {
+      matching = matching.filter(withHealth(now -> states.contains(now.state())));
+    }
+    if (server.isPresent()) {
+      matching = matching.filter(withHealth(now -> now.isAt(server.get())));
+    }
+    return matching.toList();
+  }
+
+  private Predicate<Volume> withHealth(Predicate<Redundancy> wanted) {
+    return volume -> health(volume).filter(wanted).isPresent();
   }
 
   Slice<Volume> page(List<Volume> matching, Function<Volume, Family> families) {

@@ -83,8 +83,12 @@ final class Recovery {
   private void restoreRecord(int row, ByteBuffer content) {
     RecordRow found = RecordRow.read(content);
     VolumeId id = found.key().volume();
-    if (volumes.containsKey(id) || stored.contains(id)) {
-      volume(id).packed().put(found.key().partition(), row, found.record());
+    VolumeLedger volume = volumes.get(id);
+    if (volume == null && stored.contains(id)) {
+      volume = volume(id);
+    }
+    if (volume != null) {
+      volume.packed().put(found.key().partition(), row, found.record());
     } else {
       orphanedRecords.add(row);
     }

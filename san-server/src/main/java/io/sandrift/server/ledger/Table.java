@@ -40,13 +40,15 @@ final class Table {
   private static final byte[] FREE = new byte[CONTENT_BYTES];
 
   private final String name;
-  private final byte[] storeId;
   private final Copy first;
   private final Copy second;
   private final BitSet taken = new BitSet();
   private final Map<Integer, byte[]> changed = new TreeMap<>();
   private final CRC32C crc = new CRC32C();
-  private final ByteBuffer rowNumber = ByteBuffer.allocate(Integer.BYTES);
+
+  /** What a checksum covers: the store's id, then room for a row's number and content. */
+  private final ByteBuffer covered;
+
   private int rows;
 
   /** Gets the rows in use at a start. */
@@ -59,7 +61,8 @@ final class Table {
 
   Table(LedgerFiles files, String name, String storeId) throws IOException {
     this.name = name;
-    this.storeId = storeId.getBytes(StandardCharsets.UTF_8);
+    byte[] id = storeId.getBytes(StandardCharsets.UTF_8);
+    this.covered = ByteBuffer.allocate(id.length + Integer.BYTES + CONTENT_BYTES).put(id);
     this.first = new Copy(files.open(name + ".a"));
     this.second = new Copy(files.open(name + ".b"));
   }
@@ -97,18 +100,30 @@ final class Table {
     byte[] a = first.read(from);
     byte[] b = second.read(from);
     boolean areEqual = Arrays.equals(a, b);
+    ByteBuffer inPlace = ByteBuffer.wrap(a);
     boolean isWhole = true;
     for (int row = Math.max(1, from); row < Math.min(rows, from + ROWS_PER_READ); row++) {
-      byte[] content = areEqual ? contentOf(row, a) : reconcile(row, a, b);
+      if (areEqual && isSealed(row, a)) {
+        take(row, inPlace.limit(startOf(row) + CONTENT_BYTES).position(startOf(row)), reader);
+        continue;
+      }
+      byte[] content = reconcile(row, a, b);
       if (content == null) {
         isWhole = false;
         changed.put(row, FREE);
-      } else if (!Arrays.equals(content, FREE)) {
-        taken.set(row);
-        reader.row(row, ByteBuffer.wrap(content));
+      } else {
+        take(row, ByteBuffer.wrap(content), reader);
       }
     }
     return isWhole;
+  }
+
+  private void take(int row, ByteBuffer content, Reader reader) {
+    if (!Arrays.equals(
+        content.array(), content.position(), content.limit(), FREE, 0, CONTENT_BYTES)) {
+      taken.set(row);
+      reader.row(row, content);
+    }
   }
 
   /** A free row, which stays free until it is {@link #put}. The files grow if there is none. */
@@ -204,27 +219,33 @@ final class Table {
    * @param file the part of it that was read together with that row
    */
   private byte @Nullable [] contentOf(int row, byte[] file) {
-    int start = row % ROWS_PER_READ * ROW_BYTES;
-    if (start + ROW_BYTES > file.length) {
-      return null;
-    }
-    byte[] content = Arrays.copyOfRange(file, start, start + CONTENT_BYTES);
-    return ByteBuffer.wrap(file).getInt(start + CONTENT_BYTES) == checksum(row, content)
-        ? content
+    return isSealed(row, file)
+        ? Arrays.copyOfRange(file, startOf(row), startOf(row) + CONTENT_BYTES)
         : null;
+  }
+
+  private boolean isSealed(int row, byte[] file) {
+    int start = startOf(row);
+    return start + ROW_BYTES <= file.length
+        && ByteBuffer.wrap(file).getInt(start + CONTENT_BYTES) == checksum(row, file, start);
+  }
+
+  private static int startOf(int row) {
+    return row % ROWS_PER_READ * ROW_BYTES;
   }
 
   private byte[] sealed(int row, byte[] content) {
     byte[] sealed = Arrays.copyOf(content, ROW_BYTES);
-    ByteBuffer.wrap(sealed).putInt(CONTENT_BYTES, checksum(row, content));
+    ByteBuffer.wrap(sealed).putInt(CONTENT_BYTES, checksum(row, content, 0));
     return sealed;
   }
 
-  private int checksum(int row, byte[] content) {
+  private int checksum(int row, byte[] bytes, int start) {
+    int content = covered.capacity() - CONTENT_BYTES;
+    covered.putInt(content - Integer.BYTES, row);
+    System.arraycopy(bytes, start, covered.array(), content, CONTENT_BYTES);
     crc.reset();
-    crc.update(storeId);
-    crc.update(rowNumber.putInt(0, row).array());
-    crc.update(content);
+    crc.update(covered.array());
     return (int) crc.getValue();
   }
 

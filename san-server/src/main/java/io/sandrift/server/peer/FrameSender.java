@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Encodes frames onto one channel. The frames of one turn of the event loop share a system call;
  * headers and short data share a buffer. Confined to the channel's event loop, except {@link
- * #onLoop}.
+ * #onLoop} and {@link #later}.
  */
 final class FrameSender {
 
@@ -152,12 +152,17 @@ final class FrameSender {
     onFlushed.run();
   }
 
-  boolean isOnLoop() {
-    return channel.eventLoop().inEventLoop();
+  /** Has the work done on the channel's event loop, at once if this is it; from any thread. */
+  void onLoop(Runnable work) {
+    if (channel.eventLoop().inEventLoop()) {
+      work.run();
+    } else {
+      later(work);
+    }
   }
 
-  /** Has the work done on the channel's event loop; from any thread. */
-  void onLoop(Runnable work) {
+  /** The same, but never within this call. */
+  void later(Runnable work) {
     try {
       channel.eventLoop().execute(work);
     } catch (RejectedExecutionException e) {

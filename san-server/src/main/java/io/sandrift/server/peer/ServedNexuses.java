@@ -75,7 +75,7 @@ final class ServedNexuses {
     } else {
       server
           .open(open.volume())
-          .whenComplete((opened, failure) -> sender.onLoop(() -> enter(open, from)));
+          .whenComplete((opened, failure) -> sender.later(() -> enter(open, from)));
     }
   }
 
@@ -94,7 +94,7 @@ final class ServedNexuses {
         open.login().epoch(),
         open.opening(),
         null,
-        gate -> sender.onLoop(() -> opened(open, from, volume, gate)));
+        gate -> sender.later(() -> opened(open, from, volume, gate)));
   }
 
   private void opened(OpenFrame open, ServerId from, OwnedVolume volume, @Nullable NexusGate gate) {
@@ -186,11 +186,7 @@ final class ServedNexuses {
 
   /** The store has answered; on any thread. */
   private void ended(int id, BlockRequest request, IoStatus status) {
-    if (sender.isOnLoop()) {
-      answer(id, request, status);
-    } else {
-      sender.onLoop(() -> answer(id, request, status));
-    }
+    sender.onLoop(() -> answer(id, request, status));
   }
 
   private void answer(int id, BlockRequest request, IoStatus status) {

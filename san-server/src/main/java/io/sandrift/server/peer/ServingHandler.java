@@ -147,11 +147,12 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
 
   /** From any thread. */
   private void send(PeerFrame answer) {
-    if (!sender.isOnLoop()) {
-      sender.onLoop(() -> send(answer));
-    } else if (state != State.CLOSED) {
-      sender.send(answer);
-    }
+    sender.onLoop(
+        () -> {
+          if (state != State.CLOSED) {
+            sender.send(answer);
+          }
+        });
   }
 
   @Override

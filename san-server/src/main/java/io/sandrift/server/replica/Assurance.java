@@ -50,9 +50,14 @@ final class Assurance {
    * @return the renewal that it needs
    */
   long askFromNow() {
+    long renewal = needNextRenewal();
+    askMembers();
+    return renewal;
+  }
+
+  private long needNextRenewal() {
     boolean mustBeNew = replica.rules().has(Rule.CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS);
     needed = mustBeNew ? replica.renewals().next() : 0;
-    askMembers();
     return needed;
   }
 
@@ -60,7 +65,7 @@ final class Assurance {
    * @param answer run when it may go, perhaps before this returns
    */
   void whenSure(Runnable answer) {
-    whenSure(askFromNow(), answer);
+    whenSure(needNextRenewal(), answer);
   }
 
   /** The same for a request that has {@linkplain #askFromNow asked} earlier. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -73,7 +74,7 @@ final class Renewals {
   /** Asks servers that are new to this one now: a short join ends before the next renewal. */
   void meet(PartitionEntry entry) {
     for (ServerId server : entry.replicas()) {
-      if (!server.equals(self) && !asked.contains(server)) {
+      if (isWell && !server.equals(self) && !asked.contains(server)) {
         renewAll(server);
       }
     }
@@ -87,16 +88,9 @@ final class Renewals {
     if (all == null) {
       all = new LinkedHashSet<>();
       due.put(server, all);
-      around.afterBatch(() -> renewDue(server));
+      around.afterBatch(() -> renew(server, Objects.requireNonNull(due.remove(server))));
     }
     all.add(waiting);
-  }
-
-  private void renewDue(ServerId server) {
-    Set<Replica> waiting = due.remove(server);
-    if (waiting != null) {
-      renew(server, waiting);
-    }
   }
 
   private void renewAll(ServerId server) {

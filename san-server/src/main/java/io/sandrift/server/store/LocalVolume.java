@@ -130,14 +130,14 @@ public final class LocalVolume implements Stage, Extents {
     store.syncer().loneWriter().disturb();
     IoGate gate = store.gate();
     if (!gate.isInline() || !io.isAtHand(request.unit(), request.view(), false)) {
-      pooled(request, () -> io.read(gate, request, data(request)));
+      pooled(request, () -> io.read(gate, request, data(request), false));
       return;
     }
     IoStatus status = io.readAtOnce(gate, request, inline(request));
     if (status != null) {
       request.end(status);
     } else {
-      pooled(request, () -> io.readWaiting(gate, request, data(request)));
+      pooled(request, () -> io.read(gate, request, data(request), true));
     }
   }
 

@@ -101,10 +101,12 @@ final class SlotFamily implements Closeable {
    */
   Set<Integer> begin(BitSet owned) throws IOException {
     int end = owned.length();
+    // In a set of its own, as a set never gives memory back: 60 TiB take 8 MB.
+    BitSet unowned = owned.get(0, end);
+    unowned.flip(0, end);
     synchronized (this) {
       fresh = end;
-      freed.or(owned);
-      freed.flip(0, end);
+      freed.or(unowned);
       freedSlots = freed.cardinality();
     }
     List<Long> lengths = new ArrayList<>();

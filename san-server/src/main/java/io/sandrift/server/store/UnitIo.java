@@ -130,23 +130,16 @@ final class UnitIo {
     }
   }
 
-  IoStatus read(IoGate gate, BlockRequest request, ByteBuffer destination) {
+  /**
+   * @param wasTried by {@link #readAtOnce}; then the cache isn't asked again
+   */
+  IoStatus read(IoGate gate, BlockRequest request, ByteBuffer destination, boolean wasTried) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.readLock();
     try {
-      return readLocked(gate, request.view(), request.unit(), request.offset(), destination);
-    } finally {
-      lock.unlockRead(stamp);
-    }
-  }
-
-  /** For a read that {@link #readAtOnce} has left. */
-  IoStatus readWaiting(IoGate gate, BlockRequest request, ByteBuffer destination) {
-    StampedLock lock = locks.of(request.unit());
-    long stamp = lock.readLock();
-    try {
-      return Objects.requireNonNull(
-          attempt(gate, request.view(), request.unit(), request.offset(), destination, false));
+      return wasTried
+          ? readWaiting(gate, request.view(), request.unit(), request.offset(), destination)
+          : readLocked(gate, request.view(), request.unit(), request.offset(), destination);
     } finally {
       lock.unlockRead(stamp);
     }
@@ -160,8 +153,12 @@ final class UnitIo {
     IoStatus cached = attempt(gate, view, unit, offset, destination, true);
     return cached != null
         ? cached
-        : Objects.requireNonNull(
-            attempt(gate, view, unit, offset, destination.position(start), false));
+        : readWaiting(gate, view, unit, offset, destination.position(start));
+  }
+
+  private IoStatus readWaiting(
+      IoGate gate, View view, long unit, int offset, ByteBuffer destination) {
+    return Objects.requireNonNull(attempt(gate, view, unit, offset, destination, false));
   }
 
   /** A first attempt is what an event loop would do, and is timed; the second one waits. */

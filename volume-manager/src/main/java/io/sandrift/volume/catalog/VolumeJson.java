@@ -98,12 +98,13 @@ final class VolumeJson {
                 + "; run the version that wrote it, or a newer one");
       }
       IN_ALL.forEach(object::required);
+      VolumeId id = VolumeId.parse(object.required("id").asText());
       return new Volume(
-          VolumeId.parse(object.required("id").asText()),
+          id,
           VolumeProperties.read(new VolumeName(object.required("name").asText()), object),
           Instant.parse(object.required("created").asText()),
           version,
-          VolumeId.parse(object.required(format == FORMAT ? "lineage" : "id").asText()));
+          format == FORMAT ? VolumeId.parse(object.required("lineage").asText()) : id);
     } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
       throw new UnreadableVolumeException("a volume's record in ZooKeeper can't be read: " + e, e);
     }

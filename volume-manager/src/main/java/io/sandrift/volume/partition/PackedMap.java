@@ -50,8 +50,13 @@ public final class PackedMap {
     IdentityHashMap<PartitionEntry, Character> seen = new IdentityHashMap<>();
 
     for (int partition = 0; partition < map.size(); partition++) {
-      entryIndexes[partition] =
-          seen.computeIfAbsent(map.entry(partition), entry -> indexIn(distinct, entry));
+      PartitionEntry entry = map.entry(partition);
+      Character index = seen.get(entry);
+      if (index == null) {
+        index = indexIn(distinct, entry);
+        seen.put(entry, index);
+      }
+      entryIndexes[partition] = index;
     }
     Map<ServerId, Integer> named = new LinkedHashMap<>();
     lists = pack(distinct.keySet(), named);

@@ -10,17 +10,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
-import java.nio.LongBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link PartitionMap} as JSON. Servers are named once, in a list, and entries give their numbers
@@ -40,9 +36,6 @@ final class PartitionMapJson {
 
   /** What ZooKeeper accepts as one znode's data by default (jute.maxbuffer). */
   static final int MAX_BYTES = 0xfffff;
-
-  /** Room for the numbers of an entry with three replicas. */
-  private static final int USUAL_ROW = 10;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -119,18 +112,15 @@ final class PartitionMapJson {
    */
   static StoredMap decode(byte[] bytes, int znodeVersion) {
     try (JsonParser parser = JSON.createParser(bytes)) {
-      // Entries are streamed, and equal ones built once: a starting server reads all maps.
       ObjectNode node = JSON.createObjectNode();
-      List<LongBuffer> rows = new ArrayList<>();
-      expect(JsonToken.START_OBJECT, parser.nextToken());
+      EntryRows rows = new EntryRows();
+      EntryRows.expect(JsonToken.START_OBJECT, parser.nextToken());
       for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
         JsonToken value = parser.nextToken();
         if (field.equals("entries")
             && value == JsonToken.START_ARRAY
             && node.path("format").asInt() <= FORMAT) {
-          while (parser.nextToken() != JsonToken.END_ARRAY) {
-            rows.add(row(parser));
-          }
+          rows.read(parser);
         } else {
           node.set(field, JSON.<JsonNode>readTree(parser));
         }
@@ -138,15 +128,10 @@ final class PartitionMapJson {
       requireKnown(node.required("format").asInt());
       List<ServerId> servers = new ArrayList<>();
       node.required("servers").forEach(server -> servers.add(new ServerId(server.asText())));
-      Map<LongBuffer, PartitionEntry> built = new HashMap<>();
-      List<PartitionEntry> entries = new ArrayList<>(rows.size());
-      for (LongBuffer row : rows) {
-        entries.add(built.computeIfAbsent(row, first -> entry(row.duplicate(), servers)));
-      }
       VolumeId volume = VolumeId.parse(node.required("volume").asText());
       int firstVersion = node.path("firstVersion").asInt();
       return new StoredMap(
-          new PartitionMap(volume, firstVersion + znodeVersion, entries),
+          new PartitionMap(volume, firstVersion + znodeVersion, rows.entries(servers)),
           node.has("firstVersion"),
           firstVersion);
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -162,49 +147,6 @@ final class PartitionMapJson {
               + ", this version reads up to "
               + FORMAT
               + "; run the version that wrote it, or a newer one");
-    }
-  }
-
-  /** An entry's numbers: the epoch, then each of its two lists after its length. */
-  private static LongBuffer row(JsonParser parser) throws IOException {
-    expect(JsonToken.START_ARRAY, parser.currentToken());
-    expect(JsonToken.VALUE_NUMBER_INT, parser.nextToken());
-    long[] row = new long[USUAL_ROW];
-    int size = 0;
-    row[size++] = parser.getLongValue();
-    for (int list = 0; list < 2; list++) {
-      expect(JsonToken.START_ARRAY, parser.nextToken());
-      int lengthAt = size++;
-      while (parser.nextToken() != JsonToken.END_ARRAY) {
-        if (size + 2 > row.length) {
-          row = Arrays.copyOf(row, 2 * row.length);
-        }
-        row[size++] = parser.getIntValue();
-        row[lengthAt]++;
-      }
-    }
-    // A newer version may add to an entry.
-    while (parser.nextToken() != JsonToken.END_ARRAY) {
-      parser.skipChildren();
-    }
-    return LongBuffer.wrap(row, 0, size);
-  }
-
-  private static PartitionEntry entry(LongBuffer row, List<ServerId> servers) {
-    return new PartitionEntry(row.get(), referenced(row, servers), referenced(row, servers));
-  }
-
-  private static List<ServerId> referenced(LongBuffer row, List<ServerId> servers) {
-    ServerId[] referenced = new ServerId[(int) row.get()];
-    for (int i = 0; i < referenced.length; i++) {
-      referenced[i] = servers.get((int) row.get());
-    }
-    return List.of(referenced);
-  }
-
-  private static void expect(JsonToken wanted, @Nullable JsonToken found) {
-    if (found != wanted) {
-      throw new IllegalArgumentException("expected " + wanted + ", found " + found);
     }
   }
 }

@@ -86,7 +86,10 @@ public final class CheckedFile implements ExtentFile {
       readAround(
           destination,
           skipped,
-          blocks -> readChecking(blocks, position - skipped, skipped, skipped + length));
+          blocks -> {
+            readChecking(blocks, position - skipped, skipped, skipped + length);
+            return true;
+          });
       return;
     }
     if (salvage(destination, position) != null) {
@@ -153,8 +156,7 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /** Reads whole blocks, and throws if a sector between two offsets in them is lost. */
-  private boolean readChecking(ByteBuffer blocks, long position, int from, int to)
-      throws IOException {
+  private void readChecking(ByteBuffer blocks, long position, int from, int to) throws IOException {
     long[] damaged = salvage(blocks, position);
     for (int i = 0; damaged != null && i < damaged.length; i++) {
       int at = i * BLOCK_BYTES;
@@ -165,7 +167,6 @@ public final class CheckedFile implements ExtentFile {
         throw new ChecksumException(path, position + at);
       }
     }
-    return true;
   }
 
   /**
