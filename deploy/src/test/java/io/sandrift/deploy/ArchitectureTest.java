@@ -1,8 +1,10 @@
 package io.sandrift.deploy;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -113,6 +115,15 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.sandrift.server.node..");
+
+  @ArchTest
+  static final ArchRule nativeCallsAreJudgedByTheirResults =
+      noMethods()
+          .that()
+          .haveModifier(JavaModifier.NATIVE)
+          .should()
+          .declareThrowableOfType("com.sun.jna.LastErrorException")
+          .because("JNA then goes by errno alone, which a call that succeeds may change");
 
   @ArchTest
   static final ArchRule noPackageIsALumberRoom =

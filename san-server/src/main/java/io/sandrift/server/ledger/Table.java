@@ -38,6 +38,7 @@ final class Table {
   private static final int MOST_NEW_ROWS = 1 << 16;
   private static final int ROWS_PER_READ = 2048;
   private static final byte[] FREE = new byte[CONTENT_BYTES];
+  private static final ByteBuffer FREE_CONTENT = ByteBuffer.wrap(FREE);
 
   private final String name;
   private final Copy first;
@@ -119,8 +120,7 @@ final class Table {
   }
 
   private void take(int row, ByteBuffer content, Reader reader) {
-    if (!Arrays.equals(
-        content.array(), content.position(), content.limit(), FREE, 0, CONTENT_BYTES)) {
+    if (!content.equals(FREE_CONTENT)) {
       taken.set(row);
       reader.row(row, content);
     }

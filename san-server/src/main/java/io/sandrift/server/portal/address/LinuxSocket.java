@@ -1,6 +1,5 @@
 package io.sandrift.server.portal.address;
 
-import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
@@ -23,8 +22,8 @@ final class LinuxSocket implements AutoCloseable {
   /** With protocol 0: NETLINK_ROUTE, or a packet socket that receives nothing. */
   LinuxSocket(short family) throws IOException {
     try {
-      descriptor = Calls.socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    } catch (LastErrorException | LinkageError e) {
+      descriptor = checked(Calls.socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    } catch (IOException | LinkageError e) {
       throw new IOException("no socket of family " + family + ": " + e.getMessage(), e);
     }
   }
@@ -48,23 +47,25 @@ final class LinuxSocket implements AutoCloseable {
 
   /** Sends to a {@code sockaddr}, without waiting. */
   void send(byte[] message, byte[] to) throws IOException {
-    try {
-      Calls.sendto(
-          descriptor, message, new NativeLong(message.length), MSG_DONTWAIT, to, to.length);
-    } catch (LastErrorException e) {
-      throw new IOException(describe(e.getErrorCode()), e);
-    }
+    NativeLong length = new NativeLong(message.length);
+    checked(Calls.sendto(descriptor, message, length, MSG_DONTWAIT, to, to.length).intValue());
   }
 
   /** The first bytes of a message that is there already. */
   ByteBuffer receive(int bytes) throws IOException {
     ByteBuffer message = ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
-    try {
-      return message.limit(
-          Calls.recv(descriptor, message.array(), new NativeLong(bytes), MSG_DONTWAIT).intValue());
-    } catch (LastErrorException e) {
-      throw new IOException(describe(e.getErrorCode()), e);
+    return message.limit(
+        checked(
+            Calls.recv(descriptor, message.array(), new NativeLong(bytes), MSG_DONTWAIT)
+                .intValue()));
+  }
+
+  /** Only the result tells of a failure: a call that succeeds may change errno too. */
+  private static int checked(int result) throws IOException {
+    if (result == -1) {
+      throw new IOException(describe(Native.getLastError()));
     }
+    return result;
   }
 
   @Override
@@ -78,14 +79,12 @@ final class LinuxSocket implements AutoCloseable {
       Native.register(Calls.class, Platform.C_LIBRARY_NAME);
     }
 
-    static native int socket(int family, int type, int protocol) throws LastErrorException;
+    static native int socket(int family, int type, int protocol);
 
     static native NativeLong sendto(
-        int socket, byte[] message, NativeLong length, int flags, byte[] to, int toLength)
-        throws LastErrorException;
+        int socket, byte[] message, NativeLong length, int flags, byte[] to, int toLength);
 
-    static native NativeLong recv(int socket, byte[] message, NativeLong length, int flags)
-        throws LastErrorException;
+    static native NativeLong recv(int socket, byte[] message, NativeLong length, int flags);
 
     static native int close(int socket);
 

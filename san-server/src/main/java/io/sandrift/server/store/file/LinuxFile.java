@@ -86,8 +86,8 @@ final class LinuxFile implements AutoCloseable {
         System.setProperty(TEMPORARY_PATH, System.getProperty("java.io.tmpdir"));
       }
       String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
-      return new LinuxFile(
-          Calls.open(Native.toByteArray(file.toAbsolutePath().toString(), encoding), READ_WRITE));
+      byte[] path = Native.toByteArray(file.toAbsolutePath().toString(), encoding);
+      return new LinuxFile((int) checked(Calls.open(path, READ_WRITE)));
     } catch (IOException | LastErrorException | LinkageError e) {
       LOG.warn(
           "no holes can be made in {} ({}): freed space is zeroed and used again, and not given"
@@ -119,7 +119,7 @@ final class LinuxFile implements AutoCloseable {
   boolean punch(long position, long length) throws IOException {
     while (true) {
       try {
-        Calls.fallocate(descriptor, PUNCH_HOLE, position, length);
+        checked(Calls.fallocate(descriptor, PUNCH_HOLE, position, length));
         return true;
       } catch (LastErrorException e) {
         if (REFUSALS.contains(e.getErrorCode())) {
@@ -167,7 +167,7 @@ final class LinuxFile implements AutoCloseable {
 
   private void syncRange(long position, long length, int flags) throws IOException {
     try {
-      Calls.sync_file_range(descriptor, position, length, flags);
+      checked(Calls.sync_file_range(descriptor, position, length, flags));
     } catch (LastErrorException e) {
       if (e.getErrorCode() != EINTR && !REFUSALS.contains(e.getErrorCode())) {
         throw new IOException(e.getMessage(), e);
@@ -181,7 +181,7 @@ final class LinuxFile implements AutoCloseable {
    */
   long size() throws IOException {
     try {
-      return Calls.lseek(descriptor, 0, END);
+      return checked(Calls.lseek(descriptor, 0, END));
     } catch (LastErrorException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -189,17 +189,14 @@ final class LinuxFile implements AutoCloseable {
 
   /** Whether there is no hole in a part of the file. */
   boolean isSolid(long position, long length) {
-    try {
-      return Calls.lseek(descriptor, position, NEXT_HOLE) >= position + length;
-    } catch (LastErrorException e) {
-      return false; // behind the file's end
-    }
+    // Fails with -1 behind the file's end.
+    return Calls.lseek(descriptor, position, NEXT_HOLE) >= position + length;
   }
 
   /** Whether a part of the file surely has no data. */
   boolean isHole(long position, long length) {
     try {
-      return Calls.lseek(descriptor, position, NEXT_DATA) >= position + length;
+      return checked(Calls.lseek(descriptor, position, NEXT_DATA)) >= position + length;
     } catch (LastErrorException e) {
       return e.getErrorCode() == ENXIO;
     }
@@ -218,6 +215,17 @@ final class LinuxFile implements AutoCloseable {
     Calls.close(descriptor);
   }
 
+  /**
+   * A call's result, unless it has failed. JNA's own check would go by errno alone, which a signal
+   * handler, such as a profiler's, can set during a call that succeeds.
+   */
+  private static long checked(long result) {
+    if (result == -1) {
+      throw new LastErrorException(Native.getLastError());
+    }
+    return result;
+  }
+
   /** The C library's. Linked when the first of them is called; a LinkageError if that fails. */
   private static final class Calls {
 
@@ -225,15 +233,13 @@ final class LinuxFile implements AutoCloseable {
       Native.register(Calls.class, Platform.C_LIBRARY_NAME);
     }
 
-    static native int open(byte[] path, int flags) throws LastErrorException;
+    static native int open(byte[] path, int flags);
 
-    static native int fallocate(int descriptor, int mode, long position, long length)
-        throws LastErrorException;
+    static native int fallocate(int descriptor, int mode, long position, long length);
 
-    static native long lseek(int descriptor, long position, int from) throws LastErrorException;
+    static native long lseek(int descriptor, long position, int from);
 
-    static native int sync_file_range(int descriptor, long position, long length, int flags)
-        throws LastErrorException;
+    static native int sync_file_range(int descriptor, long position, long length, int flags);
 
     static native int madvise(Pointer address, long length, int advice);
 
