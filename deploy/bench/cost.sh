@@ -13,7 +13,7 @@ bench() { # bench URL PATTERN BLOCK DEPTH
 fill() { await 60 bench "$(way "$1")" fill 1MiB 8; }
 create() { "$sandrift" volume create "$1" --size "${span}MiB" --admin "$(admin)" "${@:2}" >/dev/null; }
 
-start_limit() { # start_limit late|early|mirror: the bare target in C, as a volume of that name
+start_limit() { # start_limit late|early|mirror|forward: the bare target in C, as a volume of that name
   [[ -x $work/limit ]] || cc -O2 -pthread "$root/deploy/bench/limit/limit.c" -o "$work/limit"
   "$work/limit" "$work/$1.img" $((span << 20)) "$1" >"$work/$1.port" &
   pids+=($!) pids_of[$1]=$!

@@ -4,6 +4,7 @@
  *   limit FILE BYTES late     sends its answers once for all that one receive brought
  *   limit FILE BYTES early    sends them every 16 KiB, which is faster for short reads
  *   limit FILE BYTES mirror   like late; a second thread gets the same bytes over TCP, and writes a second file first
+ *   limit FILE BYTES forward  passes all bytes over TCP to a second thread, which is like late, and its answers back
  *
  * Prints its port. */
 #define _GNU_SOURCE
@@ -33,7 +34,7 @@ struct write {
 struct target {
   int listener, socket, file;
   int mirror; /* a socket, or 0 */
-  bool is_early, is_secondary;
+  bool is_early, is_mirror;
   uint32_t stat_sn, cmd_sn;
   size_t in_start, in_end, out_end;
   struct write writes[WINDOW];
@@ -60,7 +61,7 @@ static void send_all(int socket, const void *bytes, size_t length) {
 }
 
 static void send_answers(struct target *t) {
-  if (!t->is_secondary) send_all(t->socket, t->out, t->out_end);
+  if (!t->is_mirror) send_all(t->socket, t->out, t->out_end);
   t->out_end = 0;
 }
 
@@ -188,10 +189,30 @@ static void *serve(void *target) {
       if (t->mirror) mirror(t->mirror, t->in + t->in_end, length);
       t->in_end += length;
       handle_received(t);
-      if (t->is_secondary) send_all(t->socket, &length, sizeof length);
+      if (t->is_mirror) send_all(t->socket, &length, sizeof length);
     }
   }
   return NULL;
+}
+
+/* Returns false when one of the two sockets has ended. */
+static bool pass_on(struct target *t, int owner) {
+  struct pollfd ends[] = {{.fd = t->socket, .events = POLLIN}, {.fd = owner, .events = POLLIN}};
+  poll(ends, 2, -1);
+  for (int from = 0; from < 2; from++) {
+    if (!ends[from].revents) continue;
+    long length = read(ends[from].fd, t->in, 1 << 20);
+    if (length <= 0) return false;
+    send_all(ends[1 - from].fd, t->in, length);
+  }
+  return true;
+}
+
+static void forward(struct target *t, int owner) {
+  for (;; close(t->socket)) {
+    t->socket = check(accept(t->listener, NULL, NULL), "accept");
+    while (pass_on(t, owner)) {}
+  }
 }
 
 /* With the options of Sandrift's sockets. */
@@ -206,30 +227,37 @@ static struct sockaddr_in open_target(struct target *t, const char *path) {
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
   t->file = check(open(path, O_RDWR | O_CREAT | O_EXCL, 0600), path);
   check(ftruncate(t->file, disk_bytes), path);
-  t->listener = new_socket(t->is_secondary);
+  t->listener = new_socket(t == &secondary);
   check(bind(t->listener, &address, sizeof address), "bind");
   check(listen(t->listener, 16), "listen");
   check(getsockname(t->listener, &address, &(socklen_t){sizeof address}), "name");
   return address;
 }
 
+/* Returns a socket that is connected to it. */
+static int start_second(const char *first_path) {
+  char *path;
+  check(asprintf(&path, "%s.second", first_path), "path");
+  struct sockaddr_in address = open_target(&secondary, path);
+  pthread_create(&(pthread_t){0}, NULL, serve, &secondary);
+  int made = new_socket(true);
+  check(connect(made, &address, sizeof address), "connect");
+  return made;
+}
+
 int main(int argc, char **argv) {
   if (argc != 4) {
-    fputs("usage: limit FILE BYTES late|early|mirror\n", stderr);
+    fputs("usage: limit FILE BYTES late|early|mirror|forward\n", stderr);
     return 2;
   }
   disk_bytes = strtoull(argv[2], NULL, 10);
   primary.is_early = strcmp(argv[3], "early") == 0;
-  if (strcmp(argv[3], "mirror") == 0) {
-    secondary.is_secondary = true;
-    char *path;
-    check(asprintf(&path, "%s.second", argv[1]), "path");
-    struct sockaddr_in address = open_target(&secondary, path);
-    pthread_create(&(pthread_t){0}, NULL, serve, &secondary);
-    primary.mirror = new_socket(true);
-    check(connect(primary.mirror, &address, sizeof address), "connect");
-  }
+  secondary.is_mirror = strcmp(argv[3], "mirror") == 0;
+  bool forwards = strcmp(argv[3], "forward") == 0;
+  int second = secondary.is_mirror || forwards ? start_second(argv[1]) : 0;
   printf("%d\n", ntohs(open_target(&primary, argv[1]).sin_port));
   fflush(stdout);
+  if (forwards) forward(&primary, second);
+  primary.mirror = second;
   serve(&primary);
 }
