@@ -1,11 +1,12 @@
 /*
- * A disk that fills up, fails and loses power, for a process that preloads this library.
+ * A disk that fills up, fails, hangs and loses power, for a process that preloads this library.
  *
  * FAULTY_DISK names the directory that lies on the disk. FAULTY_DISK_CONTROL names another one,
  * whose files say how the disk is:
  *
  *   full     writes fail with ENOSPC, overwrites too, and no block is free
  *   failed   reads, writes and syncs fail with EIO
+ *   hung     reads, writes and syncs wait until the file is gone
  *   slow     reads take 10 ms each, one after the other
  *   undo/    has a log for each inode, of what pwrite has replaced since the last sync
  *
@@ -64,7 +65,14 @@ static bool fails_if(const char *flag, int error) {
   return fails;
 }
 
+static void wait_while_hung(void) {
+  while (is_set("hung")) {
+    usleep(20000);
+  }
+}
+
 static bool refuses_writes(void) {
+  wait_while_hung();
   return fails_if("failed", EIO) || fails_if("full", ENOSPC);
 }
 
@@ -93,6 +101,7 @@ static void log_replaced(int fd, off_t offset, size_t length) {
 
 static int sync_by(long call, int fd) {
   if (holds(fd)) {
+    wait_while_hung();
     if (fails_if("failed", EIO)) {
       return -1;
     }
@@ -140,6 +149,7 @@ static void wait_for_turn(void) {
 
 ssize_t pread64(int fd, void *bytes, size_t length, off64_t offset) {
   if (holds(fd)) {
+    wait_while_hung();
     if (fails_if("failed", EIO)) {
       return -1;
     }

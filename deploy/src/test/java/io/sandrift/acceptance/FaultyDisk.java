@@ -74,11 +74,16 @@ final class FaultyDisk {
     Files.createFile(control.resolve("failed"));
   }
 
+  void hang() throws IOException {
+    Files.createFile(control.resolve("hung"));
+  }
+
   void slowDown() throws IOException {
     Files.createFile(control.resolve("slow"));
   }
 
   void mend() throws IOException {
+    Files.deleteIfExists(control.resolve("hung"));
     Files.deleteIfExists(control.resolve("slow"));
     Files.deleteIfExists(control.resolve("full"));
     Files.deleteIfExists(control.resolve("failed"));

@@ -12,6 +12,7 @@ enum Loss {
   CUT_FROM_PEERS_AND_ZOOKEEPER,
   FULL_DISK,
   FAILED_DISK,
+  HUNG_DISK,
   EMPTIED_DISK,
   ORDERLY_STOP;
 
@@ -29,6 +30,7 @@ enum Loss {
       }
       case FULL_DISK -> cluster.disk(server).fill();
       case FAILED_DISK -> cluster.disk(server).fail();
+      case HUNG_DISK -> cluster.disk(server).hang();
       case ORDERLY_STOP -> assertThat(server.stop()).as("exit code of %s", server.id()).isZero();
     }
   }
@@ -38,7 +40,7 @@ enum Loss {
       case KILL, ORDERLY_STOP -> server.restart();
       case SIGSTOP -> server.resume();
       case CUT_FROM_PEERS, CUT_FROM_PEERS_AND_ZOOKEEPER -> cluster.reconnect(server);
-      case FULL_DISK -> cluster.disk(server).mend();
+      case FULL_DISK, HUNG_DISK -> cluster.disk(server).mend();
       case FAILED_DISK -> {
         // A failed sync is final for its process.
         server.kill();

@@ -2,6 +2,8 @@ package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.acceptance.RunningCluster.Server;
 import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
@@ -168,6 +170,38 @@ class ServerLossIT {
         "copied %d bytes for pieces of %d, in a volume of %d%n", copied, written, COLD.length);
     assertThat(copied).isBetween(written, written * 3 / 2);
     copiesOfPair.assertAllHold(Map.of("cold", COLD));
+  }
+
+  @Test
+  @Order(4)
+  void aServerWhoseDiskHangsIsShownAsFailedAndGetsNoNewPartitions() throws Exception {
+    RunningCluster running = cluster.running();
+    Server hung = running.server(2);
+    cluster.copies().awaitWhole();
+    try (MixedLoad load = new MixedLoad(cluster, SEED)) {
+      load.start();
+      cluster.disk(hung).hang();
+      for (Server server : cluster.servers()) {
+        load.await(server.id() + " hears of it", () -> seesAsStalled(server, hung));
+      }
+
+      running.sandrift("volume", "create", "later", "--size", "1GiB", "--replicas", "2");
+
+      running.awaitOutput("volume show later", "Copies +2/2", Duration.ofMinutes(1));
+      running.awaitOutput("cluster status", "server-2 +failed", Duration.ofMinutes(1));
+    } finally {
+      cluster.disk(hung).mend();
+    }
+  }
+
+  private static boolean seesAsStalled(Server viewer, Server server) throws Exception {
+    JsonNode load = new ObjectMapper().readTree(cluster.running().get(viewer, "/v1/load"));
+    for (JsonNode each : load.required("servers")) {
+      if (each.required("server").asText().equals(server.id())) {
+        return each.path("storeStalled").asDouble() == 1;
+      }
+    }
+    return false;
   }
 
   /**

@@ -159,7 +159,8 @@ public final class ClusterResource implements AdminResource {
 
   private static Optional<String> fault(ServerId server, Redundancies.Survey survey) {
     if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
-      return Optional.of("the disk of server " + server + " has failed; check it, then restart");
+      return Optional.of(
+          "the disk of server " + server + " has failed or hangs; its log says which");
     }
     long unopened = survey.faults(server, Report.Fault.NOT_OPENED);
     return unopened == 0

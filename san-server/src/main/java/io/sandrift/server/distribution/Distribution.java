@@ -475,8 +475,13 @@ public final class Distribution
       return new Wire.Done(
           false, surroundings.self() + (isLeaving ? " is being stopped" : " is being drained"));
     }
-    if (targets.find(asked.who().target()) == null) {
-      return new Wire.Done(false, asked.who().target() + " is not presented here yet");
+    Target target = targets.find(asked.who().target());
+    String refusal =
+        target == null
+            ? asked.who().target() + " is not presented here yet"
+            : targets.refusal(target);
+    if (refusal != null) {
+      return new Wire.Done(false, refusal);
     }
     Instant expires = clock.instant().plusMillis(asked.validMillis());
     whereabouts.expect(asked, expires);

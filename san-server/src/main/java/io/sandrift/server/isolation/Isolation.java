@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * Tells a server that is cut off from one whose peers have died. Neither hears from anybody, but
- * the first loses its partitions, and the second gets them for itself.
+ * the first loses its partitions, and the second gets them for itself. A server whose disk hangs is
+ * judged in the same way.
  *
  * <p>Time is counted in rounds of questions, so a pause of this server, however long, is one round.
  * Pure; for one thread.
@@ -21,6 +22,9 @@ final class Isolation {
 
   /** Together longer than a takeover. */
   static final int SILENT_ROUNDS = 5;
+
+  /** A disk that only stalls for a moment is not to cost sessions. */
+  static final int HUNG_ROUNDS = 3;
 
   /** The best answer of a round. */
   enum Heard {
@@ -34,18 +38,22 @@ final class Isolation {
     /** Other servers run, and have taken this one out of their sets. */
     LEFT_BEHIND,
     /** It reaches neither the other members of its sets, nor ZooKeeper to take them out. */
-    REACHES_NOBODY
+    REACHES_NOBODY,
+    /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
+    DISK_HANGS
   }
 
   private final ServerId self;
   private long roundsWithoutServers;
   private long roundsWithoutAnybody;
+  private long roundsWithoutDisk;
 
   Isolation(ServerId self) {
     this.self = self;
   }
 
-  void endRound(Heard heard) {
+  void endRound(Heard heard, boolean isDiskHung) {
+    roundsWithoutDisk = isDiskHung ? roundsWithoutDisk + 1 : 0;
     roundsWithoutServers = heard == Heard.A_SERVER ? 0 : roundsWithoutServers + 1;
     roundsWithoutAnybody = heard == Heard.NOBODY ? roundsWithoutAnybody + 1 : 0;
   }
@@ -54,11 +62,12 @@ final class Isolation {
    * Steps aside only if it has lost more partitions than it leads alone. So a survivor stays though
    * it was still joining a few, and of two servers that take each other out at least one stays.
    *
-   * @param partitions of all volumes; read only after a silence
+   * @param partitions of all volumes; read only after a silence or a hang
    * @param registered the servers that ZooKeeper takes to be running
    */
   Verdict judge(Stream<PartitionEntry> partitions, Set<ServerId> registered) {
-    if (roundsWithoutServers < SILENT_ROUNDS) {
+    boolean isHung = roundsWithoutDisk >= HUNG_ROUNDS;
+    if (roundsWithoutServers < SILENT_ROUNDS && !isHung) {
       return Verdict.SERVES;
     }
     List<PartitionEntry> own = deciding(partitions.filter(PartitionEntry::isReplicated).toList());
@@ -68,9 +77,10 @@ final class Isolation {
     }
     Predicate<PartitionEntry> goesOnElsewhere =
         entry -> !entry.inSync().contains(self) && registered.contains(entry.primary());
-    return own.stream().filter(goesOnElsewhere).count() > kept
-        ? Verdict.LEFT_BEHIND
-        : Verdict.SERVES;
+    if (own.stream().filter(goesOnElsewhere).count() <= kept) {
+      return Verdict.SERVES;
+    }
+    return isHung ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
   }
 
   /** Whether it gives up a volume with these partitions when it steps aside. */

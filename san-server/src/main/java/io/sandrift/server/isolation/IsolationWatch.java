@@ -30,6 +30,7 @@ public final class IsolationWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
   private static final String CUT_OFF = "this server is cut off from the others";
+  private static final String HUNG = "this server's disk doesn't answer";
 
   private final Isolation rule;
   private final Probes probes;
@@ -40,6 +41,7 @@ public final class IsolationWatch implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("isolation", true));
   private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round);
   private volatile BooleanSupplier isAlone = () -> false;
+  private volatile BooleanSupplier isDiskHung = () -> false;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
 
@@ -77,6 +79,13 @@ public final class IsolationWatch implements AutoCloseable {
     this.isAlone = isAlone;
   }
 
+  /**
+   * @param isHung doesn't block
+   */
+  public void watchDisk(BooleanSupplier isHung) {
+    isDiskHung = isHung;
+  }
+
   public void wake() {
     if (isStarted) {
       rounds.wake();
@@ -94,6 +103,8 @@ public final class IsolationWatch implements AutoCloseable {
       case LEFT_BEHIND ->
           Optional.of(advice("no other server answers, and they go on without this one"));
       case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
+      case DISK_HANGS ->
+          Optional.of("its disk doesn't answer: replicated volumes aren't served here; check it");
     };
   }
 
@@ -109,7 +120,8 @@ public final class IsolationWatch implements AutoCloseable {
   private boolean round() {
     Set<ServerId> registered = servers.get();
     boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
-    rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER);
+    rule.endRound(
+        needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, isDiskHung.getAsBoolean());
     transition(rule.judge(partitions(), registered));
     if (standsAside()) {
       turnAway();
@@ -148,14 +160,15 @@ public final class IsolationWatch implements AutoCloseable {
             .map(hosted -> hosted.volume().id())
             .collect(Collectors.toSet());
     Set<String> names = volumes.targetsOf(lineages);
-    targets.refuseLogins(names, CUT_OFF);
+    String reason = verdict == Verdict.DISK_HANGS ? HUNG : CUT_OFF;
+    targets.refuseLogins(names, reason);
     Set<Session> sessions =
         targets.listSessions().stream()
             .filter(session -> names.contains(session.identity().targetName()))
             .collect(Collectors.toSet());
     sessions.stream()
         .filter(session -> !dropped.contains(session))
-        .forEach(session -> session.dropWithNotice(CUT_OFF));
+        .forEach(session -> session.dropWithNotice(reason));
     dropped = sessions;
   }
 }

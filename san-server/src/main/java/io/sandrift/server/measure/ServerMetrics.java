@@ -162,7 +162,7 @@ public final class ServerMetrics {
           "sandrift_store_stalled_ratio",
           "ratio",
           null,
-          "Share of a window in which the extent index held writes back.");
+          "Share of a window in which the extent index held writes back, or the disk hung or had failed.");
 
   // ---- Machine and process.
 

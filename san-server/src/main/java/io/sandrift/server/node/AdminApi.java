@@ -119,7 +119,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
                 volumes.online(),
                 volumes.hosting(),
                 volumes.replication(),
-                ground.store()::hasDiskFailed),
+                volumes.replication()::isDiskOut),
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
     load.measurements().tell(ServerMetrics.REPLICA_COPIED, volumes.replication()::copiedBytes);

@@ -52,6 +52,7 @@ record Balance(
                 limits(settings),
                 clock));
     NodeClusterView view = NodeClusterView.of(ground, cluster, volumes, distribution);
+    UsedStore store = new UsedStore(ground.store());
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
@@ -61,7 +62,7 @@ record Balance(
                 cluster.peers().bulk(),
                 new PartitionMaps(ground.zookeeper()),
                 new PlanRecords(ground.zookeeper(), clock),
-                new UsedStore(ground.store()),
+                store,
                 cluster.membership()::members,
                 view::absentAndOlder,
                 load,
@@ -80,7 +81,7 @@ record Balance(
                 volumes.replication(),
                 cluster.peers().calls(),
                 repartitioner.orders(),
-                new UsedStore(ground.store())::roomForReplicas,
+                () -> volumes.replication().isDiskOut() ? 0 : store.roomForReplicas(),
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();
     reconciler.tellOutlook(volumes.idle()::follow);
@@ -100,6 +101,7 @@ record Balance(
         () ->
             cluster.membership().members().size() <= 1
                 && self.containsAll(volumes.mirror().holders()));
+    isolation.watchDisk(volumes.replication()::isDiskHung);
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
     return new Balance(repartitioner, reconciler, distribution, isolation, view);

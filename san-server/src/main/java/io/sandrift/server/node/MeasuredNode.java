@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** Shows the sampler this server's sessions, partitions and store. */
 final class MeasuredNode implements MeasuredServer {
@@ -30,6 +31,7 @@ final class MeasuredNode implements MeasuredServer {
   private final VolumeTargets targets;
   private final HostedVolumes volumes;
   private final Qos qos;
+  private final BooleanSupplier isDiskOut;
   private volatile StoreUsage lastUsage = new StoreUsage(0, 0, 0);
 
   MeasuredNode(
@@ -38,7 +40,9 @@ final class MeasuredNode implements MeasuredServer {
       TargetPortals portals,
       VolumeTargets targets,
       HostedVolumes volumes,
-      Qos qos) {
+      Qos qos,
+      BooleanSupplier isDiskOut) {
+    this.isDiskOut = isDiskOut;
     this.self = self;
     this.store = store;
     this.portals = portals;
@@ -87,7 +91,8 @@ final class MeasuredNode implements MeasuredServer {
 
   @Override
   public StoreActivity storeActivity() {
-    return store.activity();
+    StoreActivity activity = store.activity();
+    return isDiskOut.getAsBoolean() ? activity.stalled() : activity;
   }
 
   @Override

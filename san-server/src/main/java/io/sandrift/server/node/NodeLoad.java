@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
@@ -74,13 +75,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       VolumeTargets targets,
       HostedVolumes volumes,
       Qos qos,
+      BooleanSupplier isDiskOut,
       Clock clock)
       throws StartupException {
     this.self = self;
     this.clock = clock;
     this.store = store;
     this.qos = qos;
-    this.server = new MeasuredNode(self, store, portals, targets, volumes, qos);
+    this.server = new MeasuredNode(self, store, portals, targets, volumes, qos, isDiskOut);
     this.reporter = reporter(settings);
     CommandMeasure commands = new CommandMeasure(measurements);
     portals.server().measureBy(commands);
@@ -223,6 +225,13 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   /** Whether a server takes nothing new. */
   boolean isDraining(ServerId id) {
     return availability.isDraining(id);
+  }
+
+  /** Whether a server said last that its store takes no writes. */
+  boolean isStalled(ServerId server) {
+    ServerLoad known = get().find(server);
+    Sample sample = known == null ? null : known.sample();
+    return sample != null && sample.storeStalled() >= 1;
   }
 
   /** A server's current command latency relative to light load; 1 if unknown. */

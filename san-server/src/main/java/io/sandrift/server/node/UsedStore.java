@@ -17,10 +17,10 @@ record UsedStore(ExtentStore store) implements StoreRoom {
     return store.usage().free();
   }
 
-  /** What new replicas may take; nothing of a store that has failed. */
+  /** What new replicas may take. */
   long roomForReplicas() {
     try {
-      return store.isHealthy() ? unreservedBytes() : 0;
+      return unreservedBytes();
     } catch (IOException e) {
       return 0;
     }

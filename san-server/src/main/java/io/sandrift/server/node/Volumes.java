@@ -100,23 +100,30 @@ record Volumes(
                 cluster.peers().calls(),
                 () -> cluster.servers().stream().filter(id -> !id.equals(ground.self())).toList()));
     OnlineVolumes online = new OnlineVolumes(mirror, ground.store());
+    Replication replication =
+        new Replication(
+            ground.self(),
+            ground.store(),
+            ground.ledger(),
+            new EntryChanges(ground.zookeeper()),
+            cluster.peers().replicas(),
+            cluster.peers().calls(),
+            cluster::servers,
+            cluster.peers().links()::suspect,
+            LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)));
     NodeLoad load =
         parts.add(
             new NodeLoad(
-                settings, ground.self(), ground.store(), portals, targets, online, qos, clock));
-    Replication replication =
-        parts.add(
-            new Replication(
+                settings,
                 ground.self(),
                 ground.store(),
-                ground.ledger(),
-                new EntryChanges(ground.zookeeper()),
-                cluster.peers().replicas(),
-                cluster.peers().calls(),
-                cluster::servers,
-                cluster.peers().links()::suspect,
-                LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE))));
-    replication.start();
+                portals,
+                targets,
+                online,
+                qos,
+                replication::isDiskOut,
+                clock));
+    parts.add(replication).start();
     VolumeOpener opener =
         new VolumeOpener(
             ground.self(),
@@ -221,16 +228,21 @@ record Volumes(
 
   /**
    * The servers that new partitions may be placed at: this one, and all that are registered, but
-   * none that is being emptied while there are others.
+   * none that takes no writes or is being emptied, while there are others.
    */
   private static Map<ServerId, Double> weights(
       NodeSettings settings, ServerId self, Cluster cluster, NodeLoad load) {
     Map<ServerId, Double> weights = new HashMap<>();
     cluster.membership().members().forEach(member -> weights.put(member.id(), member.weight()));
     weights.put(self, settings.get(ServerSettings.SERVER_WEIGHT));
-    Map<ServerId, Double> staying = new HashMap<>(weights);
-    staying.keySet().removeIf(load::isDraining);
-    return staying.isEmpty() ? weights : staying;
+    return without(load::isDraining, without(load::isStalled, weights));
+  }
+
+  private static Map<ServerId, Double> without(
+      Predicate<ServerId> isLeftOut, Map<ServerId, Double> weights) {
+    Map<ServerId, Double> rest = new HashMap<>(weights);
+    rest.keySet().removeIf(isLeftOut);
+    return rest.isEmpty() ? weights : rest;
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +39,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** How long a peer that is {@linkplain #suspect suspected} may be silent. */
-  private static final long SUSPECT_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** How long a peer that is {@linkplain #suspect suspected} may take for a request. */
+  private static final long SUSPECT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private enum State {
     CONNECTING,
@@ -154,7 +155,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     underWay.takeAll().forEach(Pending::cutOff);
   }
 
-  /** Shortens the silence limit, because other servers have given the peer up. */
+  /**
+   * Other servers have given the peer up. For a while its answers to pings don't count: one whose
+   * disk hangs still gives those.
+   */
   void suspect() {
     if (state == State.OPEN) {
       suspectedUntil = System.nanoTime() + limits.silence().toNanos();
@@ -296,36 +300,41 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   /** Returns whether the peer still owes answers. */
   private boolean tick() {
-    long silence = System.nanoTime() - lastHeardNanos;
     if (underWay.isEmpty()) {
       isPingUnderWay = false;
       return false;
     }
-    if (isSilentTooLong()) {
+    if (overdue() != null) {
       // This thread may have stood still itself. Unlike execute, this has it read its sockets
       // first.
-      channel.eventLoop().schedule(this::closeIfSilent, 0, TimeUnit.NANOSECONDS);
-    } else if (silence > Math.min(limits.silence().toNanos(), SUSPECT_SILENCE_NANOS) / 3) {
-      if (!isPingUnderWay) {
-        isPingUnderWay = true;
-        sender.send(new PingFrame(0));
-      }
+      channel.eventLoop().schedule(this::closeIfOverdue, 0, TimeUnit.NANOSECONDS);
+    } else if (!isPingUnderWay
+        && System.nanoTime() - lastHeardNanos > limits.silence().toNanos() / 3) {
+      isPingUnderWay = true;
+      sender.send(new PingFrame(0));
     }
     return true;
   }
 
-  private boolean isSilentTooLong() {
+  /** Why the peer is to be given up; null if it isn't. */
+  private @Nullable String overdue() {
     long now = System.nanoTime();
     long silence = now - lastHeardNanos;
-    boolean isSuspected = suspectedUntil - now > 0;
-    return silence > limits.silence().toNanos()
-        || (isSuspected && isPingUnderWay && silence > SUSPECT_SILENCE_NANOS);
+    long waited = underWay.longestWait(now);
+    if (silence > limits.silence().toNanos()) {
+      return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
+    }
+    return suspectedUntil - now > 0 && waited > SUSPECT_LIMIT_NANOS
+        ? "others have given it up, and a request has waited for "
+            + TimeUnit.NANOSECONDS.toMillis(waited)
+            + " ms"
+        : null;
   }
 
-  private void closeIfSilent() {
-    if (!underWay.isEmpty() && isSilentTooLong()) {
-      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNanos);
-      close("it has been silent for " + millis + " ms");
+  private void closeIfOverdue() {
+    String why = underWay.isEmpty() ? null : overdue();
+    if (why != null) {
+      close(why);
     }
   }
 

@@ -97,7 +97,7 @@ public final class PeerLinks implements AutoCloseable {
     return loops.computeIfAbsent(new Way(loop, lanes.nameOf(lane)), OfLoop::new);
   }
 
-  /** A server has been taken out of a set: block requests wait less long for it if it is silent. */
+  /** A server has been taken out of a set: block requests wait less long for it. */
   public void suspect(ServerId peer) {
     onEachLoop(its -> its.suspect(peer));
   }

@@ -28,6 +28,9 @@ public final class PeerOwner implements PartitionOwner {
   /** Most requests that wait for the opening; further ones are refused and retried. */
   private static final int MAX_WAITING = 4096;
 
+  /** Requests wait so long for the opening; then they are retried, perhaps at a newer owner. */
+  private static final Duration WAIT_LIMIT = Duration.ofMillis(200);
+
   /** Timeout for reading the epoch from ZooKeeper. */
   private static final Duration LOOK_UP_LIMIT = Duration.ofSeconds(2);
 
@@ -46,6 +49,7 @@ public final class PeerOwner implements PartitionOwner {
   private int handle;
   private int openingsSent;
   private boolean isOpening;
+  private boolean isWaitTimed;
   private boolean isFenced;
   private boolean isClosed;
 
@@ -91,7 +95,28 @@ public final class PeerOwner implements PartitionOwner {
     } else {
       waiting.add(request);
       begin(false);
+      limitWait();
     }
+  }
+
+  /** An opening waits for the nexus's earlier I/O, which a disk that hangs never ends. */
+  private void limitWait() {
+    if (!isWaitTimed && !waiting.isEmpty() && !loop.isShuttingDown()) {
+      isWaitTimed = true;
+      loop.schedule(
+          () -> {
+            isWaitTimed = false;
+            endWaiting(IoStatus.UNAVAILABLE);
+          },
+          WAIT_LIMIT.toMillis(),
+          TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void endWaiting(IoStatus status) {
+    List<BlockRequest> all = List.copyOf(waiting);
+    waiting.clear();
+    all.forEach(request -> request.end(status));
   }
 
   @Override
@@ -192,9 +217,7 @@ public final class PeerOwner implements PartitionOwner {
   private void end(IoStatus status) {
     List<CompletableFuture<Void>> told = List.copyOf(openings);
     openings.clear();
-    List<BlockRequest> all = List.copyOf(waiting);
-    waiting.clear();
-    all.forEach(request -> request.end(status));
+    endWaiting(status);
     PeerException.Reason reason =
         status == IoStatus.FENCED ? PeerException.Reason.REFUSED : PeerException.Reason.UNREACHABLE;
     told.forEach(

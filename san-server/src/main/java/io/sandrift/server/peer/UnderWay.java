@@ -22,6 +22,11 @@ final class UnderWay implements PeerFrameDecoder.Destination {
   /** What the answers to all that is pending will have, as far as is known. */
   private long owedBytes;
 
+  /** The requests up to this number were sent by {@link #markedAt}. */
+  private int markedId;
+
+  private long markedAt;
+
   UnderWay(PeerLimits limits) {
     this.limits = limits;
   }
@@ -54,6 +59,18 @@ final class UnderWay implements PeerFrameDecoder.Destination {
       owedBytes -= FrameHeader.BYTES + request.answerBytes();
     }
     return request;
+  }
+
+  /**
+   * How long the oldest request has waited at least. It is as exact as this is called often, and
+   * spares each request a look at the clock.
+   */
+  long longestWait(long now) {
+    if (pending.keySet().stream().noneMatch(id -> id - markedId <= 0)) {
+      markedId = lastId;
+      markedAt = now;
+    }
+    return now - markedAt;
   }
 
   /** All that were under way; none is any more. */

@@ -118,8 +118,8 @@ final class DiskWatch {
     }
   }
 
-  /** To be asked several times a second, by one thread. */
-  boolean isWell(long now) {
+  /** To be asked several times a second. */
+  synchronized boolean isWell(long now) {
     callers.keySet().removeIf(thread -> !thread.isAlive());
     boolean allMove = true;
     for (Progress calls : callers.values()) {

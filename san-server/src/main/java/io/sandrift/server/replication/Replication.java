@@ -170,6 +170,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
+  /** Whether the replicas' I/O stands still. On any thread: the loop may be the one that waits. */
+  public boolean isDiskHung() {
+    return !watch.isWell(System.nanoTime());
+  }
+
+  /** Whether the disk hangs, or has failed. On any thread. */
+  public boolean isDiskOut() {
+    return store.hasDiskFailed() || isDiskHung();
+  }
+
   /** The timers run only while there are replicas. */
   private void changed() {
     if (!isTicking) {
@@ -188,7 +198,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       return;
     }
     loop.after(count > MANY_REPLICAS ? SLOW_TICK : TICK, this::tick);
-    boolean isWell = watch.isWell(System.nanoTime());
+    boolean isWell = !isDiskHung();
     if (isWell != wasWell) {
       wasWell = isWell;
       LOG.warn(

@@ -74,6 +74,9 @@ public final class ExtentStore implements AutoCloseable {
   private final AtomicLong allocatedBytes = new AtomicLong();
   private final LongAdder unflushedBytes = new LongAdder();
 
+  /** Held while a volume is written to the index, so that a disk that hangs blocks no reports. */
+  private final Object adding = new Object();
+
   /** Guarded by this. */
   private final Queue<UnitLocks> lockSets = new ArrayDeque<>();
 
@@ -156,17 +159,12 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** This server's share of a volume, made on first use. */
-  public synchronized LocalVolume replica(VolumeId id, int unitBytes) throws StoreException {
-    LocalVolume volume = volumes.get(id);
+  public LocalVolume replica(VolumeId id, int unitBytes) throws StoreException {
+    LocalVolume volume = find(id).orElse(null);
     if (volume == null) {
-      try {
-        volume = enter(index.addVolume(id, unitBytes), Generations.NONE);
-      } catch (RocksDBException e) {
-        throw new StoreException(
-            "volume " + id + " can't be entered into the extent index: " + e.getMessage(), e);
-      }
-
-    } else if (volume.slots().slotBytes() != unitBytes) {
+      volume = add(id, unitBytes);
+    }
+    if (volume.slots().slotBytes() != unitBytes) {
       throw new StoreException(
           "volume "
               + id
@@ -176,6 +174,20 @@ public final class ExtentStore implements AutoCloseable {
               + unitBytes);
     }
     return volume;
+  }
+
+  private LocalVolume add(VolumeId id, int unitBytes) throws StoreException {
+    synchronized (adding) {
+      LocalVolume meanwhile = find(id).orElse(null);
+      try {
+        return meanwhile != null
+            ? meanwhile
+            : enter(index.addVolume(id, unitBytes), Generations.NONE);
+      } catch (RocksDBException e) {
+        throw new StoreException(
+            "volume " + id + " can't be entered into the extent index: " + e.getMessage(), e);
+      }
+    }
   }
 
   /** This server's share of a volume, if it has been made. */

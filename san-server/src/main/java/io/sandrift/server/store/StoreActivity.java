@@ -7,6 +7,12 @@ package io.sandrift.server.store;
  *     written back by itself meanwhile is not taken off
  * @param flushes syncs that ended, each for all flushes that waited for it
  * @param flushNanos the time that they took, all together
- * @param isStalled whether RocksDB slows writes down or holds them back now
+ * @param isStalled whether writes are slowed down or held back now
  */
-public record StoreActivity(long dirtyBytes, long flushes, long flushNanos, boolean isStalled) {}
+public record StoreActivity(long dirtyBytes, long flushes, long flushNanos, boolean isStalled) {
+
+  /** The same of a store whose disk takes no writes. */
+  public StoreActivity stalled() {
+    return new StoreActivity(dirtyBytes, flushes, flushNanos, true);
+  }
+}

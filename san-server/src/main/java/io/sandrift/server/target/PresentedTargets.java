@@ -47,12 +47,12 @@ public final class PresentedTargets {
   }
 
   /** See {@link TargetServer#refuseLogins}. */
-  void refuseLogins(Set<String> names, String reason) {
+  public void refuseLogins(Set<String> names, String reason) {
     refusals = names.stream().collect(Collectors.toUnmodifiableMap(name -> name, name -> reason));
   }
 
   /** Why a target takes no logins now; null if it does. */
-  @Nullable String refusal(Target target) {
+  public @Nullable String refusal(Target target) {
     return refusals.get(target.name());
   }
 

@@ -13,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
@@ -93,6 +94,13 @@ class ReservationTest {
   void noPlaceIsKeptForATargetThatIsNotPresentedYet() throws Exception {
     targets.withdraw(TARGET);
     assertThat(reserve(0).detail()).contains("not presented here yet");
+  }
+
+  @Test
+  @Tag("S12")
+  void noPlaceIsKeptForATargetThatRefusesLogins() throws Exception {
+    targets.refuseLogins(Set.of(TARGET), "its disk hangs");
+    assertThat(reserve(0)).isEqualTo(new Wire.Done(false, "its disk hangs"));
   }
 
   private Wire.Done reserve(long epoch) throws Exception {

@@ -41,6 +41,31 @@ class IsolationTest {
     assertThat(judge(partitions, registered)).as(story).isEqualTo(expected);
   }
 
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the others went on, ab/b ca/c, DISK_HANGS",
+    "all disks hang, ab/ab ca/ca, SERVES",
+    "it has most of the last copies, ab/a ab/a ba/b, SERVES"
+  })
+  void aServerWhoseDiskHangsStepsAsideOnceItIsReplaced(
+      String story, String partitions, Verdict expected) {
+    hang(Isolation.HUNG_ROUNDS);
+    assertThat(judge(partitions, "abc")).as(story).isEqualTo(expected);
+  }
+
+  @Test
+  void aShortStallOfTheDiskIsSatOut() {
+    hang(Isolation.HUNG_ROUNDS - 1);
+    assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
+  }
+
+  @Test
+  void aDiskThatAnswersAgainBringsItBack() {
+    hang(Isolation.HUNG_ROUNDS);
+    hear(Heard.A_SERVER, 1);
+    assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
+  }
+
   @Test
   void aShorterSilenceIsSatOut() {
     hear(Heard.NOBODY, Isolation.SILENT_ROUNDS - 1);
@@ -69,7 +94,13 @@ class IsolationTest {
 
   private void hear(Heard heard, int rounds) {
     for (int i = 0; i < rounds; i++) {
-      rule.endRound(heard);
+      rule.endRound(heard, false);
+    }
+  }
+
+  private void hang(int rounds) {
+    for (int i = 0; i < rounds; i++) {
+      rule.endRound(Heard.A_SERVER, true);
     }
   }
 

@@ -126,7 +126,12 @@ public final class Redundancy {
         List.copyOf(map.servers().stream().filter(server -> !reports.containsKey(server)).toList());
     List<PartitionCopies> cases = cases();
     this.sharingAZone = zones.isEmpty() ? 0 : sum(cases, each -> sharesAZone(each) ? 1 : 0);
-    this.held = sum(cases, each -> Math.max(1, each.copies() + each.count(CopyState.STALE)));
+    this.held =
+        sum(
+            cases,
+            each ->
+                Math.max(
+                    1, each.copies() + each.count(CopyState.STALE) + each.count(CopyState.FAILED)));
     this.copies = cases.stream().mapToInt(PartitionCopies::copies).min().orElseThrow();
     this.state = judge(cases);
   }

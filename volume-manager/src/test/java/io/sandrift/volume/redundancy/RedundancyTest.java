@@ -134,6 +134,12 @@ class RedundancyTest {
     assertThat(pair().judged().dataBytes(8 << 20)).isEqualTo(4 << 20);
   }
 
+  @Test
+  void aCopyOnAFailedDiskDoesNotDoubleTheData() {
+    Redundancy volume = pair().failed("a", Report.Fault.DISK_FAILED).judged();
+    assertThat(volume.dataBytes(8 << 20)).isEqualTo(4 << 20);
+  }
+
   private static Scene pair() {
     return new Scene(2, 1).partition("ab", "ab");
   }

@@ -94,7 +94,9 @@ public final class GroupPortal implements AutoCloseable {
     holding.scheduleWithFixedDelay(this::follow, beat, beat, TimeUnit.MILLISECONDS);
   }
 
-  /** Leaves the portal to the others whenever this server is cut off from them. */
+  /**
+   * Leaves the portal to the others whenever this server is cut off from them, or its disk hangs.
+   */
   public void standAsideWhile(BooleanSupplier cutOff) {
     isCutOff = cutOff;
   }
@@ -160,7 +162,7 @@ public final class GroupPortal implements AutoCloseable {
     if (isClosed) {
       giveUp("this server stops");
     } else if (isCutOff.getAsBoolean()) {
-      giveUp("this server is cut off from the others");
+      giveUp("this server has stepped aside");
     } else if (!election.isWon()) {
       giveUp(holder().map(ServerId::value).orElse("nobody") + " holds it now");
     } else if (!election.isConfirmed() && !witnesses.confirm()) {
