@@ -433,7 +433,6 @@
                     <entrypoint>
                       <arg>/opt/java/bin/java</arg>
                       <arg>-Dfile.encoding=UTF-8</arg>
-                      <arg>-Xms256m</arg>
                       <arg>-Xmx1g</arg>
                       <arg>-XX:MaxDirectMemorySize=1g</arg>
                       <arg>-XX:+UseG1GC</arg>

@@ -169,8 +169,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the extent index holds writes back at {{ $labels.instance }}"
-          description: "RocksDB can't keep up with new extents, mostly for want of disk throughput."
+          summary: "the store holds writes back at {{ $labels.instance }}"
+          description: "The disk hangs or has failed, or the extent index can't keep up with new extents."
           runbook: docs/operating.md#it-is-slow
 
       - alert: SandriftScheduleFailing

@@ -1,5 +1,6 @@
 package io.sandrift.acceptance;
 
+import static io.sandrift.acceptance.RawLogin.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -348,11 +349,6 @@ class ClusterFailuresIT {
                     new VolumeName("fenced").targetName(),
                     "iqn.2026-11.org.example:" + host),
             login -> true);
-  }
-
-  /** The parameter list of PERSISTENT RESERVE OUT. */
-  private static byte[] keys(long own, long other) {
-    return ByteBuffer.allocate(24).putLong(own).putLong(other).array();
   }
 
   private static void writeAll(BlockDevice device, int value) {

@@ -94,6 +94,12 @@ final class Copies implements AutoCloseable {
         .until(() -> zookeeper.checkExists().forPath("/sandrift/servers/" + server.id()) == null);
   }
 
+  /** That of a volume's first partition. */
+  Server primaryOf(String volume) {
+    String id = map(volume).entry(0).primary().value();
+    return cluster.servers().stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
+  }
+
   boolean sharesNoSet(ServerId server) {
     return entries().stream()
         .allMatch(entry -> entry.inSync().size() == 1 || !entry.inSync().contains(server));

@@ -23,6 +23,7 @@ import io.sandrift.iscsi.text.TextLimits;
 import io.sandrift.iscsi.text.TextPairs;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -86,12 +87,13 @@ final class RawLogin implements AutoCloseable {
     return status;
   }
 
-  /**
-   * Sends a command that reads nothing.
-   *
-   * @return in hexadecimal its status, or else the additional sense code and qualifier
-   */
-  String command(String cdb, byte[] data) throws IOException {
+  /** The parameter list of PERSISTENT RESERVE OUT. */
+  static byte[] keys(long own, long other) {
+    return ByteBuffer.allocate(24).putLong(own).putLong(other).array();
+  }
+
+  /** Sends a command that reads nothing, and doesn't wait for its status. */
+  void begin(String cdb, byte[] data) throws IOException {
     send(
         new ScsiCommand(
             true,
@@ -107,6 +109,15 @@ final class RawLogin implements AutoCloseable {
             0,
             HexFormat.ofDelimiter(" ").parseHex(cdb),
             Unpooled.wrappedBuffer(data)));
+  }
+
+  /**
+   * Sends a command that reads nothing.
+   *
+   * @return in hexadecimal its status, or else the additional sense code and qualifier
+   */
+  String command(String cdb, byte[] data) throws IOException {
+    begin(cdb, data);
     while (true) {
       Pdu pdu = receive();
       try {

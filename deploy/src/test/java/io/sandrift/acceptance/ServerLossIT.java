@@ -1,5 +1,6 @@
 package io.sandrift.acceptance;
 
+import static io.sandrift.acceptance.RawLogin.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +10,7 @@ import io.sandrift.client.BlockDevice;
 import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
+import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -174,6 +176,33 @@ class ServerLossIT {
 
   @Test
   @Order(4)
+  void aPreemptionEndsThoughTheVictimsWriteWaitsForADiskThatHangs() throws Exception {
+    String register = "5f 06 00 00 00 00 00 00 18 00";
+    String preemptAndAbort = "5f 05 01 00 00 00 00 00 18 00";
+    String write = "2a 00 00 00 00 00 00 00 01 00";
+    RunningCluster running = cluster.running();
+    running.createVolume(
+        "fenced", Map.of("sizeBytes", 1 << 20, "partitions", 1, "replicas", 3, "multipath", true));
+    running.awaitOutput("volume show fenced", "Copies +3/3", Duration.ofMinutes(1));
+    Server hung = cluster.copies().primaryOf("fenced");
+    Server other = cluster.others(hung).get(0);
+    try (RawLogin survivor = logIn(other, "survivor");
+        RawLogin victim = logIn(hung, "victim")) {
+      untilGood(survivor, register, keys(0, 1));
+      untilGood(victim, register, keys(0, 2));
+      untilGood(victim, write, new byte[512]);
+      cluster.disk(hung).hang();
+      victim.begin(write, new byte[512]);
+      running.awaitOutput("cluster status", hung.id() + " +failed", Duration.ofMinutes(1));
+
+      untilGood(survivor, preemptAndAbort, keys(1, 2));
+    } finally {
+      cluster.disk(hung).mend();
+    }
+  }
+
+  @Test
+  @Order(5)
   void aServerWhoseDiskHangsIsShownAsFailedAndGetsNoNewPartitions() throws Exception {
     RunningCluster running = cluster.running();
     Server hung = running.server(2);
@@ -192,6 +221,18 @@ class ServerLossIT {
     } finally {
       cluster.disk(hung).mend();
     }
+  }
+
+  private static RawLogin logIn(Server server, String host) throws Exception {
+    return RawLogin.to(
+        server.portal(), new VolumeName("fenced").targetName(), "iqn.2026-11.org.example:" + host);
+  }
+
+  /** Repeats a command after unit attentions and BUSY. */
+  private static void untilGood(RawLogin login, String cdb, byte[] data) {
+    Awaitility.await(cdb)
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> login.command(cdb, data), "00"::equals);
   }
 
   private static boolean seesAsStalled(Server viewer, Server server) throws Exception {

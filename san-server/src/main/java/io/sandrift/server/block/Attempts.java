@@ -60,6 +60,7 @@ class Attempts implements EndListener {
       request.setTicket(entry.isReplicated() ? route.nextTicket() : null);
     }
     request.setEpoch(entry.epoch());
+    request.setReplicated(entry.isReplicated());
     isHere = route.isHere(entry.primary());
     if (!isHere) {
       startClock();

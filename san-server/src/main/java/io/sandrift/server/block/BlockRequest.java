@@ -92,6 +92,7 @@ public class BlockRequest {
   private final int index;
   private final int length;
   private boolean mayWait;
+  private boolean isReplicated;
   private long epoch;
   private long viewNumber;
   private View view = View.PLAIN;
@@ -280,5 +281,14 @@ public class BlockRequest {
 
   public void setMayWait(boolean mayWait) {
     this.mayWait = mayWait;
+  }
+
+  /** Whether another server can take the owner's place. Not sent to peers. */
+  public final boolean isReplicated() {
+    return isReplicated;
+  }
+
+  public final void setReplicated(boolean replicated) {
+    isReplicated = replicated;
   }
 }

@@ -66,6 +66,7 @@ final class RangeAttempts extends Attempts {
               isFlush && !by.isReplicated() ? 0 : request.length(),
               (answer, status) -> round.answered(owner, answer, status));
       part.setEpoch(by.version());
+      part.setReplicated(by.isReplicated());
       part.setMayWait(owners.size() == 1);
       route.submitTo(owner, part);
     }

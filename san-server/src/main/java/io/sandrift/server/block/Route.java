@@ -101,6 +101,12 @@ public final class Route implements Stage, AutoCloseable {
     attempts.begin();
   }
 
+  /** A write that is repeated now could land after those of the host's next session. */
+  @Override
+  public void abandon() {
+    isClosed = true;
+  }
+
   /** The nexus is over: what is under way ends by itself, nothing more is begun. */
   @Override
   public void close() {

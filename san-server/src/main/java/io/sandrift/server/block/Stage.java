@@ -22,4 +22,7 @@ public interface Stage {
    * says so.
    */
   void submit(BlockRequest request);
+
+  /** Its only user has gone: a stage that repeats requests does so no more. */
+  default void abandon() {}
 }

@@ -57,6 +57,11 @@ public final class StripedDevice {
     return new StripedDevice(layout, length, stage, true);
   }
 
+  /** See {@link Stage#abandon}. */
+  public void abandon() {
+    stage.abandon();
+  }
+
   /** If so, the caller asks for no change, as it owes the initiator the error. */
   public boolean isReadOnly() {
     return isReadOnly;

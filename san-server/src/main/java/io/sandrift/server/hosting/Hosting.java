@@ -185,10 +185,16 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    */
   public CompletableFuture<Void> shutOutRevoked(VolumeId volume, LostLogins lost) {
     VolumeId id = online.find(volume).map(disk -> disk.volume().lineage()).orElse(volume);
-    return follower
-        .call(id, () -> online.hosted(id))
-        .thenCompose(
-            open -> open.map(lost::shutOutRevoked).orElse(CompletableFuture.completedFuture(null)));
+    CompletableFuture<Void> quiet =
+        follower
+            .call(id, () -> online.hosted(id))
+            .thenCompose(
+                open ->
+                    open.map(lost::shutOutRevoked).orElse(CompletableFuture.completedFuture(null)));
+    // The follower, too, may be waiting for the disk.
+    return online.mapOf(id).filter(lost::isOutOf).isPresent()
+        ? CompletableFuture.completedFuture(null)
+        : quiet;
   }
 
   /** Closes the logical units that nobody has used for so long. */

@@ -5,14 +5,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosted.HostedVolume;
 import io.sandrift.server.peer.PeerCalls;
+import io.sandrift.server.peer.PeerException;
 import io.sandrift.server.unit.LoginFence;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
@@ -34,6 +37,7 @@ public final class LostLogins {
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final PeerCalls peers;
+  private volatile BooleanSupplier isDiskHung = () -> false;
 
   public LostLogins(ServerId self, CuratorFramework zookeeper, PeerCalls peers) {
     this.self = self;
@@ -46,7 +50,22 @@ public final class LostLogins {
    * an earlier process as lost.
    */
   public void start() {
-    peers.serve(TOPIC, (from, request) -> completedFuture(NOTHING));
+    peers.serve(
+        TOPIC,
+        (from, request) ->
+            isDiskHung.getAsBoolean()
+                ? CompletableFuture.failedFuture(
+                    new PeerException(PeerException.Reason.REFUSED, "its disk hangs"))
+                : completedFuture(NOTHING));
+  }
+
+  /**
+   * A server whose disk hangs can't end its logins: their threads may be waiting for it.
+   *
+   * @param isHung doesn't block
+   */
+  public void watchDisk(BooleanSupplier isHung) {
+    isDiskHung = isHung;
   }
 
   /**
@@ -104,7 +123,20 @@ public final class LostLogins {
   /** See {@link LoginFence#shutOutRevoked}. */
   CompletableFuture<Void> shutOutRevoked(HostedVolume volume) {
     return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.volume().id()))
-        .thenCompose(volume.owned()::admitOnly);
+        .thenCompose(
+            valid -> {
+              CompletableFuture<Void> quiet = volume.owned().admitOnly(valid);
+              return isOutOf(volume.map()) ? completedFuture(null) : quiet;
+            });
+  }
+
+  /**
+   * Whether the volume needn't wait for this server: its disk hangs, and it is in no set. What it
+   * has under way then changes no copy that counts, and it reads the logins before it leads again.
+   */
+  boolean isOutOf(PartitionMap map) {
+    return isDiskHung.getAsBoolean()
+        && map.entries().stream().noneMatch(entry -> entry.inSync().contains(self));
   }
 
   private CompletableFuture<Void> revokeAll(List<ChildData> logins, Set<ServerId> spared) {

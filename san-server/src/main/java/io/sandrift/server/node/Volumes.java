@@ -124,6 +124,8 @@ record Volumes(
                 replication::isDiskOut,
                 clock));
     parts.add(replication).start();
+    lost.watchDisk(replication::isDiskHung);
+    cluster.units().watchDisk(replication::isDiskHung);
     VolumeOpener opener =
         new VolumeOpener(
             ground.self(),

@@ -39,8 +39,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** How long a peer that is {@linkplain #suspect suspected} may take for a request. */
+  /**
+   * How long a peer that is {@linkplain #suspect suspected} may be silent, or take for a request.
+   */
   private static final long SUSPECT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private enum State {
     CONNECTING,
@@ -156,12 +160,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Other servers have given the peer up. For a while its answers to pings don't count: one whose
-   * disk hangs still gives those.
+   * Other servers have given the peer up. For a while it has less time to answer, and pings don't
+   * excuse a request that could go elsewhere: a server whose disk hangs still answers those.
    */
   void suspect() {
     if (state == State.OPEN) {
-      suspectedUntil = System.nanoTime() + limits.silence().toNanos();
+      suspectedUntil = System.nanoTime() + SUSPICION_NANOS;
       tick();
     } else {
       close("others have given it up");
@@ -309,7 +313,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       // first.
       channel.eventLoop().schedule(this::closeIfOverdue, 0, TimeUnit.NANOSECONDS);
     } else if (!isPingUnderWay
-        && System.nanoTime() - lastHeardNanos > limits.silence().toNanos() / 3) {
+        && System.nanoTime() - lastHeardNanos
+            > Math.min(limits.silence().toNanos(), SUSPECT_LIMIT_NANOS) / 3) {
       isPingUnderWay = true;
       sender.send(new PingFrame(0));
     }
@@ -321,10 +326,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     long now = System.nanoTime();
     long silence = now - lastHeardNanos;
     long waited = underWay.longestWait(now);
-    if (silence > limits.silence().toNanos()) {
+    boolean isSuspected = suspectedUntil - now > 0;
+    if (silence > limits.silence().toNanos()
+        || (isSuspected && isPingUnderWay && silence > SUSPECT_LIMIT_NANOS)) {
       return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
     }
-    return suspectedUntil - now > 0 && waited > SUSPECT_LIMIT_NANOS
+    return isSuspected && waited > SUSPECT_LIMIT_NANOS
         ? "others have given it up, and a request has waited for "
             + TimeUnit.NANOSECONDS.toMillis(waited)
             + " ms"

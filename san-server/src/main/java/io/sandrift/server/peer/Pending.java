@@ -18,6 +18,11 @@ interface Pending {
   /** The connection was lost with the request under way. */
   void cutOff();
 
+  /** Whether another server can take the peer's place for it. */
+  default boolean isReplicated() {
+    return false;
+  }
+
   /** What it takes of the bytes that may be under way. */
   default int cost() {
     return 0;

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 record PendingIo(BlockRequest request) implements Pending {
 
   @Override
+  public boolean isReplicated() {
+    return request.isReplicated();
+  }
+
+  @Override
   public int cost() {
     return Math.max(request.bytesOut(), request.length());
   }

@@ -62,11 +62,12 @@ final class UnderWay implements PeerFrameDecoder.Destination {
   }
 
   /**
-   * How long the oldest request has waited at least. It is as exact as this is called often, and
-   * spares each request a look at the clock.
+   * How long the oldest request of a replicated partition has waited at least. It is as exact as
+   * this is called often, and spares each request a look at the clock.
    */
   long longestWait(long now) {
-    if (pending.keySet().stream().noneMatch(id -> id - markedId <= 0)) {
+    if (pending.entrySet().stream()
+        .noneMatch(each -> each.getKey() - markedId <= 0 && each.getValue().isReplicated())) {
       markedId = lastId;
       markedAt = now;
     }

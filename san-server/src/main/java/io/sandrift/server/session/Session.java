@@ -182,9 +182,8 @@ public final class Session {
    * retry at once, so the status waits for the task's I/O to end.
    */
   private void abortForAnother(Runnable rest) {
-    List<Task> all = tasks.all();
-    all.forEach(task -> task.whenQuiet(() -> sendAborted(task)));
-    abort(all, rest);
+    tasks.all().forEach(task -> task.whenQuiet(() -> sendAborted(task)));
+    abortAndWaitForAll(rest);
   }
 
   private void sendAborted(Task task) {
@@ -386,6 +385,9 @@ public final class Session {
     dropHeldBack();
     transmitter.close();
     channel.close();
+    if (nexus != null) {
+      nexus.abandon();
+    }
     abortAndWaitForAll(
         () -> {
           if (nexus != null) {

@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -74,6 +75,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private final ScheduledExecutorService thread;
   private volatile Function<VolumeId, CompletableFuture<Void>> fenceWithoutUnit =
       volume -> CompletableFuture.completedFuture(null);
+  private volatile BooleanSupplier isDiskHung = () -> false;
   private volatile boolean isStarted;
   private volatile boolean isClosed;
 
@@ -146,6 +148,16 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
    */
   public void fenceOthersBy(Function<VolumeId, CompletableFuture<Void>> fence) {
     fenceWithoutUnit = fence;
+  }
+
+  /**
+   * While the disk hangs, tasks here don't end. The others are then told that the unit isn't
+   * served, so that they revoke this server's logins as they would a dead one's.
+   *
+   * @param isHung doesn't block
+   */
+  public void watchDisk(BooleanSupplier isHung) {
+    isDiskHung = isHung;
   }
 
   /**
@@ -289,7 +301,10 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         case TAKE_OVER -> {
           UnitState state = UnitStateCodec.decode(message.content());
           Answer answer = unit.wasSettled() ? Answer.DONE_BY_WITNESS : Answer.DONE;
-          return unit.takeOver(state).thenApply(quiet -> UnitMessage.answer(answer));
+          CompletableFuture<Void> quiet = unit.takeOver(state);
+          return !quiet.isDone() && isDiskHung.getAsBoolean()
+              ? CompletableFuture.completedFuture(UnitMessage.answer(Answer.NOT_SERVED))
+              : quiet.thenApply(done -> UnitMessage.answer(answer));
         }
         case FENCE -> {
           return agreement

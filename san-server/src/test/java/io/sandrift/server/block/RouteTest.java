@@ -338,6 +338,15 @@ class RouteTest {
   }
 
   @Test
+  void anAbandonedWriteIsNotRepeated() throws Exception {
+    Route routed = routed(PATIENT);
+    owner(B).answer(IoStatus.CUT_OFF);
+    owner(B).before = request -> routed.abandon();
+    assertThat(write(routed, 1)).isEqualTo(IoStatus.UNAVAILABLE);
+    assertThat(owner(B).requests).hasSize(1);
+  }
+
+  @Test
   void afterTheCloseNothingIsBegunAndWhatWaitsEnds() throws Exception {
     owner(B).always = IoStatus.UNAVAILABLE;
     CompletableFuture<BlockRequest> asked = new CompletableFuture<>();

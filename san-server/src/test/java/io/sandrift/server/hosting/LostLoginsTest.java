@@ -57,6 +57,7 @@ class LostLoginsTest {
   private final MemoryVolume primary = new MemoryVolume(HERE, volume, map, Optional::empty);
   private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
   private final LostLogins lost = new LostLogins(HERE, zookeeper, peers.at(HERE));
+  private final LostLogins ofOther = new LostLogins(OTHER, zookeeper, peers.at(OTHER));
 
   private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, peers.at(HERE), lost);
 
@@ -75,7 +76,7 @@ class LostLoginsTest {
 
   @BeforeEach
   void logIn() throws Exception {
-    new LostLogins(OTHER, zookeeper, peers.at(OTHER)).start();
+    ofOther.start();
     abandoned.start(target -> Optional.of(primary));
     primary.login(atOther.take(volume, NEXUS).get());
   }
@@ -159,6 +160,24 @@ class LostLoginsTest {
     beginNewNexus();
 
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aLoginUnderANewIsidShutsOutWhatWaitsAtAServerWhoseDiskHangs() throws Exception {
+    ofOther.watchDisk(() -> true);
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aServerWhoseDiskHangsIsWaitedForWhileItIsInASet() {
+    lost.watchDisk(() -> true);
+    ofOther.watchDisk(() -> true);
+
+    assertThat(lost.isOutOf(map)).isFalse();
+    assertThat(ofOther.isOutOf(map)).isTrue();
   }
 
   @Test

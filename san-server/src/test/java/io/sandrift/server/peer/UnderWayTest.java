@@ -2,6 +2,8 @@ package io.sandrift.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.BlockRequest.Operation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +31,20 @@ class UnderWayTest {
     assertThat(underWay.longestWait(300)).isZero();
   }
 
+  @Test
+  void aRequestForASingleCopyMayTakeItsTime() {
+    send(false);
+    underWay.longestWait(100);
+    assertThat(underWay.longestWait(300)).isZero();
+  }
+
   private int send() {
-    return underWay.add(new PendingOpen((status, handle) -> {}));
+    return send(true);
+  }
+
+  private int send(boolean isReplicated) {
+    BlockRequest flush = new BlockRequest(Operation.FLUSH, 0, 0, 0, (request, status) -> {});
+    flush.setReplicated(isReplicated);
+    return underWay.add(new PendingIo(flush));
   }
 }

@@ -64,6 +64,24 @@ class SessionEndTest extends SessionOnAWire {
   }
 
   @Test
+  void theIoOfAClosedSessionIsAbandonedAtOnce() {
+    LateSource late = lateRead(512);
+    session.close("the connection is lost");
+    assertThat(device.isAbandoned).isTrue();
+    late.complete(Response.GOOD);
+  }
+
+  @Test
+  void aPreemptionWaitsForTheIoOfAClosedSession() {
+    LateSource late = lateRead(512);
+    session.close("the connection is lost");
+    CompletableFuture<Void> quiet = device.listener.abortTasks();
+    assertThat(quiet).isNotDone();
+    late.complete(Response.GOOD);
+    assertThat(quiet).isDone();
+  }
+
+  @Test
   void aLogoutWaitsForWhatIsUnderWayAndNothingElseIsAnswered() {
     LateSource late = lateRead(512);
     receive(logout(LogoutRequest.CLOSE_SESSION, 0), nop(7));

@@ -504,6 +504,7 @@ abstract class SessionOnAWire {
     final List<Command> commands = new ArrayList<>();
     Function<Command, Execution> script = command -> pattern(0);
     NexusListener listener = () -> CompletableFuture.completedFuture(null);
+    boolean isAbandoned;
     boolean isClosed;
     boolean isCutOff;
 
@@ -535,6 +536,11 @@ abstract class SessionOnAWire {
     @Override
     public CompletableFuture<Void> leave() {
       return left;
+    }
+
+    @Override
+    public void abandon() {
+      isAbandoned = true;
     }
 
     @Override

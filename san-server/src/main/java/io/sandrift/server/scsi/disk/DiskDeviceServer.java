@@ -103,6 +103,13 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
     };
   }
 
+  /** Gives up a nexus's way to the bytes, unless others share it. */
+  void abandon(BlockUnit its) {
+    if (!its.equals(unit)) {
+      its.device().abandon();
+    }
+  }
+
   private DiskNexus attach(NexusId id, NexusListener listener, BlockUnit its, Runnable onClose) {
     DiskNexus nexus = new DiskNexus(this, id, listener, its, onClose);
     nexuses.add(nexus);

@@ -115,6 +115,11 @@ final class DiskNexus implements Nexus {
   }
 
   @Override
+  public void abandon() {
+    disk.abandon(unit);
+  }
+
+  @Override
   public void close() {
     if (disk.detach(this)) {
       leave();

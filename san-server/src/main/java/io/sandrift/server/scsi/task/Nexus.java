@@ -26,6 +26,9 @@ public interface Nexus extends AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** The session is over: its I/O that is under way is not repeated. {@link #close} follows. */
+  default void abandon() {}
+
   /**
    * Ends the nexus: RESERVE's reservation goes with it, persistent reservations stay. May be called
    * twice.

@@ -221,7 +221,8 @@ final class LinuxFile implements AutoCloseable {
    */
   private static long checked(long result) {
     if (result == -1) {
-      throw new LastErrorException(Native.getLastError());
+      int errno = Native.getLastError();
+      throw new LastErrorException("[" + errno + "] " + Calls.strerror(errno));
     }
     return result;
   }
@@ -244,5 +245,7 @@ final class LinuxFile implements AutoCloseable {
     static native int madvise(Pointer address, long length, int advice);
 
     static native int close(int descriptor);
+
+    static native String strerror(int errno);
   }
 }
