@@ -176,10 +176,11 @@ class ServerLossIT {
 
   @Test
   @Order(4)
-  void aPreemptionEndsThoughTheVictimsWriteWaitsForADiskThatHangs() throws Exception {
+  void aPreemptionEndsThoughTheVictimsReadWaitsForADiskThatHangs() throws Exception {
     String register = "5f 06 00 00 00 00 00 00 18 00";
     String preemptAndAbort = "5f 05 01 00 00 00 00 00 18 00";
     String write = "2a 00 00 00 00 00 00 00 01 00";
+    String verify = "2f 00 00 00 00 00 00 00 01 00";
     RunningCluster running = cluster.running();
     running.createVolume(
         "fenced", Map.of("sizeBytes", 1 << 20, "partitions", 1, "replicas", 3, "multipath", true));
@@ -191,9 +192,12 @@ class ServerLossIT {
       untilGood(survivor, register, keys(0, 1));
       untilGood(victim, register, keys(0, 2));
       untilGood(victim, write, new byte[512]);
+      cluster.disk(hung).slowDown(); // so that nothing is cached
       cluster.disk(hung).hang();
-      victim.begin(write, new byte[512]);
-      running.awaitOutput("cluster status", hung.id() + " +failed", Duration.ofMinutes(1));
+      victim.begin(verify, new byte[0]);
+      Awaitility.await("another server leads")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> cluster.copies().primaryOf("fenced") != hung);
 
       untilGood(survivor, preemptAndAbort, keys(1, 2));
     } finally {
