@@ -283,7 +283,7 @@ public class BlockRequest {
     this.mayWait = mayWait;
   }
 
-  /** Whether another server can take the owner's place. Not sent to peers. */
+  /** Whether its partition has replicas, so that the owner may be replaced. Not sent to peers. */
   public final boolean isReplicated() {
     return isReplicated;
   }

@@ -104,7 +104,7 @@ public final class Route implements Stage, AutoCloseable {
   /** A write that is repeated now could land after those of the host's next session. */
   @Override
   public void abandon() {
-    isClosed = true;
+    close();
   }
 
   /** The nexus is over: what is under way ends by itself, nothing more is begun. */

@@ -58,6 +58,11 @@ final class Isolation {
     roundsWithoutAnybody = heard == Heard.NOBODY ? roundsWithoutAnybody + 1 : 0;
   }
 
+  /** Whether the disk has stood still for more than a moment. */
+  boolean isHung() {
+    return roundsWithoutDisk >= HUNG_ROUNDS;
+  }
+
   /**
    * Steps aside only if it has lost more partitions than it leads alone. So a survivor stays though
    * it was still joining a few, and of two servers that take each other out at least one stays.
@@ -66,8 +71,7 @@ final class Isolation {
    * @param registered the servers that ZooKeeper takes to be running
    */
   Verdict judge(Stream<PartitionEntry> partitions, Set<ServerId> registered) {
-    boolean isHung = roundsWithoutDisk >= HUNG_ROUNDS;
-    if (roundsWithoutServers < SILENT_ROUNDS && !isHung) {
+    if (roundsWithoutServers < SILENT_ROUNDS && !isHung()) {
       return Verdict.SERVES;
     }
     List<PartitionEntry> own = deciding(partitions.filter(PartitionEntry::isReplicated).toList());
@@ -80,7 +84,7 @@ final class Isolation {
     if (own.stream().filter(goesOnElsewhere).count() <= kept) {
       return Verdict.SERVES;
     }
-    return isHung ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
+    return isHung() ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
   }
 
   /** Whether it gives up a volume with these partitions when it steps aside. */

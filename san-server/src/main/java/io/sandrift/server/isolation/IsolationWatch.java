@@ -42,6 +42,7 @@ public final class IsolationWatch implements AutoCloseable {
   private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round);
   private volatile BooleanSupplier isAlone = () -> false;
   private volatile BooleanSupplier isDiskHung = () -> false;
+  private volatile boolean hasHungForLong;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
 
@@ -92,6 +93,11 @@ public final class IsolationWatch implements AutoCloseable {
     }
   }
 
+  /** Whether the disk has stood still for more than a moment; true before sessions are dropped. */
+  public boolean hasHungForLong() {
+    return hasHungForLong;
+  }
+
   public boolean standsAside() {
     return verdict != Verdict.SERVES;
   }
@@ -122,11 +128,12 @@ public final class IsolationWatch implements AutoCloseable {
     boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
     rule.endRound(
         needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, isDiskHung.getAsBoolean());
+    hasHungForLong = rule.isHung();
     transition(rule.judge(partitions(), registered));
     if (standsAside()) {
       turnAway();
     }
-    return needsOthers || !isAlone.getAsBoolean();
+    return needsOthers || hasHungForLong || !isAlone.getAsBoolean();
   }
 
   private Stream<PartitionEntry> partitions() {

@@ -102,6 +102,8 @@ record Balance(
             cluster.membership().members().size() <= 1
                 && self.containsAll(volumes.mirror().holders()));
     isolation.watchDisk(volumes.replication()::isDiskHung);
+    volumes.lost().watchDisk(isolation::hasHungForLong);
+    cluster.units().watchDisk(isolation::hasHungForLong);
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
     return new Balance(repartitioner, reconciler, distribution, isolation, view);

@@ -61,7 +61,8 @@ record Volumes(
     Snapshots snapshots,
     RewindGuard rewind,
     Mender mender,
-    Qos qos) {
+    Qos qos,
+    LostLogins lost) {
 
   static Volumes open(
       NodeSettings settings,
@@ -124,8 +125,6 @@ record Volumes(
                 replication::isDiskOut,
                 clock));
     parts.add(replication).start();
-    lost.watchDisk(replication::isDiskHung);
-    cluster.units().watchDisk(replication::isDiskHung);
     VolumeOpener opener =
         new VolumeOpener(
             ground.self(),
@@ -225,7 +224,8 @@ record Volumes(
         snapshots,
         rewind,
         mender,
-        qos);
+        qos,
+        lost);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sandrift.server.peer;
 
 import io.netty.buffer.ByteBuf;
+import io.sandrift.server.block.BlockRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the answer to one request, or its absence. On the connection's event loop. */
@@ -18,7 +19,7 @@ interface Pending {
   /** The connection was lost with the request under way. */
   void cutOff();
 
-  /** Whether another server can take the peer's place for it. */
+  /** See {@link BlockRequest#isReplicated}. */
   default boolean isReplicated() {
     return false;
   }

@@ -759,7 +759,7 @@ public final class Session {
   }
 
   /** Aborts all tasks, and waits for the I/O of those too that were aborted before. */
-  private void abortAndWaitForAll(Runnable rest) {
+  void abortAndWaitForAll(Runnable rest) {
     end(tasks.all());
     whenQuiet(List.copyOf(aborted), rest);
   }

@@ -26,7 +26,7 @@ final class TaskManagement {
       case TaskManagementRequest.ABORT_TASK_SET, TaskManagementRequest.CLEAR_TASK_SET -> {
         // The task set is this nexus's own (TST 001b), so that clearing it is aborting it.
         if (pdu.lun() == 0) {
-          session.abort(tasks.all(), () -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
+          session.abortAndWaitForAll(() -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
         } else {
           answer(pdu, TaskManagementResponse.LUN_DOES_NOT_EXIST);
         }
@@ -63,8 +63,7 @@ final class TaskManagement {
   private void reset(TaskManagementRequest pdu, boolean isTarget) {
     CompletableFuture<Boolean> others = session.device().reset(session.nexus());
     // Our own at once: what the initiator sends after its reset is not to be caught by it.
-    session.abort(
-        tasks.all(),
+    session.abortAndWaitForAll(
         () ->
             others.whenComplete(
                 (done, failure) -> {

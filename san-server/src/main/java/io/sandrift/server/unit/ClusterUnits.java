@@ -60,6 +60,9 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   private static final Duration CHANGE_MARGIN = Duration.ofSeconds(10);
 
+  /** How long aborted tasks are waited for while the disk hangs. */
+  private static final Duration HANG_LIMIT = Duration.ofSeconds(3);
+
   private final ServerId self;
   private final PeerCalls peers;
   private final UnitRegister register;
@@ -151,7 +154,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   /**
-   * While the disk hangs, tasks here don't end. The others are then told that the unit isn't
+   * While the disk hangs, tasks here may not end. The others are then told that the unit isn't
    * served, so that they revoke this server's logins as they would a dead one's.
    *
    * @param isHung doesn't block
@@ -301,10 +304,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         case TAKE_OVER -> {
           UnitState state = UnitStateCodec.decode(message.content());
           Answer answer = unit.wasSettled() ? Answer.DONE_BY_WITNESS : Answer.DONE;
-          CompletableFuture<Void> quiet = unit.takeOver(state);
-          return !quiet.isDone() && isDiskHung.getAsBoolean()
-              ? CompletableFuture.completedFuture(UnitMessage.answer(Answer.NOT_SERVED))
-              : quiet.thenApply(done -> UnitMessage.answer(answer));
+          return unlessHung(unit.takeOver(state), answer).thenApply(UnitMessage::answer);
         }
         case FENCE -> {
           return agreement
@@ -323,6 +323,20 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       return CompletableFuture.failedFuture(
           new PeerException(PeerException.Reason.REFUSED, String.valueOf(e.getMessage())));
     }
+  }
+
+  private CompletableFuture<Answer> unlessHung(CompletableFuture<Void> quiet, Answer answer) {
+    CompletableFuture<Answer> given = quiet.thenApply(done -> answer);
+    if (!given.isDone()) {
+      CompletableFuture.delayedExecutor(HANG_LIMIT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+          .execute(
+              () -> {
+                if (isDiskHung.getAsBoolean()) {
+                  given.complete(Answer.NOT_SERVED);
+                }
+              });
+    }
+    return given;
   }
 
   // ---- On the thread.

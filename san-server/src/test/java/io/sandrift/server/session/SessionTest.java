@@ -486,6 +486,18 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
+  void aResetWaitsForTheIoOfATaskThatWasAbortedBefore() {
+    LateSource late = lateRead(512);
+    receive(
+        abortTask(2, 1),
+        new TaskManagementRequest(
+            true, TaskManagementRequest.LOGICAL_UNIT_RESET, 0, 9, -1, 2, 0, 0, 0));
+    assertThat(sent()).isEmpty();
+    late.complete(Response.GOOD);
+    assertThat(sent()).hasSize(2).allMatch(TaskManagementResponse.class::isInstance);
+  }
+
+  @Test
   void aResetEndsTheTasksBeforeItAndNoneThatComeAfterIt() {
     LateSource before = new LateSource();
     LateSource after = new LateSource();

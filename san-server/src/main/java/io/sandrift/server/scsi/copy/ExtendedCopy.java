@@ -186,6 +186,8 @@ public final class ExtendedCopy extends SteppedWork {
               Response response = reads.response(status, false);
               if (!response.isSuccess()) {
                 failed(response);
+              } else if (isStopped()) {
+                stepped();
               } else if (run.allocated()) {
                 copy(reads, writes);
               } else {
@@ -219,6 +221,11 @@ public final class ExtendedCopy extends SteppedWork {
               Response response = reads.response(read, false);
               if (!response.isSuccess()) {
                 failed(response);
+                return;
+              }
+              if (isStopped()) {
+                // The read may have taken so long that another host has the volume by now.
+                stepped();
                 return;
               }
               advance(size);

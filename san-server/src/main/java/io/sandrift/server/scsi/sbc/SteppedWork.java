@@ -61,6 +61,11 @@ public abstract class SteppedWork {
     stopped = true;
   }
 
+  /** For a step of several parts, which may then end early. */
+  protected final boolean isStopped() {
+    return stopped;
+  }
+
   /** The step under way has succeeded. */
   protected final void stepped() {
     enter();

@@ -26,7 +26,10 @@ public interface Nexus extends AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** The session is over: its I/O that is under way is not repeated. {@link #close} follows. */
+  /**
+   * The session is over: its reads and writes that are under way are not repeated. {@link #close}
+   * follows.
+   */
   default void abandon() {}
 
   /**

@@ -113,6 +113,16 @@ class CopyCommandsTest {
   }
 
   @Test
+  void aCopyThatIsAbortedDuringItsReadWritesNothing() {
+    disk.initiator.send("2a 00 00 00 00 00 00 00 01 00", random(1));
+    disk.duringEachRead = disk.initiator::abort;
+
+    copy(list(1, both(), segment(0, 1, 1, 0, 0)));
+
+    assertThat(second.get().replica.allocatedUnits()).isZero();
+  }
+
+  @Test
   void whatTakesNoSpaceIsCopiedAsNoSpace() {
     second.get().initiator.send("41 00 00 00 00 00 00 02 00 00", random(1));
     assertThat(copy(list(1, both(), segment(0, 1, 512, 0, 0)))).isEqualTo("GOOD");

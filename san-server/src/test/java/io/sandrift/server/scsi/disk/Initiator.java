@@ -25,6 +25,7 @@ public final class Initiator implements AutoCloseable {
   private static final int DEADLINE_SECONDS = 20;
 
   private final Nexus nexus;
+  private Execution latest;
   private int aborts;
   private CompletableFuture<Void> aborting = CompletableFuture.completedFuture(null);
 
@@ -87,7 +88,13 @@ public final class Initiator implements AutoCloseable {
     byte[] bytes = Arrays.copyOf(HexFormat.of().parseHex(cdb.replace(" ", "")), 16);
     long dataIn = dataOut.length == 0 ? 1 << 20 : 0;
     Command command = new Command(lun, bytes, TaskAttribute.SIMPLE, dataOut.length, dataIn);
-    return perform(nexus.start(command), dataOut);
+    latest = nexus.start(command);
+    return perform(latest, dataOut);
+  }
+
+  /** Aborts the latest command, which has data-out. */
+  void abort() {
+    ((Execution.ReceiveData) latest).sink().discard();
   }
 
   private static CompletableFuture<Reply> perform(Execution execution, byte[] dataOut) {

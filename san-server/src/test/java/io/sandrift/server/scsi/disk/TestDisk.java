@@ -1,5 +1,6 @@
 package io.sandrift.server.scsi.disk;
 
+import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.scsi.copy.DiskDirectory;
@@ -18,7 +19,8 @@ final class TestDisk {
   static final long BLOCKS = BYTES / BLOCK;
 
   final MemoryReplica replica = new MemoryReplica(UNIT);
-  final StripedDevice device = new StripedDevice(new StripeLayout(UNIT, 4), BYTES, replica);
+  Runnable duringEachRead = () -> {};
+  final StripedDevice device = new StripedDevice(new StripeLayout(UNIT, 4), BYTES, this::submit);
   final LoneUnit unit;
   final DiskDeviceServer server;
   final Initiator initiator;
@@ -46,5 +48,12 @@ final class TestDisk {
             directory,
             Runnable::run);
     this.initiator = new Initiator(server, "one");
+  }
+
+  private void submit(BlockRequest request) {
+    if (request.operation() == BlockRequest.Operation.READ) {
+      duringEachRead.run();
+    }
+    replica.submit(request);
   }
 }
