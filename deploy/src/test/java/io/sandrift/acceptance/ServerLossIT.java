@@ -222,9 +222,22 @@ class ServerLossIT {
 
       running.awaitOutput("volume show later", "Copies +2/2", Duration.ofMinutes(1));
       running.awaitOutput("cluster status", "server-2 +failed", Duration.ofMinutes(1));
+      running.awaitOutput("cluster alerts", "DiskHung.*server-2", Duration.ofMinutes(1));
     } finally {
       cluster.disk(hung).mend();
     }
+  }
+
+  @Test
+  @Order(6)
+  void aVolumeCreatedJustAfterAServerDiedLiesAtTheOthers() throws Exception {
+    RunningCluster running = cluster.running();
+    cluster.copies().awaitWhole();
+    running.server(3).kill();
+
+    running.sandrift("volume", "create", "just-after", "--size", "1GiB", "--replicas", "2");
+
+    running.awaitOutput("volume show just-after", "Copies +2/2", Duration.ofSeconds(30));
   }
 
   private static RawLogin logIn(Server server, String host) throws Exception {

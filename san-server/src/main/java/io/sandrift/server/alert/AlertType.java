@@ -11,6 +11,7 @@ public enum AlertType {
   WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
   COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
   DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
+  DISK_HUNG("DiskHung", "critical", Duration.ofSeconds(5)),
   BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
   OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
   STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),

@@ -144,7 +144,10 @@ public final class Alerts implements AutoCloseable {
     board.change(old -> old.withStopped(member, clock.millis()));
   }
 
-  /** Writes the events to the audit log that it doesn't have yet. */
+  /**
+   * Writes the events to the audit log that it doesn't have yet. On one thread, which may be
+   * another.
+   */
   public void copyEvents() {
     Set<String> before =
         copied != null

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Probes {
 
   private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
-  private static final String PING = "isolation.ping";
+  static final String PING = "isolation.ping";
   private static final byte[] NOTHING = {};
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 

@@ -28,25 +28,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves trends and refused logins, and reports alerts and servers, on the thread {@code history}. A
- * round in which nothing has changed sends nothing.
+ * Reports alerts and servers, on the thread {@code history}. A round in which nothing has changed
+ * sends nothing.
  */
 final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistoryRounds.class);
   private static final Duration PAUSE = Duration.ofSeconds(10);
-  private static final int ROUNDS_PER_SAVE = 6;
 
   /** How long a stop waits to be recorded as one. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   private final History history;
-  private final AuditTrail trail;
+  private final HistorySaving saving;
   private final Ground ground;
   private final Volumes volumes;
   private final NodeStatus status;
   private final Coordination zookeeper;
   private final VolumeFindings volumeFindings;
-  private final Clock clock;
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
           1, new DefaultThreadFactory("history", true), new ThreadPoolExecutor.DiscardPolicy());
@@ -56,7 +54,6 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   /** Confined to {@code load-monitor}. */
   private long lastPromisedBytes;
 
-  private long rounds;
   private @Nullable Instant unreportedOutage;
 
   private interface Step {
@@ -73,18 +70,18 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       VolumeFindings volumeFindings,
       Clock clock) {
     this.history = history;
-    this.trail = trail;
+    this.saving = new HistorySaving(history, trail, clock);
     this.ground = ground;
     this.volumes = volumes;
     this.status = status;
     this.zookeeper = zookeeper;
     this.volumeFindings = volumeFindings;
-    this.clock = clock;
   }
 
   /** Called once this server is a member. */
   void start() {
     isStarted = true;
+    saving.start();
     volumes.load().monitor().addListener(this::sampled);
     volumes.mirror().watchMaps(map -> volumeFindings.changed());
     history
@@ -92,7 +89,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
         .start(
             () -> {
               volumeFindings.changed();
-              thread.execute(guarded(history.alerts()::copyEvents));
+              saving.copyEvents();
             });
     history.membership().addListener(this);
     membersChanged();
@@ -141,10 +138,6 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   }
 
   private void round() throws Exception {
-    trail.flush(clock.instant());
-    if (rounds++ % ROUNDS_PER_SAVE == 0) {
-      history.trends().save();
-    }
     Optional<Instant> away = zookeeper.awaySince();
     if (away.isPresent()) {
       unreportedOutage = away.get();
@@ -184,6 +177,10 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
           new Finding(
               AlertType.DISK_FAILED,
               "the disk of server " + self + " has failed; check it, then restart"));
+    } else if (volumes.replication().isDiskHung()) {
+      findings.add(
+          new Finding(
+              AlertType.DISK_HUNG, "the disk of server " + self + " doesn't answer; check it"));
     }
     return findings;
   }
@@ -214,7 +211,6 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
           .completeOnTimeout(null, STOP_LIMIT.toSeconds(), TimeUnit.SECONDS)
           .join();
     }
-    trail.flush(Instant.MAX);
-    history.trends().save();
+    saving.close();
   }
 }

@@ -229,18 +229,21 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
 
   /** Whether a server said last that its store takes no writes. */
   boolean isStalled(ServerId server) {
-    ServerLoad known = get().find(server);
-    Sample sample = known == null ? null : known.sample();
+    Sample sample = lastSample(server);
     return sample != null && sample.storeStalled() >= 1;
   }
 
   /** A server's current command latency relative to light load; 1 if unknown. */
   double slowdown(ServerId server) {
-    ServerLoad known = get().find(server);
-    Sample sample = known == null ? null : known.sample();
+    Sample sample = lastSample(server);
     return sample == null || sample.unloadedP99Micros() <= 0 || sample.latencyP99Micros() <= 0
         ? 1
         : sample.latencyP99Micros() / sample.unloadedP99Micros();
+  }
+
+  private @Nullable Sample lastSample(ServerId server) {
+    ServerLoad known = get().find(server);
+    return known == null ? null : known.sample();
   }
 
   /** How the system's load varied lately, oldest first. */

@@ -13,6 +13,7 @@ import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.idle.IdleVolumes;
+import io.sandrift.server.isolation.RollCall;
 import io.sandrift.server.login.Authentication;
 import io.sandrift.server.measure.ServerMetrics;
 import io.sandrift.server.mending.Mender;
@@ -125,6 +126,7 @@ record Volumes(
                 replication::isDiskOut,
                 clock));
     parts.add(replication).start();
+    RollCall rollCall = new RollCall(ground.self(), cluster.peers().calls(), System::nanoTime);
     VolumeOpener opener =
         new VolumeOpener(
             ground.self(),
@@ -134,7 +136,7 @@ record Volumes(
             cluster.peers().links(),
             replication,
             portals.server().eventLoops().next(),
-            () -> weights(settings, ground.self(), cluster, load),
+            () -> weights(settings, ground.self(), cluster, load, rollCall),
             settings.get(ServerSettings.PEER_PATIENCE));
     RewindGuard rewind =
         parts.add(
@@ -229,14 +231,15 @@ record Volumes(
   }
 
   /**
-   * The servers that new partitions may be placed at: this one, and all that are registered, but
-   * none that takes no writes or is being emptied, while there are others.
+   * The servers that new partitions may be placed at: this one, and all that answer, but none that
+   * takes no writes or is being emptied, while there are others.
    */
   private static Map<ServerId, Double> weights(
-      NodeSettings settings, ServerId self, Cluster cluster, NodeLoad load) {
+      NodeSettings settings, ServerId self, Cluster cluster, NodeLoad load, RollCall rollCall) {
     Map<ServerId, Double> weights = new HashMap<>();
     cluster.membership().members().forEach(member -> weights.put(member.id(), member.weight()));
     weights.put(self, settings.get(ServerSettings.SERVER_WEIGHT));
+    weights.keySet().removeAll(rollCall.silent(weights.keySet()));
     return without(load::isDraining, without(load::isStalled, weights));
   }
 

@@ -746,13 +746,10 @@ public final class Session {
             parameters.defaultTime2Retain()));
   }
 
-  /**
-   * Ends tasks without a response, and then, when none of their I/O is under way any more, does the
-   * rest.
-   */
-  void abort(List<Task> toAbort, Runnable rest) {
-    end(toAbort);
-    whenQuiet(toAbort, rest);
+  /** Ends a task without a response, and does the rest when its I/O has ended. */
+  void abort(Task task, Runnable rest) {
+    end(List.of(task));
+    whenQuiet(List.of(task), rest);
     if (state == State.OPEN) {
       startUnblocked();
     }

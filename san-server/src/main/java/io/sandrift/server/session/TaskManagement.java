@@ -2,7 +2,6 @@ package io.sandrift.server.session;
 
 import io.sandrift.iscsi.pdu.TaskManagementRequest;
 import io.sandrift.iscsi.pdu.TaskManagementResponse;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -56,7 +55,7 @@ final class TaskManagement {
     } else if (task == null || task.command.lun() != pdu.lun()) {
       answer(pdu, TaskManagementResponse.TASK_DOES_NOT_EXIST);
     } else {
-      session.abort(List.of(task), () -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
+      session.abort(task, () -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
     }
   }
 

@@ -195,11 +195,8 @@ final class LinuxFile implements AutoCloseable {
 
   /** Whether a part of the file surely has no data. */
   boolean isHole(long position, long length) {
-    try {
-      return checked(Calls.lseek(descriptor, position, NEXT_DATA)) >= position + length;
-    } catch (LastErrorException e) {
-      return e.getErrorCode() == ENXIO;
-    }
+    long data = Calls.lseek(descriptor, position, NEXT_DATA);
+    return data == -1 ? Native.getLastError() == ENXIO : data >= position + length;
   }
 
   /**

@@ -1,0 +1,70 @@
+package io.sandrift.server.node;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.server.audit.AuditTrail;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes trends, events and refused logins to the data directory. It has the thread {@code
+ * history-saving} to itself, so that alerts go on beside a disk that hangs.
+ */
+final class HistorySaving implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HistorySaving.class);
+  private static final Duration LOGINS_EVERY = Duration.ofSeconds(10);
+  private static final Duration TRENDS_EVERY = Duration.ofMinutes(1);
+
+  private final History history;
+  private final AuditTrail trail;
+  private final Clock clock;
+  private final ScheduledExecutorService thread =
+      new ScheduledThreadPoolExecutor(
+          1,
+          new DefaultThreadFactory("history-saving", true),
+          new ThreadPoolExecutor.DiscardPolicy());
+
+  HistorySaving(History history, AuditTrail trail, Clock clock) {
+    this.history = history;
+    this.trail = trail;
+    this.clock = clock;
+  }
+
+  void start() {
+    repeat(LOGINS_EVERY, () -> trail.flush(clock.instant()));
+    repeat(TRENDS_EVERY, history.trends()::save);
+  }
+
+  /** The cluster has new events. On any thread. */
+  void copyEvents() {
+    thread.execute(guarded(history.alerts()::copyEvents));
+  }
+
+  private void repeat(Duration pause, Runnable step) {
+    thread.scheduleWithFixedDelay(
+        guarded(step), LOGINS_EVERY.toSeconds(), pause.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private Runnable guarded(Runnable step) {
+    return () -> {
+      try {
+        step.run();
+      } catch (RuntimeException e) {
+        log.warn("Trends and events are saved later: {}", e.toString());
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+    trail.flush(Instant.MAX);
+    history.trends().save();
+  }
+}
