@@ -81,6 +81,7 @@ class RedundancyCommandsIT {
   @Order(5)
   void aServerThatIsGoneIsRemovedOnceItsOnlyCopiesAreGivenUp() throws Exception {
     eventually("cluster status", "server-3 +gone");
+    assertThat(run(3, "server drain server-3")).contains("isn't running");
     eventually("audit --kind server", "server-3 was (stopped|lost)");
     assertThat(run(0, "audit"))
         .containsOnlyOnce("server-3 was")
@@ -132,6 +133,7 @@ class RedundancyCommandsIT {
     Files.move(directory.resolve("server-1"), directory.resolve("lost"));
     cluster.join("server-1", "--store-replaces", lost);
     eventually("volume show moved", "(?s)the disks that were in sync are empty.*Online +no");
+    eventually("audit --kind server", "server-1 begins anew.*last good copy of parts of.*moved");
     assertThat(run(4, "volume recover moved --from server-1 --accept-loss --yes"))
         .contains("repeat with --from server-2");
     run(0, "volume recover moved --from server-2 --accept-loss --yes");

@@ -25,9 +25,6 @@ import java.util.stream.Collectors;
 /** {@code /v1/cluster}: all servers, and what is wrong with them in words. */
 public final class ClusterResource implements AdminResource {
 
-  /** A store that is fuller than this is a problem, in hundredths. */
-  private static final int FULL = 90;
-
   /** How many volumes get a line of their own among the problems, the worst first. */
   private static final int VOLUMES_TOLD = 10;
 
@@ -67,8 +64,9 @@ public final class ClusterResource implements AdminResource {
     int mostNames = ListRequest.mostNames(exchange);
     coordination.trouble().ifPresentOrElse(problems::add, redundancies::catchUp);
     List<Member> members = status.members();
-    Redundancies.Survey survey = redundancies.survey();
+    Redundancies.Survey begun = redundancies.survey();
     Map<ServerId, PeerQuestions.Reply> stores = shares.stores();
+    Redundancies.Survey survey = redundancies.afterHandOvers(begun);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
     ArrayNode words = answer.putArray("problems");
@@ -140,7 +138,7 @@ public final class ClusterResource implements AdminResource {
         .put("capacityBytes", capacity)
         .put("allocatedBytes", allocated)
         .put("sessions", store.path("sessions").asInt());
-    if (capacity > 0 && allocated / (double) capacity * 100 > FULL) {
+    if (new ServerStatus.StoreSpace(capacity, allocated).isNearlyFull()) {
       view.put("health", "full");
       problems.add(
           "server "
@@ -226,8 +224,7 @@ public final class ClusterResource implements AdminResource {
     List<Redundancy> incomplete = volumes.stream().filter(each -> !each.isComplete()).toList();
     Set<String> advised = new HashSet<>();
     for (Redundancy volume : incomplete.subList(0, Math.min(VOLUMES_TOLD, incomplete.size()))) {
-      Optional<String> advice =
-          RedundancyWords.advice(volume, redundancies.rebuildAfter()).filter(advised::add);
+      Optional<String> advice = redundancies.advice(volume).filter(advised::add);
       problems.add(problem(volume) + advice.map(words -> " (" + words + ")").orElse(""));
     }
     if (incomplete.size() > VOLUMES_TOLD) {

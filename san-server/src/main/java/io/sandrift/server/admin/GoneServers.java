@@ -1,13 +1,17 @@
 package io.sandrift.server.admin;
 
+import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
-import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.text.Words;
+import io.sandrift.volume.redundancy.RemovalWords;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
@@ -15,14 +19,39 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public final class GoneServers {
 
+  /** Longer than ZooKeeper's usual session timeout. */
+  private static final Duration REGISTERED_LIMIT = Duration.ofSeconds(15);
+
+  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+
   private final CuratorFramework zookeeper;
   private final ServerStatus status;
   private final Redundancies redundancies;
+  private final Supplier<Map<ServerId, ServerStatus.StoreSpace>> spaces;
 
+  /** Knows nothing of the servers' space. */
   public GoneServers(CuratorFramework zookeeper, ServerStatus status, Redundancies redundancies) {
+    this(zookeeper, status, redundancies, Map::of);
+  }
+
+  public GoneServers(
+      CuratorFramework zookeeper, ServerStatus status, Redundancies redundancies, Shares shares) {
+    this(
+        zookeeper,
+        status,
+        redundancies,
+        () -> shares.spaceAt(status.members().stream().map(Member::id).toList()));
+  }
+
+  private GoneServers(
+      CuratorFramework zookeeper,
+      ServerStatus status,
+      Redundancies redundancies,
+      Supplier<Map<ServerId, ServerStatus.StoreSpace>> spaces) {
     this.zookeeper = zookeeper;
     this.status = status;
     this.redundancies = redundancies;
+    this.spaces = spaces;
   }
 
   boolean isGone(ServerId server) {
@@ -47,29 +76,33 @@ public final class GoneServers {
     return redundancies.replicasAt(server);
   }
 
-  /** Why its copies can't be made anew from others, and what to do; empty if they can. */
-  Optional<String> obstacle(ServerId server) {
+  /**
+   * Waits while a server is registered and doesn't answer: ZooKeeper lists a dead one for a while.
+   *
+   * @return false if that is still so
+   */
+  boolean awaitGoneOrAnswering(ServerId server) {
+    long end = System.nanoTime() + REGISTERED_LIMIT.toNanos();
+    while (!isGone(server) && !redundancies.survey(List.of()).answering().contains(server)) {
+      if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+    }
+    return true;
+  }
+
+  /** How it stands with the copies of a server, which may be running. */
+  RemovalWords removalOf(ServerId server) {
     redundancies.catchUp();
-    List<Redundancy> volumes =
-        redundancies.all().stream().filter(each -> each.away().contains(server)).toList();
-    List<VolumeName> lost =
-        Redundancy.names(
-            volumes,
-            each ->
-                each.unreachable().stream()
-                    .anyMatch(partition -> partition.entry().replicas().contains(server)));
-    if (!lost.isEmpty()) {
-      return Optional.of(
-          "%s isn't running, and no running server has all the data of %s; start it, or give them up by 'sandrift volume recover' or 'sandrift volume delete'"
-              .formatted(server, Words.listed(lost)));
-    }
-    List<VolumeName> cramped = Redundancy.names(volumes, each -> !each.hasEnoughServers());
-    if (!cramped.isEmpty()) {
-      return Optional.of(
-          "too few servers are left for the replicas of "
-              + Words.listed(cramped)
-              + "; add a server, or ask for fewer by 'sandrift volume replicas'");
-    }
-    return Optional.empty();
+    return new RemovalWords(server, redundancies.all());
+  }
+
+  /** The servers that have little room for copies. */
+  Set<ServerId> nearlyFull() {
+    return spaces.get().entrySet().stream()
+        .filter(each -> each.getValue().isNearlyFull())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 }

@@ -21,6 +21,7 @@ import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.Assessments;
 import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class Redundancies {
 
   private static final String TOPIC = "admin.replicas";
   private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(1);
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(1);
 
@@ -65,6 +67,7 @@ public final class Redundancies {
   private final Duration rebuildAfter;
   private final Optional<CatalogMirror> mirror;
   private final Assessments assessments = new Assessments();
+  private volatile Predicate<ServerId> isRemoved = server -> false;
 
   /**
    * Answers the others from now on.
@@ -111,8 +114,14 @@ public final class Redundancies {
     peers.serve(TOPIC, (from, question) -> JSON.valueToTree(reports(question)));
   }
 
-  Duration rebuildAfter() {
-    return rebuildAfter;
+  /** Says which servers were given up for good, before the first question. */
+  public void knowRemovalsBy(Predicate<ServerId> removals) {
+    isRemoved = removals;
+  }
+
+  /** What an administrator can do for a volume; empty if there is no need. */
+  Optional<String> advice(Redundancy volume) {
+    return RedundancyWords.advice(volume, rebuildAfter, isRemoved);
   }
 
   /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */
@@ -134,7 +143,18 @@ public final class Redundancies {
     return new Survey(JSON.createObjectNode());
   }
 
-  /** The same about these volumes only. An older server tells of all. */
+  /** Asks again while leads change hands: that takes a moment, and is no trouble. */
+  Survey afterHandOvers(Survey first) {
+    Survey survey = first;
+    long end = System.nanoTime() + HAND_OVER_LIMIT.toNanos();
+    while (survey.hasHandOvers() && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+      survey = survey();
+    }
+    return survey;
+  }
+
+  /** Asks about these volumes only. An older server tells of all. */
   Survey survey(List<Volume> some) {
     ObjectNode question = JSON.createObjectNode();
     question.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
@@ -242,6 +262,16 @@ public final class Redundancies {
       List<Redundancy> all = new ArrayList<>();
       listed.get().forEach(volume -> of(volume).ifPresent(all::add));
       return all;
+    }
+
+    /** Only volumes that some server reports on can have one. */
+    private boolean hasHandOvers() {
+      return answers().values().stream()
+          .flatMap(reports -> reports.keySet().stream())
+          .distinct()
+          .flatMap(lineage -> volumes.hosted(VolumeId.parse(lineage)).stream())
+          .flatMap(open -> of(open.volume()).stream())
+          .anyMatch(Redundancy::lacksOnlyAPrimary);
     }
 
     /** Empty until the volume is placed. An open volume may know a newer map than the mirror. */

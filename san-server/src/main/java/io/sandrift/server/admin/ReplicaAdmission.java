@@ -10,6 +10,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.redundancy.ReplicaLimits;
+import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -101,11 +102,25 @@ public final class ReplicaAdmission {
     return limits().byDefault(setting);
   }
 
-  private static void require(ReplicaLimits limits, int replicas, String origin) {
+  private void require(ReplicaLimits limits, int replicas, String origin) {
     Optional<String> obstacle = limits.obstacle(replicas);
     if (obstacle.isPresent()) {
-      throw new Problem(422, "replicas-refused", origin + obstacle.get());
+      throw new Problem(
+          422,
+          "replicas-refused",
+          origin + obstacle.get() + (replicas > limits.servers() ? drainedOnes() : ""));
     }
+  }
+
+  private String drainedOnes() {
+    List<ServerId> drained =
+        status.members().stream()
+            .map(Member::id)
+            .filter(isDraining.and(id -> !holders.get().contains(id)))
+            .toList();
+    return drained.isEmpty()
+        ? ""
+        : "; 'sandrift server undrain' would let " + Words.listed(drained) + " count again";
   }
 
   /**

@@ -5,6 +5,7 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.Drain;
 import io.sandrift.server.repartition.Repartitioner;
+import io.sandrift.volume.redundancy.RemovalWords;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.Planning;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,13 @@ public final class ServerRemoval implements OperationSource {
    * @throws Problem 409 if the others have no room, or another plan runs: it is as it was then
    */
   String begin(ServerId server, long bytesPerSecond, String by) {
+    if (!gone.awaitGoneOrAnswering(server)) {
+      throw new Problem(
+          409,
+          "plan-refused",
+          "server %s doesn't answer, but still reaches ZooKeeper; stop it, or mend its network, then repeat"
+              .formatted(server));
+    }
     if (gone.isGone(server)) {
       return giveUp(server, by);
     }
@@ -73,12 +83,16 @@ public final class ServerRemoval implements OperationSource {
   }
 
   private String giveUp(ServerId server, String by) {
-    Optional<String> obstacle = gone.obstacle(server);
+    Optional<String> obstacle = obstacle(gone.removalOf(server));
     if (obstacle.isPresent()) {
       throw new Problem(409, "plan-refused", obstacle.get());
     }
     change(() -> distribution.remove(server, by));
     return gone.replicasAt(server) > 0 ? KIND + "-" + server : DrainOperations.id(server);
+  }
+
+  private static Optional<String> obstacle(RemovalWords removal) {
+    return removal.unreachableData().or(removal::tooFewServers);
   }
 
   /** Whether there is anything to move; it is under way then. */
@@ -131,12 +145,16 @@ public final class ServerRemoval implements OperationSource {
     if (state == Operation.State.DONE && drained.sessions() > 0) {
       state = Operation.State.RUNNING;
     }
+    Optional<String> hindrance =
+        plan.state().isMoving()
+            ? gone.removalOf(drained.server()).unreachableData()
+            : Optional.empty();
     return new Operation(
         KIND + "-" + drained.server(),
         drained.server().value(),
         state,
         PlanOperations.progress(repartitioner, plan),
-        PlanOperations.words(repartitioner, plan) + "; " + drained.words(),
+        PlanOperations.words(repartitioner, plan) + "; " + hindrance.orElseGet(drained::words),
         plan.by(),
         drained.drain().since(),
         state == Operation.State.RUNNING ? null : ended(drained.drain(), plan),
@@ -150,18 +168,33 @@ public final class ServerRemoval implements OperationSource {
   private Operation replacement(DrainOperations.Drained drained) {
     ServerId server = drained.server();
     long left = gone.replicasAt(server);
-    Optional<String> obstacle = left == 0 ? Optional.empty() : gone.obstacle(server);
+    Optional<RemovalWords> removal =
+        left == 0 ? Optional.empty() : Optional.of(gone.removalOf(server));
+    Optional<String> obstacle = removal.flatMap(ServerRemoval::obstacle);
+    String progress =
+        server
+            + " is gone; copies still to be made elsewhere: "
+            + left
+            + removal.flatMap(this::noDestination).map(words -> "; " + words).orElse("");
     Operation.State state = left == 0 ? Operation.State.DONE : Operation.State.RUNNING;
     return new Operation(
         KIND + "-" + server,
         server.value(),
         obstacle.isPresent() ? Operation.State.FAILED : state,
         left == 0 ? 1 : 0,
-        obstacle.orElse(server + " is gone; copies still to be made elsewhere: " + left),
+        obstacle.orElse(progress),
         drained.drain().by(),
         drained.drain().since(),
         null,
         Map.of());
+  }
+
+  private Optional<String> noDestination(RemovalWords removal) {
+    Set<ServerId> drained =
+        DrainOperations.drained(distribution).stream()
+            .map(DrainOperations.Drained::server)
+            .collect(Collectors.toSet());
+    return removal.noDestination(drained, gone.nearlyFull());
   }
 
   /** When the later of the two was done: its partitions away, and its sessions. */

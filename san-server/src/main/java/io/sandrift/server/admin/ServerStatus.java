@@ -30,5 +30,11 @@ public interface ServerStatus {
    * @param capacityBytes the most that volumes may take here
    * @param allocatedBytes what they take
    */
-  record StoreSpace(long capacityBytes, long allocatedBytes) {}
+  record StoreSpace(long capacityBytes, long allocatedBytes) {
+    private static final double NEARLY_FULL = 0.9;
+
+    boolean isNearlyFull() {
+      return capacityBytes > 0 && allocatedBytes > NEARLY_FULL * capacityBytes;
+    }
+  }
 }

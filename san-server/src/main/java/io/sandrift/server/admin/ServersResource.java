@@ -97,11 +97,16 @@ public final class ServersResource implements AdminResource {
   }
 
   private Member member(Exchange exchange) {
-    String id = exchange.path("id");
+    ServerId server = known(exchange);
     return status.members().stream()
-        .filter(member -> member.id().value().equals(id))
+        .filter(member -> member.id().equals(server))
         .findFirst()
-        .orElseThrow(() -> missing(id));
+        .orElseThrow(
+            () ->
+                new Problem(
+                    404,
+                    "server '%s' isn't running; start it, or give it up by 'sandrift server remove %s'"
+                        .formatted(server, server)));
   }
 
   /** The server that the path names, whether it runs or not. */

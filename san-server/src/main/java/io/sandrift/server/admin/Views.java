@@ -11,10 +11,10 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** What the API's resources look like as JSON; the OpenAPI parts describe the same. */
@@ -78,14 +78,14 @@ final class Views {
     return view;
   }
 
-  static ObjectNode redundancy(Redundancy volume, Duration rebuildAfter) {
+  static ObjectNode redundancy(Redundancy volume, Optional<String> advice) {
     ObjectNode view =
         JSON.objectNode()
             .put("state", volume.state().toString())
             .put("copies", volume.copies())
             .put("wanted", volume.wanted())
             .put("summary", RedundancyWords.summary(volume));
-    RedundancyWords.advice(volume, rebuildAfter).ifPresent(advice -> view.put("advice", advice));
+    advice.ifPresent(words -> view.put("advice", words));
     view.putObject("partitions")
         .put("lacking", volume.lacking().size())
         .put("unreachable", volume.unreachable().size())

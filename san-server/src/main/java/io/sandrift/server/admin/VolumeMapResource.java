@@ -76,7 +76,7 @@ public final class VolumeMapResource implements AdminResource {
             .objectNode()
             .put("volume", volume.name().value())
             .put("version", map.version());
-    view.set("redundancy", Views.redundancy(redundancy, redundancies.rebuildAfter()));
+    view.set("redundancy", Views.redundancy(redundancy, redundancies.advice(redundancy)));
     Map<ServerId, Integer> counts = new TreeMap<>();
     map.servers().forEach(server -> counts.put(server, 0));
     shares.forEach(

@@ -304,7 +304,9 @@ public final class VolumesResource implements AdminResource {
                 view.put("online", here.online() && redundancy.isServed())
                     .put("dataBytes", Math.min(most, redundancy.dataBytes(total.allocatedBytes())))
                     .<ObjectNode>set("servers", Views.primaries(redundancy))
-                    .set("redundancy", Views.redundancy(redundancy, redundancies.rebuildAfter())));
+                    .set(
+                        "redundancy",
+                        Views.redundancy(redundancy, redundancies.advice(redundancy))));
     return Views.withFamily(view, volume, family);
   }
 

@@ -1,5 +1,7 @@
 package io.sandrift.server.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.AccessResource;
 import io.sandrift.server.admin.AdminResource;
 import io.sandrift.server.admin.AdminServer;
@@ -40,6 +42,8 @@ import io.sandrift.server.admin.VolumesResource;
 import io.sandrift.server.admin.ZooKeeperUsers;
 import io.sandrift.server.alert.AlertsResource;
 import io.sandrift.server.alert.VolumeFindings;
+import io.sandrift.server.audit.Entries;
+import io.sandrift.server.audit.Kind;
 import io.sandrift.server.capacity.CapacityResource;
 import io.sandrift.server.changes.ChangeStamps;
 import io.sandrift.server.diagnosis.watch.Watches;
@@ -122,12 +126,16 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
                 volumes.replication()::isDiskOut),
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
+    redundancies.knowRemovalsBy(distribution::isRemoved);
     load.measurements().tell(ServerMetrics.REPLICA_COPIED, volumes.replication()::copiedBytes);
     load.measurements().tell(ServerMetrics.TAKEOVERS, volumes.replication()::takeovers);
-    GoneServers gone = new GoneServers(ground.zookeeper(), status, redundancies);
+    GoneServers gone = new GoneServers(ground.zookeeper(), status, redundancies, shares);
     ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
     AuditLog audit = AdminDoor.audit(ground.directory().audit());
+    ground
+        .replacement()
+        .ifPresent(words -> audit.trail().record(replaced(ground.self(), words, clock)));
     History history =
         History.open(settings, ground, cluster, volumes, link, audit.trail(), clock, parts);
     HistoryRounds rounds =
@@ -220,5 +228,10 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     }
     return new AdminApi(
         settings.get(ServerSettings.ADMIN_ADDRESS).withPort(server.port()), status, rounds);
+  }
+
+  private static JsonNode replaced(ServerId self, String words, Clock clock) {
+    return Entries.event(
+        Kind.SERVER, clock.instant(), self.value(), "server replaced", self.value(), words);
   }
 }

@@ -7,9 +7,12 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which data directory a server's partitions are in: a znode for each server, that stays when it
@@ -18,15 +21,18 @@ import org.apache.zookeeper.KeeperException;
  */
 final class DataIdentity {
 
+  private static final Logger LOG = LoggerFactory.getLogger(DataIdentity.class);
+
   private DataIdentity() {}
 
   /**
    * Makes sure that this is the directory that the cluster knows of this server.
    *
+   * @return what was lost, in words, if this start replaces another directory
    * @throws StartupException if it is another one and the settings don't say that it replaces that,
    *     or ZooKeeper doesn't answer
    */
-  static void verify(
+  static Optional<String> verify(
       CuratorFramework zookeeper, ServerId server, UUID dataId, NodeSettings settings)
       throws StartupException {
     String path = DeletionMarks.SERVERS + "/" + server;
@@ -34,14 +40,15 @@ final class DataIdentity {
     try {
       try {
         zookeeper.create().creatingParentsIfNeeded().forPath(path, ours);
-        return;
+        return Optional.empty();
       } catch (KeeperException.NodeExistsException e) {
         // It has been here before.
       }
       String known = new String(zookeeper.getData().forPath(path), StandardCharsets.US_ASCII);
       if (known.equals(dataId.toString())) {
-        return;
+        return Optional.empty();
       }
+      String loss = DirectoryLoss.of(server, zookeeper);
       if (!settings.get(ServerSettings.STORE_REPLACES).equals(known)) {
         boolean isRegistered =
             zookeeper.checkExists().forPath(Membership.SERVERS + "/" + server) != null;
@@ -59,11 +66,15 @@ final class DataIdentity {
                 + ", and this is "
                 + dataId
                 + "; is its disk mounted, and data-dir right? If the old directory is lost for"
-                + " good, what was in it is lost: set store.replaces="
+                + " good, set store.replaces="
                 + known
-                + " to begin anew with zeros in its place");
+                + " to begin anew: "
+                + loss);
       }
       zookeeper.setData().forPath(path, ours);
+      String words = "server " + server + " begins anew with another data directory: " + loss;
+      LOG.warn("{}", words);
+      return Optional.of(words);
     } catch (StartupException e) {
       throw e;
     } catch (Exception e) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ import org.apache.curator.framework.CuratorFramework;
  * The first stage of a start: the data directory, the store and its ledger, and ZooKeeper.
  *
  * @param mirror is still loading
+ * @param replacement what was lost, if this start has replaced the data directory
  */
 record Ground(
     DataDirectory directory,
@@ -32,7 +34,8 @@ record Ground(
     Ledger ledger,
     Ensemble ensemble,
     CuratorFramework zookeeper,
-    CatalogMirror mirror) {
+    CatalogMirror mirror,
+    Optional<String> replacement) {
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
@@ -58,11 +61,18 @@ record Ground(
       opening.handle((store, failure) -> store == null ? null : parts.add(store)).join();
     }
     ExtentStore store = result(opening);
-    DataIdentity.verify(zookeeper, directory.serverId(), directory.dataId(), settings);
+    Optional<String> replacement =
+        DataIdentity.verify(zookeeper, directory.serverId(), directory.dataId(), settings);
     DataIdentity.noteVersion(zookeeper, directory.serverId());
 
     return new Ground(
-        directory, store, openLedger(directory, store, parts), ensemble, zookeeper, mirror);
+        directory,
+        store,
+        openLedger(directory, store, parts),
+        ensemble,
+        zookeeper,
+        mirror,
+        replacement);
   }
 
   /** This server's id. */

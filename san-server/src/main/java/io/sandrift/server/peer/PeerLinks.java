@@ -196,10 +196,16 @@ public final class PeerLinks implements AutoCloseable {
           done -> {
             if (!done.isSuccess()) {
               failedNanos.put(peer, System.nanoTime());
-              connection.close(String.valueOf(done.cause().getMessage()));
+              connection.close(inWords(done.cause()));
             }
           });
       return connection;
+    }
+
+    /** Netty names its system call, and the errno. */
+    private static String inWords(Throwable failure) {
+      return String.valueOf(failure.getMessage())
+          .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
     }
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {

@@ -216,6 +216,11 @@ public final class Redundancy {
     return state == State.WHOLE || state == State.SINGLE_COPY;
   }
 
+  /** Whether it has all its copies, and only waits for one of them to take the lead. */
+  public boolean lacksOnlyAPrimary() {
+    return state == State.FAILING_OVER && copies >= wanted();
+  }
+
   /** How many copies it should have. */
   public int wanted() {
     return volume.live().replicas();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,12 +54,18 @@ public final class RedundancyWords {
     };
   }
 
+  /** The advice while no server is being removed. */
+  public static Optional<String> advice(Redundancy volume, Duration rebuildAfter) {
+    return advice(volume, rebuildAfter, server -> false);
+  }
+
   /**
    * What an administrator can do; empty if there is no need.
    *
    * @param rebuildAfter how long a replica may be away before it is replaced
    */
-  public static Optional<String> advice(Redundancy volume, Duration rebuildAfter) {
+  public static Optional<String> advice(
+      Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
     VolumeName name = volume.volume().name();
     if (!volume.isComplete() && !volume.failed().isEmpty()) {
       return Optional.of(
@@ -76,7 +83,7 @@ public final class RedundancyWords {
     if (volume.isComplete() || !volume.isServed() || volume.rebuild().isPresent()) {
       return Optional.empty();
     }
-    String advice = forMoreCopies(volume, rebuildAfter);
+    String advice = forMoreCopies(volume, rebuildAfter, isRemoved);
     if (volume.state() == Redundancy.State.WRITES_WAITING) {
       advice +=
           "; 'sandrift volume set %s --min-in-sync %d' lets writes go on"
@@ -85,8 +92,10 @@ public final class RedundancyWords {
     return Optional.of(advice);
   }
 
-  private static String forMoreCopies(Redundancy volume, Duration rebuildAfter) {
+  private static String forMoreCopies(
+      Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
     Set<ServerId> away = volume.away();
+    away.removeIf(isRemoved);
     if (away.isEmpty()) {
       return volume.hasEnoughServers()
           ? "copies are made in turn, at servers that have room and aren't drained"

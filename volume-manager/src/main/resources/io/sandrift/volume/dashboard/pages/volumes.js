@@ -31,6 +31,11 @@ function spread({ name, servers = {} }) {
   );
 }
 
+/** How many it has, and should have. A volume that isn't placed yet has none. */
+function copies({ redundancy, replicas }) {
+  return `${redundancy?.copies ?? 0}/${replicas}`;
+}
+
 const COLUMNS = [
   column("Name", (volume) => volumeLink(volume.name), { sort: "name", kind: "name" }),
   column("State", (volume) => row(volumeBadges(volume)), { sort: "health" }),
@@ -39,7 +44,7 @@ const COLUMNS = [
     sort: "-used",
     kind: "wide",
   }),
-  numberColumn("Replicas", (volume) => volume.replicas, { sort: "-replicas", kind: "wide" }),
+  numberColumn("Copies", copies, { sort: "-replicas", kind: "wide" }),
   numberColumn("Sessions", (volume) => count(volume.sessions), { sort: "-sessions", kind: "wide" }),
   numberColumn("IOPS", ({ use, limits }) => besideLimit(use?.iops, limits?.maxIops, count), { kind: "wide" }),
   numberColumn("Throughput", ({ use, limits }) => besideLimit(use?.bytesPerSecond, limits?.maxBytesPerSecond, rate), {

@@ -1,0 +1,80 @@
+package io.sandrift.volume.redundancy;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What keeps one server's copies from being made anew elsewhere, and what to do about it. */
+public final class RemovalWords {
+
+  private final ServerId server;
+  private final List<Redundancy> volumes;
+
+  /**
+   * @param all volumes of the cluster
+   */
+  public RemovalWords(ServerId server, List<Redundancy> all) {
+    this.server = server;
+    this.volumes = all.stream().filter(each -> each.isAt(server)).toList();
+  }
+
+  /** Empty if each of its partitions can be read somewhere. */
+  public Optional<String> unreachableData() {
+    List<VolumeName> names =
+        Redundancy.names(volumes, each -> !ofServer(each.unreachable()).isEmpty());
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<ServerId> awaited = new TreeSet<>();
+    for (Redundancy volume : volumes) {
+      ofServer(volume.unreachable()).forEach(each -> awaited.addAll(each.absentMembers()));
+    }
+    return Optional.of(
+        "no running server has all the data of %s; %sgive them up by 'sandrift volume recover' or 'sandrift volume delete'"
+            .formatted(
+                Words.listed(names),
+                awaited.isEmpty() ? "" : "start " + Words.listed(awaited) + ", or "));
+  }
+
+  /** Empty if the servers that answer are enough for all its volumes. */
+  public Optional<String> tooFewServers() {
+    List<VolumeName> names = Redundancy.names(volumes, each -> !each.hasEnoughServers());
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "too few servers are left for the replicas of "
+                + Words.listed(names)
+                + "; add a server, or ask for fewer by 'sandrift volume replicas'");
+  }
+
+  /** Empty unless some copy that isn't begun could only go to servers that are drained or full. */
+  public Optional<String> noDestination(Set<ServerId> drained, Set<ServerId> full) {
+    Set<ServerId> unfit = new TreeSet<>();
+    for (Redundancy volume : volumes) {
+      for (PartitionCopies partition : ofServer(volume.lacking())) {
+        Set<ServerId> others = new TreeSet<>(partition.reports().keySet());
+        partition.entry().replicas().forEach(others::remove);
+        if (partition.joining().isEmpty()
+            && others.stream().allMatch(each -> drained.contains(each) || full.contains(each))) {
+          unfit.addAll(others);
+        }
+      }
+    }
+    List<String> remedies = new ArrayList<>();
+    for (ServerId each : unfit) {
+      remedies.add(drained.contains(each) ? "undrain " + each : "free space at " + each);
+    }
+    return remedies.isEmpty()
+        ? Optional.empty()
+        : Optional.of("no server can take them; " + Words.listed(remedies) + ", or add a server");
+  }
+
+  private List<PartitionCopies> ofServer(List<PartitionCopies> partitions) {
+    return partitions.stream().filter(each -> each.entry().replicas().contains(server)).toList();
+  }
+}

@@ -1,0 +1,63 @@
+package io.sandrift.volume.redundancy;
+
+import static io.sandrift.volume.redundancy.Scene.id;
+import static io.sandrift.volume.redundancy.Scene.ids;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Server c is being removed. */
+@Tag("S11")
+class RemovalWordsTest {
+
+  @Test
+  void theServerWithTheLastCopyIsTheOneToStart() {
+    Scene scene = new Scene(2, 1).partition("ac", "a").away("ac");
+
+    assertThat(removal(scene).unreachableData().orElseThrow()).contains("db; start a, or give");
+  }
+
+  @Test
+  void noServerIsToBeStartedForAnEmptyDisk() {
+    Scene scene = new Scene(2, 1).partition("ac", "c").waiting("ac", 0, false);
+
+    assertThat(removal(scene).unreachableData().orElseThrow()).contains("db; give them up");
+  }
+
+  @Test
+  void unreachablePartitionsOfOtherServersDontMatter() {
+    Scene scene = new Scene(1, 1).partition("a", "a").partition("c", "c").away("a");
+
+    assertThat(removal(scene).unreachableData()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, '', undrain b", "'', b, free space at b", "a, a, ", "'', '', "})
+  void aCopyWithoutADestinationNamesTheRemedy(String drained, String full, String remedy) {
+    Scene scene = new Scene(2, 1).partition("ac", "a").away("c");
+
+    assertThat(removal(scene).noDestination(Set.copyOf(ids(drained)), Set.copyOf(ids(full))))
+        .isEqualTo(
+            Optional.ofNullable(remedy)
+                .map("no server can take them; %s, or add a server"::formatted));
+  }
+
+  @Test
+  void aRemovalThatWasOrderedIsNotAdvisedAgain() {
+    Redundancy volume = new Scene(2, 1).partition("ac", "a").away("c").judged();
+
+    assertThat(RedundancyWords.advice(volume, Duration.ofMinutes(15), id("c")::equals))
+        .contains("copies are made in turn, at servers that have room and aren't drained");
+  }
+
+  private static RemovalWords removal(Scene scene) {
+    return new RemovalWords(id("c"), List.of(scene.judged()));
+  }
+}
