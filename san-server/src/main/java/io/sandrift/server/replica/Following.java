@@ -1,7 +1,8 @@
 package io.sandrift.server.replica;
 
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Queue;
 
 /** What a secondary remembers of the primary that it follows. */
 final class Following {
@@ -15,8 +16,10 @@ final class Following {
   /** Whether the primary has said that this copy equals its own, but for what is unfinished. */
   boolean isWhole;
 
-  /** What the primary has sent and not yet said to be finished, by number. */
-  private final TreeMap<Long, Range> unfinished = new TreeMap<>();
+  private record Sent(long number, Range range) {}
+
+  /** What the primary has sent and not yet said to be finished, in the order of arrival. */
+  private final Queue<Sent> unfinished = new ArrayDeque<>(2);
 
   Following(Run primary, Link link, long cleared) {
     this.cleared = cleared;
@@ -25,16 +28,17 @@ final class Following {
   }
 
   void received(Message.Write write) {
-    while (!unfinished.isEmpty() && unfinished.firstKey() < write.finished()) {
-      unfinished.pollFirstEntry();
+    // One that was overtaken stays a little longer. That costs a takeover a needless copy at most.
+    while (!unfinished.isEmpty() && unfinished.element().number() < write.finished()) {
+      unfinished.remove();
     }
     if (write.number() >= write.finished()) {
-      unfinished.put(write.number(), write.range());
+      unfinished.add(new Sent(write.number(), write.range()));
     }
   }
 
   /** What may be at this replica and not at another one, or the other way round. */
   List<Range> unfinished() {
-    return List.copyOf(unfinished.values());
+    return unfinished.stream().map(Sent::range).toList();
   }
 }

@@ -3,12 +3,12 @@ package io.sandrift.server.replica;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +49,7 @@ public final class Leading {
 
   private final Replica replica;
   private final long since;
-  private final Set<Request> requests = new LinkedHashSet<>();
+  private final Queue<Request> requests = new ArrayDeque<>(2);
   private final Ranges ranges = new Ranges();
   private final Membership membership;
   private final Writes writes;

@@ -2,11 +2,11 @@ package io.sandrift.server.replica;
 
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +36,31 @@ final class Member {
     COMPLETE
   }
 
-  private record Question(long until, Consumer<Answer> then) {}
+  /** Compared by identity. */
+  private final class Question implements Consumer<Answer> {
+    private final long until;
+    private final Consumer<Answer> then;
+
+    private Question(long until, Consumer<Answer> then) {
+      this.until = until;
+      this.then = then;
+    }
+
+    @Override
+    public void accept(Answer answer) {
+      if (questions.remove(this)) {
+        hasFailed |= answer == Answer.Plain.FAILED;
+        then.accept(answer);
+      }
+    }
+  }
 
   final ServerId server;
   final Link link;
   private final Surroundings around;
-  private final Map<Long, Question> questions = new LinkedHashMap<>();
-  private long asked;
+
+  /** The oldest first, which is mostly the next to be answered. */
+  private final Queue<Question> questions = new ArrayDeque<>(2);
 
   Step step = Step.OPENING;
 
@@ -96,22 +114,14 @@ final class Member {
    * @param then gets REFUSED if the link is closed before the answer
    */
   void ask(Message message, long patience, Consumer<Answer> then) {
-    long number = asked++;
-    questions.put(number, new Question(around.now() + patience, then));
-    around.send(
-        server,
-        message,
-        answer -> {
-          if (questions.remove(number) != null) {
-            hasFailed |= answer == Answer.Plain.FAILED;
-            then.accept(answer);
-          }
-        });
+    Question question = new Question(around.now() + patience, then);
+    questions.add(question);
+    around.send(server, message, question);
   }
 
   boolean isOverdue(long now) {
-    for (Question question : questions.values()) {
-      if (now - question.until() > 0) {
+    for (Question question : questions) {
+      if (now - question.until > 0) {
         return true;
       }
     }
@@ -135,8 +145,8 @@ final class Member {
   /** Whatever it was asked ends. */
   void close() {
     isClosed = true;
-    List<Question> open = new ArrayList<>(questions.values());
+    List<Question> open = new ArrayList<>(questions);
     questions.clear();
-    open.forEach(question -> question.then().accept(Answer.Plain.REFUSED));
+    open.forEach(question -> question.then.accept(Answer.Plain.REFUSED));
   }
 }

@@ -1,9 +1,10 @@
 package io.sandrift.server.replica;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ final class Writes {
       if (awaited.isEmpty() && !isHere) {
         writeHere();
       }
-      if (awaited.isEmpty() && written != null && underWay.remove(write.number()) != null) {
+      if (awaited.isEmpty() && written != null && underWay.remove(this)) {
         then.accept(written);
       }
     }
@@ -76,7 +77,10 @@ final class Writes {
   private final Replica replica;
   private final Collection<Member> members;
   private final Consumer<Member> lost;
-  private final TreeMap<Long, UnderWay> underWay = new TreeMap<>();
+
+  /** By number. */
+  private final Queue<UnderWay> underWay = new ArrayDeque<>(2);
+
   private long next = 1;
 
   /**
@@ -101,7 +105,7 @@ final class Writes {
         new UnderWay(
             new Message.Write(replica.partition(), Link.NONE, number, number, range, content, id),
             then);
-    underWay.put(number, write);
+    underWay.add(write);
     for (Member member : members) {
       boolean isOpen = member.step != Member.Step.OPENING && !member.isLost;
       if (isOpen || member.isCounted) {
@@ -127,7 +131,7 @@ final class Writes {
 
   /** A member of the set has accepted its link: it gets what waits for it. */
   void opened(Member member) {
-    for (UnderWay write : new ArrayList<>(underWay.values())) {
+    for (UnderWay write : new ArrayList<>(underWay)) {
       if (write.awaited.contains(member)) {
         write.sendTo(member);
       }
@@ -136,7 +140,7 @@ final class Writes {
 
   /** Stops waiting for a member whose link is closed. */
   void closed(Member member) {
-    for (UnderWay write : new ArrayList<>(underWay.values())) {
+    for (UnderWay write : new ArrayList<>(underWay)) {
       if (write.awaited.remove(member)) {
         write.goOn();
       }
@@ -145,7 +149,7 @@ final class Writes {
 
   /** All writes with smaller numbers have ended. */
   long finished() {
-    return underWay.isEmpty() ? next : underWay.firstKey();
+    return underWay.isEmpty() ? next : underWay.element().write.number();
   }
 
   /** The number that the next write gets. */

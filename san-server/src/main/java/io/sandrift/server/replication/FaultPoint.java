@@ -1,6 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replica.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,13 @@ final class FaultPoint {
   private static final String FILE = System.getProperty("sandrift.fault.file", "");
 
   private FaultPoint() {}
+
+  /** The step is the kind of message that has come. */
+  static void reach(ServerId self, Message message) {
+    if (!FILE.isEmpty()) {
+      reach(self, message.getClass().getSimpleName());
+    }
+  }
 
   static void reach(ServerId self, String step) {
     if (FILE.isEmpty()) {

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * turn: while another lasts long, the work goes to the loop's thread after all.
  *
  * <p>Turns only decide. What takes time, such as sending and storing, is done {@link #afterTurn},
- * by all threads in parallel.
+ * by all threads in parallel. A thread first takes the turns of all that it has received, and then
+ * does that work in a row. This keeps code and data in the processor's caches.
  */
 final class ReplicaLoop {
 
@@ -32,6 +33,9 @@ final class ReplicaLoop {
 
   /** Some microseconds: longer than a request's turn, shorter than a switch of threads. */
   private static final int SPINS = 256;
+
+  /** So much work is put off at most: each piece may hold a write's data. */
+  static final int MOST_DUE = 64;
 
   private final EventExecutor loop;
   private final ReentrantLock turn = new ReentrantLock();
@@ -89,7 +93,7 @@ final class ReplicaLoop {
     }
   }
 
-  /** Has this thread do the work when its turn is over; at once if it has none. */
+  /** Has this thread do the work after its turn, in order; at once if it has no turn. */
   void afterTurn(Runnable work) {
     if (turn.isHeldByCurrentThread()) {
       drivers.get().due.add(work);
@@ -109,6 +113,7 @@ final class ReplicaLoop {
     private final Queue<Runnable> due = new ArrayDeque<>();
 
     private boolean isDoingDue;
+    private boolean isDueScheduled;
 
     Driver(boolean isLoop, @Nullable Executor guest) {
       this.isLoop = isLoop;
@@ -137,7 +142,7 @@ final class ReplicaLoop {
         work.run();
       } finally {
         turn.unlock();
-        doDue();
+        scheduleDue();
       }
       return true;
     }
@@ -156,10 +161,28 @@ final class ReplicaLoop {
       return isLoop;
     }
 
-    private void doDue() {
-      if (isDoingDue) {
+    private void scheduleDue() {
+      if (isDoingDue || due.isEmpty()) {
         return;
       }
+      if (due.size() >= MOST_DUE) {
+        doDue();
+      } else if (!isDueScheduled) {
+        isDueScheduled = true;
+        try {
+          (guest != null ? guest : loop).execute(this::doScheduled);
+        } catch (RejectedExecutionException stopping) {
+          doScheduled();
+        }
+      }
+    }
+
+    private void doScheduled() {
+      isDueScheduled = false;
+      doDue();
+    }
+
+    private void doDue() {
       isDoingDue = true;
       for (Runnable work = due.poll(); work != null; work = due.poll()) {
         try {

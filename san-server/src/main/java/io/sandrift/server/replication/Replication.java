@@ -262,7 +262,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
-    FaultPoint.reach(site.self(), message.getClass().getSimpleName());
+    FaultPoint.reach(site.self(), message);
     if (message instanceof Message.Open open) {
       if (!wasWell || !store.isHealthy() || !ledger.isHealthy()) {
         reply.accept(Answer.Plain.FAILED);

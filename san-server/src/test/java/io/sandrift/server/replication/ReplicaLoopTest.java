@@ -6,9 +6,11 @@ import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -103,14 +105,57 @@ class ReplicaLoopTest {
           done.add("turn");
         };
 
-    session.submit(() -> loop.run(turn)).get();
+    runWithDueWork(() -> loop.run(turn));
 
     assertThat(done).containsExactly("turn", "first", "second");
   }
 
   @Test
+  void turnsInARowComeBeforeTheirWork() throws Exception {
+    List<String> done = new ArrayList<>();
+    Runnable turn =
+        () -> {
+          done.add("turn");
+          loop.afterTurn(() -> done.add("work"));
+        };
+
+    runWithDueWork(() -> Stream.of(turn, turn).forEach(loop::run));
+
+    assertThat(done).containsExactly("turn", "turn", "work", "work");
+  }
+
+  @Test
+  void onlySoMuchWorkIsPutOff() throws Exception {
+    int doneInTheRow =
+        session
+            .submit(
+                () -> {
+                  for (int i = 0; i <= ReplicaLoop.MOST_DUE; i++) {
+                    loop.run(() -> loop.afterTurn(() -> unguarded++));
+                  }
+                  return unguarded;
+                })
+            .get();
+
+    assertThat(doneInTheRow).isEqualTo(ReplicaLoop.MOST_DUE);
+  }
+
+  @Test
+  void aThreadThatTakesNoMoreTasksDoesItsWorkAtOnce() {
+    Executor stopped =
+        task -> {
+          throw new RejectedExecutionException();
+        };
+    ReplicaLoop stopping = new ReplicaLoop(own, () -> Optional.of(stopped));
+
+    stopping.run(() -> stopping.afterTurn(this::noteThread));
+
+    assertThat(ranOn).isCompletedWithValue(Thread.currentThread());
+  }
+
+  @Test
   void aLongChainOfTurnsNeedsNoDeepStack() throws Exception {
-    session.submit(() -> chain(100_000)).get();
+    runWithDueWork(() -> chain(100_000));
 
     assertThat(unguarded).isEqualTo(100_000);
   }
@@ -138,6 +183,11 @@ class ReplicaLoopTest {
 
     ended.await();
     assertThat(unguarded).isEqualTo(3 * each);
+  }
+
+  private void runWithDueWork(Runnable task) throws Exception {
+    session.submit(task).get();
+    session.submit(() -> {}).get();
   }
 
   private void chain(int left) {
