@@ -72,6 +72,15 @@ public final class GoneServers {
     }
   }
 
+  /** Doesn't ask ZooKeeper. */
+  boolean holdsCopies(String id) {
+    try {
+      return replicasAt(new ServerId(id)) > 0;
+    } catch (IllegalArgumentException noId) {
+      return false;
+    }
+  }
+
   long replicasAt(ServerId server) {
     return redundancies.replicasAt(server);
   }

@@ -264,7 +264,7 @@ public final class Redundancies {
       return all;
     }
 
-    /** Only volumes that some server reports on can have one. */
+    /** Among the volumes that are open here, and that some server reports on. */
     private boolean hasHandOvers() {
       return answers().values().stream()
           .flatMap(reports -> reports.keySet().stream())

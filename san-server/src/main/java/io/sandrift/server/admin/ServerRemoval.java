@@ -5,10 +5,12 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.Drain;
 import io.sandrift.server.repartition.Repartitioner;
+import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.RemovalWords;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRequest;
 import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +60,7 @@ public final class ServerRemoval implements OperationSource {
       throw new Problem(
           409,
           "plan-refused",
-          "server %s doesn't answer, but still reaches ZooKeeper; stop it, or mend its network, then repeat"
+          "server %s doesn't answer, but is still registered; repeat this once it answers, or 'sandrift cluster status' shows it as gone"
               .formatted(server));
     }
     if (gone.isGone(server)) {
@@ -145,16 +147,21 @@ public final class ServerRemoval implements OperationSource {
     if (state == Operation.State.DONE && drained.sessions() > 0) {
       state = Operation.State.RUNNING;
     }
-    Optional<String> hindrance =
-        plan.state().isMoving()
-            ? gone.removalOf(drained.server()).unreachableData()
-            : Optional.empty();
+    List<VolumeName> unreachable =
+        plan.state().isMoving() ? gone.removalOf(drained.server()).unreachableVolumes() : List.of();
     return new Operation(
         KIND + "-" + drained.server(),
         drained.server().value(),
         state,
         PlanOperations.progress(repartitioner, plan),
-        PlanOperations.words(repartitioner, plan) + "; " + hindrance.orElseGet(drained::words),
+        PlanOperations.words(repartitioner, plan)
+            + "; "
+            + drained.words()
+            + (unreachable.isEmpty()
+                ? ""
+                : "; it waits for unreachable parts of "
+                    + Words.listed(unreachable)
+                    + ", see 'sandrift volume show'"),
         plan.by(),
         drained.drain().since(),
         state == Operation.State.RUNNING ? null : ended(drained.drain(), plan),
@@ -193,6 +200,7 @@ public final class ServerRemoval implements OperationSource {
     Set<ServerId> drained =
         DrainOperations.drained(distribution).stream()
             .map(DrainOperations.Drained::server)
+            .filter(server -> !gone.isGone(server))
             .collect(Collectors.toSet());
     return removal.noDestination(drained, gone.nearlyFull());
   }

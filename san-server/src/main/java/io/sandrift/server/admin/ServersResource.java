@@ -97,16 +97,11 @@ public final class ServersResource implements AdminResource {
   }
 
   private Member member(Exchange exchange) {
-    ServerId server = known(exchange);
+    String id = exchange.path("id");
     return status.members().stream()
-        .filter(member -> member.id().equals(server))
+        .filter(member -> member.id().value().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Problem(
-                    404,
-                    "server '%s' isn't running; start it, or give it up by 'sandrift server remove %s'"
-                        .formatted(server, server)));
+        .orElseThrow(() -> gone.holdsCopies(id) ? notRunning(id) : missing(id));
   }
 
   /** The server that the path names, whether it runs or not. */
@@ -121,6 +116,13 @@ public final class ServersResource implements AdminResource {
       throw missing(server.value());
     }
     return server;
+  }
+
+  private static Problem notRunning(String id) {
+    return new Problem(
+        404,
+        "server '%s' isn't running; start it, or give it up by 'sandrift server remove %s'"
+            .formatted(id, id));
   }
 
   private static Problem missing(String id) {

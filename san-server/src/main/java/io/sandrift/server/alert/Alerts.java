@@ -145,8 +145,7 @@ public final class Alerts implements AutoCloseable {
   }
 
   /**
-   * Writes the events to the audit log that it doesn't have yet. On one thread, which may be
-   * another.
+   * Writes the events to the audit log that it doesn't have yet. It may have a thread of its own.
    */
   public void copyEvents() {
     Set<String> before =

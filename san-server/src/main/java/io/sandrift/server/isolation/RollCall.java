@@ -6,12 +6,13 @@ import io.sandrift.server.peer.PeerException;
 import io.sandrift.server.peer.PeerException.Reason;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Finds the servers that don't answer. ZooKeeper lists a dead one for 10 s more, and a partition
@@ -23,9 +24,6 @@ public final class RollCall {
 
   /** Volumes that are created in a row share their questions. */
   static final Duration ANSWER_HOLDS = Duration.ofMillis(250);
-
-  /** Longer, since each question to a server that hangs takes the whole limit. */
-  static final Duration SILENCE_HOLDS = Duration.ofSeconds(5);
 
   private record Heard(boolean hasAnswered, long until) {}
 
@@ -40,30 +38,30 @@ public final class RollCall {
     this.nanoTime = nanoTime;
   }
 
-  /** Those of the servers that don't answer. Waits for 4 s at most. */
+  /**
+   * Those of the servers that don't answer; waits for 2 s at most. If several are asked and none
+   * answers, it names none: more likely this server is cut off, or has stood still.
+   */
   public synchronized Set<ServerId> silent(Set<ServerId> servers) {
     long now = nanoTime.getAsLong();
     heard.values().removeIf(last -> last.until() - now <= 0);
-    List<ServerId> due =
-        servers.stream().filter(id -> !id.equals(self) && !heard.containsKey(id)).toList();
-    ask(due);
-    if (heard.values().stream().noneMatch(Heard::hasAnswered)) {
-      // This server may have stood still, or be cut off. The others then place the volume first.
-      ask(due);
-    }
-    return servers.stream()
-        .filter(id -> heard.containsKey(id) && !heard.get(id).hasAnswered())
-        .collect(Collectors.toSet());
+    List<ServerId> others = servers.stream().filter(id -> !id.equals(self)).toList();
+    ask(others.stream().filter(id -> !heard.containsKey(id)).toList(), now);
+    Set<ServerId> silent = new HashSet<>(others);
+    silent.removeIf(id -> Objects.requireNonNull(heard.get(id)).hasAnswered());
+    return silent.size() > 1 && silent.size() == others.size() ? Set.of() : silent;
   }
 
-  private void ask(List<ServerId> servers) {
+  /** A silence holds the longer, the longer it was waited for. */
+  private void ask(List<ServerId> servers, long began) {
     Map<ServerId, CompletableFuture<Boolean>> answers = new HashMap<>();
     servers.forEach(server -> answers.put(server, answers(server)));
     answers.forEach(
         (server, answer) -> {
           boolean hasAnswered = answer.join();
-          Duration holds = hasAnswered ? ANSWER_HOLDS : SILENCE_HOLDS;
-          heard.put(server, new Heard(hasAnswered, nanoTime.getAsLong() + holds.toNanos()));
+          long now = nanoTime.getAsLong();
+          long holds = ANSWER_HOLDS.toNanos() + (hasAnswered ? 0 : 2 * (now - began));
+          heard.put(server, new Heard(hasAnswered, now + holds));
         });
   }
 

@@ -4,8 +4,8 @@
  * another. {@link RollCall} keeps new partitions away from servers that are lost.
  *
  * <p>This is about waiting alone: leases and epochs keep the data safe, whatever is decided here.
- * Wired by the node; runs on {@code isolation}, a thread of its own. Imports target, session,
- * hosting, hosted, peer and volume-manager.
+ * Wired by the node; the watch runs on {@code isolation}, a thread of its own. Imports target,
+ * session, hosting, hosted, peer and volume-manager.
  */
 @NullMarked
 package io.sandrift.server.isolation;

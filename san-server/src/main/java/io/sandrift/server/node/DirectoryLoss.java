@@ -60,7 +60,9 @@ final class DirectoryLoss {
           "the last good copy of parts of %s is lost, see 'sandrift volume recover'"
               .formatted(Words.listed(stale)));
     }
-    return words.isEmpty() ? "no volume had its only copy there" : String.join("; ", words);
+    return words.isEmpty()
+        ? "no data are lost, as long as the other servers have their disks"
+        : String.join("; ", words);
   }
 
   private static String unknown() {

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HistorySaving implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HistorySaving.class);
+  private static final Duration FIRST_AFTER = Duration.ofSeconds(10);
   private static final Duration LOGINS_EVERY = Duration.ofSeconds(10);
   private static final Duration TRENDS_EVERY = Duration.ofMinutes(1);
 
@@ -48,7 +49,7 @@ final class HistorySaving implements AutoCloseable {
 
   private void repeat(Duration pause, Runnable step) {
     thread.scheduleWithFixedDelay(
-        guarded(step), LOGINS_EVERY.toSeconds(), pause.toSeconds(), TimeUnit.SECONDS);
+        guarded(step), FIRST_AFTER.toSeconds(), pause.toSeconds(), TimeUnit.SECONDS);
   }
 
   private Runnable guarded(Runnable step) {

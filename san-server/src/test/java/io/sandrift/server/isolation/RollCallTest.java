@@ -29,7 +29,6 @@ class RollCallTest implements PeerCalls {
 
   private final Map<ServerId, Reason> failures = new HashMap<>();
   private final List<ServerId> asked = new ArrayList<>();
-  private int lostCalls;
   private long now;
   private final RollCall rollCall = new RollCall(SELF, this, () -> now);
 
@@ -42,10 +41,18 @@ class RollCallTest implements PeerCalls {
   }
 
   @Test
-  void aPauseOfThisServerMakesNobodySilent() {
-    lostCalls = 2;
+  void aServerThatHearsNobodyNamesNobody() {
+    failures.put(B, Reason.NO_ANSWER);
+    failures.put(C, Reason.UNREACHABLE);
 
     assertThat(rollCall.silent(ALL)).isEmpty();
+  }
+
+  @Test
+  void theOnlyOtherServerCanBeSilent() {
+    failures.put(B, Reason.UNREACHABLE);
+
+    assertThat(rollCall.silent(Set.of(SELF, B))).containsExactly(B);
   }
 
   @Test
@@ -80,7 +87,7 @@ class RollCallTest implements PeerCalls {
     failures.put(C, Reason.UNREACHABLE);
     rollCall.silent(ALL);
     failures.clear();
-    now += RollCall.SILENCE_HOLDS.toNanos();
+    now += RollCall.ANSWER_HOLDS.toNanos();
 
     assertThat(rollCall.silent(ALL)).isEmpty();
   }
@@ -89,7 +96,8 @@ class RollCallTest implements PeerCalls {
   public CompletableFuture<byte[]> call(
       ServerId server, String topic, byte[] request, Duration deadline) {
     asked.add(server);
-    Reason failure = lostCalls-- > 0 ? Reason.NO_ANSWER : failures.get(server);
+    Reason failure = failures.get(server);
+    now += failure == Reason.NO_ANSWER ? deadline.toNanos() : 0;
     return failure == null
         ? CompletableFuture.completedFuture(request)
         : CompletableFuture.<byte[]>failedFuture(new PeerException(failure, "")).copy();

@@ -17,8 +17,8 @@ class DirectoryLossTest {
   @CsvSource({
     "a, a, parts of db are lost",
     "ab, a, the last good copy of parts of db",
-    "ab, ab, no volume",
-    "b, b, no volume"
+    "ab, ab, no data are lost",
+    "b, b, no data are lost"
   })
   void onlyALastCopyCostsData(String replicas, String inSync, String words) {
     DirectoryLoss loss = new DirectoryLoss(new ServerId("a"));

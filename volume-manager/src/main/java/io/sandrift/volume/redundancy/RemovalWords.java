@@ -23,22 +23,26 @@ public final class RemovalWords {
     this.volumes = all.stream().filter(each -> each.isAt(server)).toList();
   }
 
-  /** Empty if each of its partitions can be read somewhere. */
+  /** The volumes in which one of its partitions can't be read anywhere. */
+  public List<VolumeName> unreachableVolumes() {
+    return Redundancy.names(volumes, each -> !unreachable(each).isEmpty());
+  }
+
+  /** Empty if there is no such volume. */
   public Optional<String> unreachableData() {
-    List<VolumeName> names =
-        Redundancy.names(volumes, each -> !ofServer(each.unreachable()).isEmpty());
+    List<VolumeName> names = unreachableVolumes();
     if (names.isEmpty()) {
       return Optional.empty();
     }
     Set<ServerId> awaited = new TreeSet<>();
     for (Redundancy volume : volumes) {
-      ofServer(volume.unreachable()).forEach(each -> awaited.addAll(each.absentMembers()));
+      unreachable(volume).forEach(each -> awaited.addAll(each.absentMembers()));
     }
     return Optional.of(
-        "no running server has all the data of %s; %sgive them up by 'sandrift volume recover' or 'sandrift volume delete'"
+        "no working server has all the data of %s; %sgive them up by 'sandrift volume recover' or 'sandrift volume delete'"
             .formatted(
                 Words.listed(names),
-                awaited.isEmpty() ? "" : "start " + Words.listed(awaited) + ", or "));
+                awaited.isEmpty() ? "" : "bring " + Words.listed(awaited) + " back, or "));
   }
 
   /** Empty if the servers that answer are enough for all its volumes. */
@@ -52,15 +56,20 @@ public final class RemovalWords {
                 + "; add a server, or ask for fewer by 'sandrift volume replicas'");
   }
 
-  /** Empty unless some copy that isn't begun could only go to servers that are drained or full. */
+  /**
+   * Empty unless no copy is being made, and some could only go to servers that are drained or full.
+   */
   public Optional<String> noDestination(Set<ServerId> drained, Set<ServerId> full) {
+    if ((drained.isEmpty() && full.isEmpty())
+        || volumes.stream().anyMatch(each -> each.state() == Redundancy.State.REBUILDING)) {
+      return Optional.empty();
+    }
     Set<ServerId> unfit = new TreeSet<>();
     for (Redundancy volume : volumes) {
       for (PartitionCopies partition : ofServer(volume.lacking())) {
         Set<ServerId> others = new TreeSet<>(partition.reports().keySet());
         partition.entry().replicas().forEach(others::remove);
-        if (partition.joining().isEmpty()
-            && others.stream().allMatch(each -> drained.contains(each) || full.contains(each))) {
+        if (others.stream().allMatch(each -> drained.contains(each) || full.contains(each))) {
           unfit.addAll(others);
         }
       }
@@ -71,7 +80,13 @@ public final class RemovalWords {
     }
     return remedies.isEmpty()
         ? Optional.empty()
-        : Optional.of("no server can take them; " + Words.listed(remedies) + ", or add a server");
+        : Optional.of("none is being made: " + Words.listed(remedies) + ", or add a server");
+  }
+
+  private List<PartitionCopies> unreachable(Redundancy volume) {
+    return volume.state() == Redundancy.State.UNREACHABLE
+        ? ofServer(volume.unreachable())
+        : List.of();
   }
 
   private List<PartitionCopies> ofServer(List<PartitionCopies> partitions) {

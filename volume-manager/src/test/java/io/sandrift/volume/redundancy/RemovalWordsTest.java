@@ -18,14 +18,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RemovalWordsTest {
 
   @Test
-  void theServerWithTheLastCopyIsTheOneToStart() {
+  void theServerWithTheLastCopyIsTheOneToBringBack() {
     Scene scene = new Scene(2, 1).partition("ac", "a").away("ac");
 
-    assertThat(removal(scene).unreachableData().orElseThrow()).contains("db; start a, or give");
+    assertThat(removal(scene).unreachableData().orElseThrow())
+        .contains("db; bring a back, or give");
   }
 
   @Test
-  void noServerIsToBeStartedForAnEmptyDisk() {
+  void noServerIsAwaitedForAnEmptyDisk() {
     Scene scene = new Scene(2, 1).partition("ac", "c").waiting("ac", 0, false);
 
     assertThat(removal(scene).unreachableData().orElseThrow()).contains("db; give them up");
@@ -45,8 +46,14 @@ class RemovalWordsTest {
 
     assertThat(removal(scene).noDestination(Set.copyOf(ids(drained)), Set.copyOf(ids(full))))
         .isEqualTo(
-            Optional.ofNullable(remedy)
-                .map("no server can take them; %s, or add a server"::formatted));
+            Optional.ofNullable(remedy).map("none is being made: %s, or add a server"::formatted));
+  }
+
+  @Test
+  void aFullServerIsNoHindranceWhileItTakesCopies() {
+    Scene scene = new Scene(2, 1).partition("ac", "a").partition("abc", "a").away("c");
+
+    assertThat(removal(scene).noDestination(Set.of(), Set.of(id("b")))).isEmpty();
   }
 
   @Test
