@@ -206,17 +206,24 @@ public final class ClusterResource implements AdminResource {
     members.forEach(member -> gone.remove(member.id()));
     gone.forEach(
         (server, names) -> {
+          boolean isRemoved = redundancies.isRemoved(server);
           servers
               .addObject()
               .put("id", server.value())
               .put("health", "gone")
-              .put("missing", "it isn't registered");
+              .put("missing", "it isn't registered")
+              .put("removed", isRemoved);
           problems.add(
-              "server %s isn't registered, and holds %s of %s; start that server"
+              "server %s isn't registered, and holds %s of %s; %s"
                   .formatted(
                       server,
                       Words.counted(redundancies.replicasAt(server), "partition"),
-                      Words.listed(names)));
+                      Words.listed(names),
+                      isRemoved
+                          ? "it is being removed, see 'sandrift operation show remove-"
+                              + server
+                              + "'"
+                          : "start that server"));
         });
   }
 

@@ -119,6 +119,10 @@ public final class Redundancies {
     isRemoved = removals;
   }
 
+  boolean isRemoved(ServerId server) {
+    return isRemoved.test(server);
+  }
+
   /** What an administrator can do for a volume; empty if there is no need. */
   Optional<String> advice(Redundancy volume) {
     return RedundancyWords.advice(volume, rebuildAfter, isRemoved);
@@ -175,15 +179,17 @@ public final class Redundancies {
     volumes.open(volume.lineage()).exceptionally(failure -> null).join();
   }
 
-  /** Returns when the volume is so, or the time is over. */
-  void await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
+  /** Returns when the volume is so, or false when the time is over. */
+  boolean await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
     catchUp();
-    while (survey(List.of(volume)).of(volume).filter(condition.negate()).isPresent()
-        && System.nanoTime() - end < 0
-        && !Thread.currentThread().isInterrupted()) {
+    while (survey(List.of(volume)).of(volume).filter(condition.negate()).isPresent()) {
+      if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
       LockSupport.parkNanos(LOOK_EVERY.toNanos());
     }
+    return true;
   }
 
   /** How many replicas of partitions the maps have at a server. */

@@ -11,12 +11,14 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -28,6 +30,9 @@ public final class VolumesResource implements AdminResource {
 
   /** How long a creation waits for the further copies; they are made all the same. */
   private static final Duration COPIES_LIMIT = Duration.ofSeconds(15);
+
+  /** After so long a new volume is opened, so that it doesn't wait behind a rebuild of others. */
+  private static final Duration TURN_LIMIT = Duration.ofSeconds(2);
 
   /** Of the relatives in a refusal. */
   private static final int MOST_NAMED = 10;
@@ -158,10 +163,18 @@ public final class VolumesResource implements AdminResource {
         && !volume.isClone()
         && volume.live().replicas() > 1
         && !exchange.isInAHurry()) {
-      redundancies.await(volume, now -> now.isComplete() || !now.hasEnoughServers(), COPIES_LIMIT);
+      awaitCopies(volume);
     }
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
     exchange.answer(creation.created() ? 201 : 200, warned(view(volume)));
+  }
+
+  private void awaitCopies(Volume volume) {
+    Predicate<Redundancy> areMade = now -> now.isComplete() || !now.hasEnoughServers();
+    if (!redundancies.await(volume, areMade, TURN_LIMIT)) {
+      redundancies.open(volume);
+      redundancies.await(volume, areMade, COPIES_LIMIT.minus(TURN_LIMIT));
+    }
   }
 
   private void show(Exchange exchange) {

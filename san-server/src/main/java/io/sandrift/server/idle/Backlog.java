@@ -42,6 +42,8 @@ final class Backlog {
       outlook = current;
       placement = new PlacementNeeds(current);
       hasDiskFailed = isDiskFailed;
+      // After a server's loss, volumes with data must not wait behind empty ones.
+      volumes.known().ids().stream().filter(this::hasData).forEach(concerned::add);
       concerned.addAll(volumes.known().ids());
     }
     concerned.addAll(changed);
@@ -72,6 +74,15 @@ final class Backlog {
 
   int size() {
     return due.size();
+  }
+
+  private boolean hasData(VolumeId id) {
+    return volumes
+        .known()
+        .find(id)
+        .flatMap(KnownVolume::extents)
+        .filter(some -> some.unitLimit() > 0)
+        .isPresent();
   }
 
   private void review(VolumeId id, boolean mayHaveLeftovers) {

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The replicas of one volume at this server. A volume that never had any costs next to nothing.
@@ -142,12 +143,19 @@ public final class ReplicatedVolume {
         List.copyOf(awaited).forEach(reply -> reply.end(Outcome.MOVED));
       }
       if (!behindBefore.contains(server)) {
-        LOG.warn("Volume '{}' goes on without its copies at {}", volume.name(), server);
+        LOG.atLevel(unlessEmpty(Level.WARN))
+            .log("Volume '{}' goes on without its copies at {}", volume.name(), server);
       }
     }
     if (behind.isEmpty() && !behindBefore.isEmpty() && volume.live().replicas() > 1) {
-      LOG.info("Volume '{}': all copies are in sync", volume.name());
+      LOG.atLevel(unlessEmpty(Level.INFO))
+          .log("Volume '{}': all copies are in sync", volume.name());
     }
+  }
+
+  /** A rebuild may go through thousands of volumes that have neither data here nor hosts. */
+  private Level unlessEmpty(Level level) {
+    return store.extents().unitLimit() > 0 || owned.hasNexuses() ? level : Level.DEBUG;
   }
 
   /** The servers that have a replica which isn't in sync. */

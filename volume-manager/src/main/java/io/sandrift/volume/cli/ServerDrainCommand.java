@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
 import java.io.PrintWriter;
-import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -122,9 +122,7 @@ public final class ServerDrainCommand implements Runnable {
   }
 
   private static String listed(JsonNode names) {
-    StringJoiner listed = new StringJoiner(", ");
-    names.forEach(name -> listed.add(name.asText()));
-    return listed.toString();
+    return Words.listed(names.valueStream().map(JsonNode::asText).toList());
   }
 
   private void tell(String line) {

@@ -32,8 +32,8 @@ const badges = ({ state, roles = [] }) => [
   state !== "gone" && roles.filter((role) => role !== "draining").map((role) => badge(role, "info")),
 ];
 
-function buttons({ id, state, load }) {
-  if (state === "gone") return actionButton(removeServer, id);
+function buttons({ id, state, load, removed }) {
+  if (state === "gone") return !removed && actionButton(removeServer, id);
   return (
     load && [
       actionButton(load.draining ? undrainServer : drainServer, id),
@@ -56,7 +56,8 @@ function pressure(load) {
   );
 }
 
-function activity({ id, state, load, missing }) {
+function activity({ id, state, load, missing, removed }) {
+  if (removed) return notice("warn", "It is being removed: its copies are made anew at other servers.");
   if (state === "gone")
     return notice(
       "bad",
