@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Servers that the cluster knows and that aren't registered. Safe for all threads that may wait.
@@ -27,31 +27,24 @@ public final class GoneServers {
   private final CuratorFramework zookeeper;
   private final ServerStatus status;
   private final Redundancies redundancies;
-  private final Supplier<Map<ServerId, ServerStatus.StoreSpace>> spaces;
+  private final @Nullable Shares shares;
 
-  /** Knows nothing of the servers' space. */
   public GoneServers(CuratorFramework zookeeper, ServerStatus status, Redundancies redundancies) {
-    this(zookeeper, status, redundancies, Map::of);
+    this(zookeeper, status, redundancies, null);
   }
 
+  /**
+   * @param shares without them no server counts as full
+   */
   public GoneServers(
-      CuratorFramework zookeeper, ServerStatus status, Redundancies redundancies, Shares shares) {
-    this(
-        zookeeper,
-        status,
-        redundancies,
-        () -> shares.spaceAt(status.members().stream().map(Member::id).toList()));
-  }
-
-  private GoneServers(
       CuratorFramework zookeeper,
       ServerStatus status,
       Redundancies redundancies,
-      Supplier<Map<ServerId, ServerStatus.StoreSpace>> spaces) {
+      @Nullable Shares shares) {
     this.zookeeper = zookeeper;
     this.status = status;
     this.redundancies = redundancies;
-    this.spaces = spaces;
+    this.shares = shares;
   }
 
   boolean isGone(ServerId server) {
@@ -109,7 +102,10 @@ public final class GoneServers {
 
   /** The servers that have little room for copies. */
   Set<ServerId> nearlyFull() {
-    return spaces.get().entrySet().stream()
+    if (shares == null) {
+      return Set.of();
+    }
+    return shares.spaceAt(status.members().stream().map(Member::id).toList()).entrySet().stream()
         .filter(each -> each.getValue().isNearlyFull())
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());

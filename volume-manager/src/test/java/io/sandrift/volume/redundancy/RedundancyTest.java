@@ -68,6 +68,16 @@ class RedundancyTest {
   }
 
   @Test
+  void aHandOverLacksOnlyAPrimary() {
+    assertThat(pair().waiting("ab", 9, false).judged().lacksOnlyAPrimary()).isTrue();
+  }
+
+  @Test
+  void aLostPrimaryIsNoHandOver() {
+    assertThat(pair().away("a").judged().lacksOnlyAPrimary()).isFalse();
+  }
+
+  @Test
   void aTakeoverCountsBeforeTheMapShowsIt() {
     Report leads = new Report(Map.of(0, new Report.Replica(true, 10, false, 0)), 0, 0);
     assertThat(pair().away("a").says("b", leads).judged().isServed()).isTrue();
