@@ -3,7 +3,7 @@ package io.sandrift.deploy;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.service.NodeMonitor;
 import io.sandrift.load.service.NodeReport;
-import io.sandrift.server.node.StartupException;
+import io.sandrift.server.node.SetupException;
 import io.sandrift.server.node.ZooKeeperAccess;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -139,7 +139,7 @@ final class MonitorCommand implements Runnable {
       return ZooKeeperAccess.ofSettings(settings);
     } catch (SettingsException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
-    } catch (StartupException e) {
+    } catch (SetupException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     }
   }

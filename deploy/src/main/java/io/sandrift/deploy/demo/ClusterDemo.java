@@ -1,7 +1,7 @@
 package io.sandrift.deploy.demo;
 
 import io.sandrift.server.node.LocalZooKeeper;
-import io.sandrift.server.node.StartupException;
+import io.sandrift.server.node.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.ByteSize;
@@ -60,7 +60,7 @@ final class ClusterDemo implements VolumeListener {
 
   /** Runs until the process ends. */
   static void run(String version, DemoDirectory directory, Wishes wishes, PrintWriter out)
-      throws IOException, InterruptedException, StartupException {
+      throws IOException, InterruptedException, SetupException {
     if (!wishes.admin().resolve().getAddress().isLoopbackAddress()) {
       throw new IOException(
           "--admin "

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.demo;
 
 import io.sandrift.load.membership.MembershipException;
-import io.sandrift.server.node.StartupException;
+import io.sandrift.server.node.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -181,7 +181,7 @@ public final class DemoCommand implements Runnable {
           ExitCode.FAILURE,
           "data directory " + path + " can't be used (" + e + "); choose another --data-dir",
           e);
-    } catch (IOException | StartupException | CatalogException | MembershipException e) {
+    } catch (IOException | SetupException | CatalogException | MembershipException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.Coordination;
 import io.sandrift.server.audit.AuditQuery;
 import io.sandrift.server.audit.AuditTrail;
 import io.sandrift.server.audit.Kind;
@@ -14,7 +13,9 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -36,7 +37,7 @@ public final class Alerts implements AutoCloseable {
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final Membership membership;
-  private final Coordination coordination;
+  private final Supplier<Optional<Instant>> zookeeperAwaySince;
   private final AuditTrail trail;
   private final InstantSource clock;
   private final BoardZnode board;
@@ -48,14 +49,14 @@ public final class Alerts implements AutoCloseable {
   public Alerts(
       ServerId self,
       CuratorFramework zookeeper,
-      Coordination coordination,
+      Supplier<Optional<Instant>> zookeeperAwaySince,
       Membership membership,
       AuditTrail trail,
       InstantSource clock) {
     this.self = self;
     this.zookeeper = zookeeper;
     this.membership = membership;
-    this.coordination = coordination;
+    this.zookeeperAwaySince = zookeeperAwaySince;
     this.trail = trail;
     this.clock = clock;
     this.board = new BoardZnode(zookeeper);
@@ -74,8 +75,8 @@ public final class Alerts implements AutoCloseable {
    */
   public List<Alert> open() {
     return Stream.concat(
-            coordination
-                .awaySince()
+            zookeeperAwaySince
+                .get()
                 .map(Instant::toEpochMilli)
                 .map(since -> Alert.of(AWAY, "", since, since))
                 .stream(),

@@ -49,6 +49,7 @@ import io.sandrift.server.changes.ChangeStamps;
 import io.sandrift.server.diagnosis.watch.Watches;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.measure.PrometheusPage;
+import io.sandrift.server.measure.QosGauges;
 import io.sandrift.server.measure.RedundancyGauges;
 import io.sandrift.server.measure.ServerMetrics;
 import io.sandrift.server.qos.Qos;
@@ -86,7 +87,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
       Balance balance,
       Clock clock,
       OpenParts parts)
-      throws StartupException {
+      throws SetupException {
     NodeScrub scrub = NodeScrub.start(settings, ground, volumes, parts);
     NodeStatus status =
         new NodeStatus(
@@ -208,7 +209,8 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             new DashboardResource(),
             new MetricsResource(
                 new PrometheusPage(
-                    load.measurements(), () -> qos.addTo(RedundancyGauges.of(redundancies.all())))),
+                    load.measurements(),
+                    () -> QosGauges.addTo(RedundancyGauges.of(redundancies.all()), qos))),
             new HealthResource(status::obstacles),
             new ClusterResource(
                     status,
@@ -224,7 +226,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     try {
       server.start();
     } catch (IOException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
     return new AdminApi(
         settings.get(ServerSettings.ADMIN_ADDRESS).withPort(server.port()), status, rounds);

@@ -25,23 +25,23 @@ final class AdminDoor {
   /**
    * Where the admin API is to listen.
    *
-   * @throws StartupException if there is no such host, or if other machines could reach the API and
+   * @throws SetupException if there is no such host, or if other machines could reach the API and
    *     the settings don't allow it, or nothing would hide the tokens on their way
    */
-  static InetSocketAddress address(NodeSettings settings) throws StartupException {
+  static InetSocketAddress address(NodeSettings settings) throws SetupException {
     HostPort address = settings.get(ServerSettings.ADMIN_ADDRESS);
     InetSocketAddress resolved;
     try {
       resolved = address.resolve();
     } catch (UnknownHostException e) {
-      throw new StartupException(
+      throw new SetupException(
           "admin.address " + address + ": there is no host '" + address.host() + "'", e);
     }
     if (resolved.getAddress().isLoopbackAddress()) {
       return resolved;
     }
     if (!settings.get(ServerSettings.ADMIN_ALLOW_REMOTE)) {
-      throw new StartupException(
+      throw new SetupException(
           "admin.address "
               + address
               + " can be reached from other machines; use 127.0.0.1, or set"
@@ -49,7 +49,7 @@ final class AdminDoor {
     }
     if (settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE).isEmpty()
         && !settings.get(ServerSettings.ADMIN_INSECURE)) {
-      throw new StartupException(
+      throw new SetupException(
           "admin.address "
               + address
               + " can be reached from other machines, and without TLS tokens can be read on the"
@@ -62,20 +62,20 @@ final class AdminDoor {
   /**
    * The log of what is changed through the API.
    *
-   * @throws StartupException if the directory can't be used
+   * @throws SetupException if the directory can't be used
    */
-  static AuditLog audit(Path directory) throws StartupException {
+  static AuditLog audit(Path directory) throws SetupException {
     try {
       return new AuditLog(directory);
     } catch (IOException e) {
-      throw new StartupException("the audit log in " + directory + " can't be opened: " + e, e);
+      throw new SetupException("the audit log in " + directory + " can't be opened: " + e, e);
     }
   }
 
   /**
    * The server of the API, which doesn't listen yet.
    *
-   * @throws StartupException if a file that the settings name can't be used
+   * @throws SetupException if a file that the settings name can't be used
    */
   static AdminServer server(
       NodeSettings settings,
@@ -84,7 +84,7 @@ final class AdminDoor {
       String serverId,
       Users users,
       List<AdminResource> resources)
-      throws StartupException {
+      throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
     Entry entry =
         new Entry(
@@ -98,23 +98,23 @@ final class AdminDoor {
     return server;
   }
 
-  private static @Nullable SSLContext tls(NodeSettings settings) throws StartupException {
+  private static @Nullable SSLContext tls(NodeSettings settings) throws SetupException {
     String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
     String key = settings.get(ServerSettings.ADMIN_TLS_KEY);
     if (certificate.isEmpty() && key.isEmpty()) {
       return null;
     }
     if (certificate.isEmpty() || key.isEmpty()) {
-      throw new StartupException(
+      throw new SetupException(
           "admin.tls.certificate and admin.tls.key belong together; set both, or neither");
     }
     return PemFiles.serverContext(Path.of(certificate), Path.of(key), "admin.tls.key");
   }
 
-  private static String token(String file) throws StartupException {
+  private static String token(String file) throws SetupException {
     String token = PrivateFile.firstLine("admin.token-file", Path.of(file));
     if (token.length() < 20) {
-      throw new StartupException(
+      throw new SetupException(
           "admin.token-file: "
               + file
               + " holds a token of "

@@ -129,11 +129,11 @@ record Balance(
         settings.get(ServerSettings.DISTRIBUTION_LOG_ENTRIES));
   }
 
-  void startDistribution() throws StartupException {
+  void startDistribution() throws SetupException {
     try {
       distribution.start();
     } catch (Exception e) {
-      throw new StartupException("client distribution can't start: " + e, e);
+      throw new SetupException("client distribution can't start: " + e, e);
     }
   }
 

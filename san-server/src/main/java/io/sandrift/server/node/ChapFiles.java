@@ -23,10 +23,10 @@ final class ChapFiles {
   /**
    * Reads the secrets.
    *
-   * @throws StartupException when a name lacks its secret or the other way round, when a secret is
+   * @throws SetupException when a name lacks its secret or the other way round, when a secret is
    *     too short, or when others than its owner can read its file
    */
-  static Authentication authentication(NodeSettings settings) throws StartupException {
+  static Authentication authentication(NodeSettings settings) throws SetupException {
     ChapCredentials initiator =
         credentials(settings, ServerSettings.CHAP_USER, ServerSettings.CHAP_SECRET_FILE);
     ChapCredentials target =
@@ -34,7 +34,7 @@ final class ChapFiles {
             settings, ServerSettings.CHAP_TARGET_USER, ServerSettings.CHAP_TARGET_SECRET_FILE);
     if (initiator == null) {
       if (target != null) {
-        throw new StartupException(
+        throw new SetupException(
             "chap.target-user is set, but chap.user isn't: mutual CHAP needs both, each with its"
                 + " secret");
       }
@@ -43,20 +43,20 @@ final class ChapFiles {
     try {
       return new Authentication.Chap(initiator, target);
     } catch (IllegalArgumentException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
   }
 
   private static @Nullable ChapCredentials credentials(
       NodeSettings settings, Setting<String> nameSetting, Setting<String> fileSetting)
-      throws StartupException {
+      throws SetupException {
     String name = settings.get(nameSetting);
     String file = settings.get(fileSetting);
     if (name.isEmpty() && file.isEmpty()) {
       return null;
     }
     if (name.isEmpty() || file.isEmpty()) {
-      throw new StartupException(
+      throw new SetupException(
           nameSetting.key()
               + " and "
               + fileSetting.key()
@@ -69,9 +69,9 @@ final class ChapFiles {
       }
       return new ChapCredentials(name, ChapSecret.of(secret));
     } catch (IOException e) {
-      throw new StartupException(fileSetting.key() + ": " + e.getMessage(), e);
+      throw new SetupException(fileSetting.key() + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw new StartupException(fileSetting.key() + ": " + file + ": " + e.getMessage(), e);
+      throw new SetupException(fileSetting.key() + ": " + file + ": " + e.getMessage(), e);
     }
   }
 }

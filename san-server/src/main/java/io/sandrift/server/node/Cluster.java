@@ -29,8 +29,7 @@ record Cluster(
   /** How long the start waits for the other servers' word on the volumes' reservations. */
   private static final Duration UNITS_LIMIT = Duration.ofSeconds(15);
 
-  static Cluster open(NodeSettings settings, Ground ground, OpenParts parts)
-      throws StartupException {
+  static Cluster open(NodeSettings settings, Ground ground, OpenParts parts) throws SetupException {
     Membership membership = parts.add(new Membership(ground.zookeeper()));
     membership.watch();
     ExecutorService longWork = VolumeTargets.longWork();

@@ -27,20 +27,20 @@ final class ClusterSecret {
   /**
    * Finds it.
    *
-   * @throws StartupException if the file can't be used, or ZooKeeper doesn't answer
+   * @throws SetupException if the file can't be used, or ZooKeeper doesn't answer
    */
-  static byte[] find(NodeSettings settings, CuratorFramework zookeeper) throws StartupException {
+  static byte[] find(NodeSettings settings, CuratorFramework zookeeper) throws SetupException {
     String file = settings.get(ServerSettings.CLUSTER_SECRET_FILE);
     return file.isEmpty() ? inZooKeeper(zookeeper) : ofFile(Path.of(file));
   }
 
-  private static byte[] ofFile(Path file) throws StartupException {
+  private static byte[] ofFile(Path file) throws SetupException {
     PrivateFile.requirePrivate(ServerSettings.CLUSTER_SECRET_FILE.key(), file);
     try {
       // All of it: what has been part of the secret from the first start on stays that.
       byte[] secret = TextFile.exact(file).strip().getBytes(StandardCharsets.UTF_8);
       if (secret.length < MIN_BYTES) {
-        throw new StartupException(
+        throw new SetupException(
             "cluster.secret-file "
                 + file
                 + " holds "
@@ -51,12 +51,11 @@ final class ClusterSecret {
       }
       return secret;
     } catch (IOException e) {
-      throw new StartupException(
-          ServerSettings.CLUSTER_SECRET_FILE.key() + ": " + e.getMessage(), e);
+      throw new SetupException(ServerSettings.CLUSTER_SECRET_FILE.key() + ": " + e.getMessage(), e);
     }
   }
 
-  private static byte[] inZooKeeper(CuratorFramework zookeeper) throws StartupException {
+  private static byte[] inZooKeeper(CuratorFramework zookeeper) throws SetupException {
     byte[] made = new byte[BYTES];
     new SecureRandom().nextBytes(made);
     byte[] encoded = HexFormat.of().formatHex(made).getBytes(StandardCharsets.US_ASCII);
@@ -71,7 +70,7 @@ final class ClusterSecret {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      throw new StartupException(
+      throw new SetupException(
           "the cluster's secret at " + PATH + " can't be read (" + e + "); check ZooKeeper", e);
     }
   }

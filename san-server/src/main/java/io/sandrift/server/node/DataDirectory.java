@@ -47,9 +47,9 @@ final class DataDirectory implements AutoCloseable {
    * Makes the directory if it's missing, and locks it.
    *
    * @param wantedId the server's id as set; empty for the one that is kept there, or a new one
-   * @throws StartupException if another process has it, or it is another server's
+   * @throws SetupException if another process has it, or it is another server's
    */
-  static DataDirectory open(Path directory, String wantedId) throws StartupException {
+  static DataDirectory open(Path directory, String wantedId) throws SetupException {
     Path path = directory.toAbsolutePath().normalize();
     FileChannel lock;
     try {
@@ -58,7 +58,7 @@ final class DataDirectory implements AutoCloseable {
       PrivateFile.createDirectory(path.resolve(STORE));
       lock = lock(path);
     } catch (IOException e) {
-      throw new StartupException(
+      throw new SetupException(
           "data directory "
               + path
               + " can't be used ("
@@ -71,7 +71,7 @@ final class DataDirectory implements AutoCloseable {
       Path file = path.resolve("server.json");
       if (!Files.exists(file)) {
         if (Files.exists(path.resolve(STORE).resolve("store.json"))) {
-          throw new StartupException(
+          throw new SetupException(
               file
                   + " is missing, and there is a store beside it: as another server, this one would"
                   + " have no part in its volumes. Nothing was changed; restore it from a backup");
@@ -80,12 +80,12 @@ final class DataDirectory implements AutoCloseable {
       }
       JsonNode identity = JSON.readTree(Files.readString(file));
       if (identity.path("format").asInt(Integer.MAX_VALUE) > FORMAT) {
-        throw new StartupException(
+        throw new SetupException(
             file + " is of a newer version, or damaged; run the version that wrote it");
       }
       ServerId id = new ServerId(identity.required("id").asText());
       if (!wantedId.isEmpty() && !wantedId.equals(id.value())) {
-        throw new StartupException(
+        throw new SetupException(
             "data directory "
                 + path
                 + " belongs to server '"
@@ -100,9 +100,9 @@ final class DataDirectory implements AutoCloseable {
           path, lock, id, UUID.fromString(identity.required("dataId").asText()));
     } catch (IOException | IllegalArgumentException e) {
       closeQuietly(lock);
-      throw new StartupException(
+      throw new SetupException(
           path.resolve("server.json") + " can't be read (" + e + "); restore it from a backup", e);
-    } catch (StartupException e) {
+    } catch (SetupException e) {
       closeQuietly(lock);
       throw e;
     }
@@ -168,9 +168,9 @@ final class DataDirectory implements AutoCloseable {
    * Reports a full disk early. Otherwise each component would later report it as an error of its
    * own.
    */
-  static void requireFree(Path path, long usableBytes) throws StartupException {
+  static void requireFree(Path path, long usableBytes) throws SetupException {
     if (usableBytes < LEAST_FREE_BYTES) {
-      throw new StartupException(
+      throw new SetupException(
           "the disk of data directory "
               + path
               + " is full: "
@@ -181,7 +181,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static FileChannel lock(Path path) throws IOException, StartupException {
+  private static FileChannel lock(Path path) throws IOException, SetupException {
     Path file = path.resolve("lock");
     FileChannel channel =
         FileChannel.open(
@@ -195,7 +195,7 @@ final class DataDirectory implements AutoCloseable {
     if (held == null) {
       String holder = Files.readString(file, StandardCharsets.US_ASCII).strip();
       channel.close();
-      throw new StartupException(
+      throw new SetupException(
           "data directory "
               + path
               + " is in use by another server"

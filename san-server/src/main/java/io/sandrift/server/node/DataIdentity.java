@@ -29,12 +29,12 @@ final class DataIdentity {
    * Makes sure that this is the directory that the cluster knows of this server.
    *
    * @return what was lost, in words, if this start replaces another directory
-   * @throws StartupException if it is another one and the settings don't say that it replaces that,
+   * @throws SetupException if it is another one and the settings don't say that it replaces that,
    *     or ZooKeeper doesn't answer
    */
   static Optional<String> verify(
       CuratorFramework zookeeper, ServerId server, UUID dataId, NodeSettings settings)
-      throws StartupException {
+      throws SetupException {
     String path = DeletionMarks.SERVERS + "/" + server;
     byte[] ours = dataId.toString().getBytes(StandardCharsets.US_ASCII);
     try {
@@ -52,7 +52,7 @@ final class DataIdentity {
       if (!settings.get(ServerSettings.STORE_REPLACES).equals(known)) {
         boolean isRegistered =
             zookeeper.checkExists().forPath(Membership.SERVERS + "/" + server) != null;
-        throw new StartupException(
+        throw new SetupException(
             (isRegistered
                     ? "server.id '"
                         + server
@@ -75,13 +75,13 @@ final class DataIdentity {
       String words = "server " + server + " begins anew with another data directory: " + loss;
       LOG.warn("{}", words);
       return Optional.of(words);
-    } catch (StartupException e) {
+    } catch (SetupException e) {
       throw e;
     } catch (Exception e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      throw new StartupException(
+      throw new SetupException(
           "the record of this server's data at " + path + " can't be read (" + e + ")", e);
     }
   }
@@ -90,11 +90,11 @@ final class DataIdentity {
    * Notes there that this server knows replicas. At once, since a start that fails later must not
    * leave a server that looks like an older one.
    */
-  static void noteVersion(CuratorFramework zookeeper, ServerId server) throws StartupException {
+  static void noteVersion(CuratorFramework zookeeper, ServerId server) throws SetupException {
     try {
       KnownVersions.note(zookeeper, server);
     } catch (Exception e) {
-      throw new StartupException(
+      throw new SetupException(
           "this server's version can't be noted (" + e + "); check that ZooKeeper runs", e);
     }
   }

@@ -60,9 +60,9 @@ final class EmbeddedZooKeeper implements AutoCloseable {
    *
    * @param directory where it keeps its data; made if missing
    * @param port 0 for any free one
-   * @throws StartupException if the port is taken, or its data can't be read
+   * @throws SetupException if the port is taken, or its data can't be read
    */
-  static EmbeddedZooKeeper start(Path directory, int port) throws StartupException {
+  static EmbeddedZooKeeper start(Path directory, int port) throws SetupException {
     ZooKeeperServerEmbedded server = run(directory, port);
     EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server);
     started.thread.scheduleWithFixedDelay(
@@ -70,7 +70,7 @@ final class EmbeddedZooKeeper implements AutoCloseable {
     return started;
   }
 
-  private static ZooKeeperServerEmbedded run(Path directory, int port) throws StartupException {
+  private static ZooKeeperServerEmbedded run(Path directory, int port) throws SetupException {
     Properties configuration = new Properties();
     configuration.setProperty("dataDir", directory.resolve("data").toString());
     configuration.setProperty("clientPort", Integer.toString(port));
@@ -107,9 +107,9 @@ final class EmbeddedZooKeeper implements AutoCloseable {
       return server;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StartupException("interrupted while the ZooKeeper inside started", e);
+      throw new SetupException("interrupted while the ZooKeeper inside started", e);
     } catch (Exception e) {
-      throw new StartupException(
+      throw new SetupException(
           "the ZooKeeper inside couldn't start on 127.0.0.1:"
               + port
               + " with its data in "
@@ -143,12 +143,12 @@ final class EmbeddedZooKeeper implements AutoCloseable {
     }
   }
 
-  private static int portOf(ZooKeeperServerEmbedded server) throws StartupException {
+  private static int portOf(ZooKeeperServerEmbedded server) throws SetupException {
     try {
       return server.getClientPort();
     } catch (Exception e) {
       server.close();
-      throw new StartupException("the ZooKeeper inside doesn't tell its port: " + e, e);
+      throw new SetupException("the ZooKeeper inside doesn't tell its port: " + e, e);
     }
   }
 
@@ -162,7 +162,7 @@ final class EmbeddedZooKeeper implements AutoCloseable {
       server.close();
       server = run(directory, port);
       log.info("The ZooKeeper inside had ended, and runs again");
-    } catch (StartupException | RuntimeException e) {
+    } catch (SetupException | RuntimeException e) {
       log.debug("The ZooKeeper inside can't run yet", e);
     }
   }

@@ -39,7 +39,7 @@ record Ground(
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
-  static Ground open(NodeSettings settings, OpenParts parts) throws StartupException {
+  static Ground open(NodeSettings settings, OpenParts parts) throws SetupException {
     DataDirectory directory =
         parts.add(
             DataDirectory.open(
@@ -81,11 +81,11 @@ record Ground(
   }
 
   /** What ZooKeeper has agreed to, which may be less than what was asked for. */
-  Duration sessionTimeout() throws StartupException {
+  Duration sessionTimeout() throws SetupException {
     try {
       return Duration.ofMillis(zookeeper.getZookeeperClient().getZooKeeper().getSessionTimeout());
     } catch (Exception e) {
-      throw new StartupException("the connection to ZooKeeper is lost already: " + e, e);
+      throw new SetupException("the connection to ZooKeeper is lost already: " + e, e);
     }
   }
 
@@ -104,7 +104,7 @@ record Ground(
   }
 
   private static Ledger openLedger(DataDirectory directory, ExtentStore store, OpenParts parts)
-      throws StartupException {
+      throws SetupException {
     Ledger ledger;
     try {
       ledger =
@@ -112,8 +112,7 @@ record Ground(
               directory.ledger(),
               new Ledger.Store(directory.storeId(), store.volumes(), store::isHealthy));
     } catch (IOException e) {
-      throw new StartupException(
-          "the ledger in " + directory.ledger() + " can't be opened: " + e, e);
+      throw new SetupException("the ledger in " + directory.ledger() + " can't be opened: " + e, e);
     }
     // Opened after the store, and closed after it, too: it notes that the store has lost nothing.
     parts.<AutoCloseable>add(
@@ -126,18 +125,17 @@ record Ground(
     return ledger;
   }
 
-  private static ExtentStore result(CompletableFuture<ExtentStore> opening)
-      throws StartupException {
+  private static ExtentStore result(CompletableFuture<ExtentStore> opening) throws SetupException {
     try {
       return opening.join();
     } catch (CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new StartupException("the store can't be opened: " + cause.getMessage(), cause);
+      throw new SetupException("the store can't be opened: " + cause.getMessage(), cause);
     }
   }
 
   private static Ensemble ensemble(NodeSettings settings, DataDirectory directory, OpenParts parts)
-      throws StartupException {
+      throws SetupException {
     if (!settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
       return ZooKeeperAccess.ofSettings(settings);
     }
@@ -148,7 +146,7 @@ record Ground(
 
   private static CuratorFramework connect(
       NodeSettings settings, Ensemble ensemble, DataDirectory directory, OpenParts parts)
-      throws StartupException {
+      throws SetupException {
     CuratorFramework client =
         parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT)));
     client.start();
@@ -160,9 +158,9 @@ record Ground(
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (EnsembleException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
-    throw new StartupException(
+    throw new SetupException(
         "no ZooKeeper answers at "
             + ensemble.connectString()
             + " within "
@@ -178,7 +176,7 @@ record Ground(
    * @param note says with which settings this server has last checked all znodes' access lists
    */
   private static void settle(Ensemble ensemble, CuratorFramework client, Path note)
-      throws EnsembleException, StartupException {
+      throws EnsembleException, SetupException {
     byte[] access =
         (ensemble.identity() + (ensemble.isOpen() ? ", open\n" : "\n"))
             .getBytes(StandardCharsets.UTF_8);
@@ -191,7 +189,7 @@ record Ground(
         Files.write(note, access);
       }
     } catch (IOException e) {
-      throw new StartupException(
+      throw new SetupException(
           note + " can't be used (" + e + "); check the disk, or delete the file", e);
     }
   }

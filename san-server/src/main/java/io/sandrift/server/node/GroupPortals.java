@@ -44,13 +44,13 @@ final class GroupPortals {
   private final List<GroupPortal> elected = new CopyOnWriteArrayList<>();
 
   /**
-   * @throws StartupException if this server couldn't hold one of them
+   * @throws SetupException if this server couldn't hold one of them
    */
-  GroupPortals(NodeSettings settings) throws StartupException {
+  GroupPortals(NodeSettings settings) throws SetupException {
     List<HostPort> portals = settings.get(ServerSettings.PORTALS_GROUP);
     List<HostPort> forwarded = settings.get(ServerSettings.PORTALS_GROUP_LISTEN);
     if (!forwarded.isEmpty() && forwarded.size() != portals.size()) {
-      throw new StartupException(
+      throw new SetupException(
           "portals.group-listen names "
               + forwarded.size()
               + " addresses for "
@@ -72,7 +72,7 @@ final class GroupPortals {
   }
 
   /** Takes part in holding them; this server can redirect logins by now. */
-  void start(Ground ground, Cluster cluster, OpenParts parts) throws StartupException {
+  void start(Ground ground, Cluster cluster, OpenParts parts) throws SetupException {
     for (Wanted one : wanted) {
       try {
         start(one, ground, cluster, parts);
@@ -179,7 +179,7 @@ final class GroupPortals {
         || NetworkInterface.getByInetAddress(address) != null;
   }
 
-  private static StartupException refusal(HostPort portal, IOException cause) {
-    return new StartupException("portals.group " + portal + ": " + cause.getMessage(), cause);
+  private static SetupException refusal(HostPort portal, IOException cause) {
+    return new SetupException("portals.group " + portal + ": " + cause.getMessage(), cause);
   }
 }

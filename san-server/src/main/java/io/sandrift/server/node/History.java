@@ -43,7 +43,9 @@ record History(
     volumes.mirror().watchMaps(promises::placed);
     volumes.mirror().watch(promises);
     Alerts alerts =
-        parts.add(new Alerts(self, ground.zookeeper(), link, cluster.membership(), trail, clock));
+        parts.add(
+            new Alerts(
+                self, ground.zookeeper(), link::awaySince, cluster.membership(), trail, clock));
     Capacity capacity =
         new Capacity(
             self,

@@ -12,6 +12,7 @@ import io.sandrift.server.alert.Finding;
 import io.sandrift.server.alert.LoadFindings;
 import io.sandrift.server.alert.VolumeFindings;
 import io.sandrift.server.audit.AuditTrail;
+import io.sandrift.volume.text.Words;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +96,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     membersChanged();
     thread.scheduleWithFixedDelay(
         guarded(this::round),
-        volumes.rewind().findings(ground.self()).isEmpty() ? PAUSE.toSeconds() : 0,
+        catalogFindings().isEmpty() ? PAUSE.toSeconds() : 0,
         PAUSE.toSeconds(),
         TimeUnit.SECONDS);
   }
@@ -159,13 +160,39 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     return zookeeper.awaySince().isEmpty() && history.keepers().indexOf(ground.self()) == 0;
   }
 
+  private List<Finding> catalogFindings() {
+    List<Finding> findings = new ArrayList<>();
+    List<String> obstacles = volumes.rewind().obstacles();
+    if (!obstacles.isEmpty()) {
+      findings.add(
+          new Finding(
+              AlertType.CATALOG_OUTDATED,
+              "server "
+                  + ground.self()
+                  + " refuses to open volumes: "
+                  + obstacles.get(0)
+                  + (obstacles.size() > 1 ? "; its log names more" : "")));
+    }
+    List<String> restored = volumes.rewind().recentlyRestored();
+    if (!restored.isEmpty()) {
+      findings.add(
+          new Finding(
+              AlertType.CATALOG_RESTORED,
+              ("ZooKeeper was older than the data, and server %s has put back the snapshots, clones and rollbacks of %s;"
+                      + " check access lists and schedules, since clones come back closed")
+                  .formatted(ground.self(), Words.listed(restored)),
+              restored));
+    }
+    return findings;
+  }
+
   private List<Finding> ownFindings() {
     ServerId self = ground.self();
     List<Finding> findings = new ArrayList<>(history.capacity().ownFindings());
     Optional.ofNullable(volumes.load().get().find(self))
         .map(LoadFindings::of)
         .ifPresent(findings::addAll);
-    findings.addAll(volumes.rewind().findings(self));
+    findings.addAll(catalogFindings());
     status
         .damage()
         .ifPresent(

@@ -22,7 +22,7 @@ public final class LocalZooKeeper implements AutoCloseable {
    *
    * @param dataDir exists; the caller sees to it that nobody else runs its ZooKeeper
    */
-  public static LocalZooKeeper start(Path dataDir) throws StartupException {
+  public static LocalZooKeeper start(Path dataDir) throws SetupException {
     EmbeddedZooKeeper server =
         EmbeddedZooKeeper.start(dataDir.toAbsolutePath().resolve("zookeeper"), 0);
     try {
@@ -30,7 +30,7 @@ public final class LocalZooKeeper implements AutoCloseable {
           server,
           ZooKeeperAccess.inside(
               server.connectString(), dataDir.resolve(ZooKeeperAccess.PASSWORD_FILE)));
-    } catch (StartupException e) {
+    } catch (SetupException e) {
       server.close();
       throw e;
     }

@@ -62,7 +62,10 @@ public final class Node implements AutoCloseable {
   public synchronized Running start() throws StartupException {
     try {
       return open();
-    } catch (StartupException | RuntimeException e) {
+    } catch (SetupException e) {
+      close();
+      throw new StartupException(String.valueOf(e.getMessage()), e);
+    } catch (RuntimeException e) {
       close();
       throw e;
     }
@@ -74,7 +77,7 @@ public final class Node implements AutoCloseable {
     parts.close();
   }
 
-  private Running open() throws StartupException {
+  private Running open() throws SetupException {
     InetSocketAddress address = AdminDoor.address(settings);
     Ground ground = Ground.open(settings, parts);
     Cluster cluster = Cluster.open(settings, ground, parts);
@@ -120,7 +123,7 @@ public final class Node implements AutoCloseable {
 
   /** The last stage. */
   private void join(Member self, Ground ground, Cluster cluster, Volumes volumes, Balance balance)
-      throws StartupException {
+      throws SetupException {
     NodeLoad load = volumes.load();
     Distribution distribution = balance.distribution();
     load.open(ground.zookeeper(), cluster.membership());
@@ -145,11 +148,11 @@ public final class Node implements AutoCloseable {
     cluster.portals().group().standAsideWhile(balance.isolation()::standsAside);
   }
 
-  private static void register(Membership membership, Member self) throws StartupException {
+  private static void register(Membership membership, Member self) throws SetupException {
     try {
       membership.register(self);
     } catch (MembershipException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
   }
 }

@@ -77,7 +77,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       Qos qos,
       BooleanSupplier isDiskOut,
       Clock clock)
-      throws StartupException {
+      throws SetupException {
     this.self = self;
     this.clock = clock;
     this.store = store;
@@ -102,7 +102,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     }
   }
 
-  private @Nullable ServiceReporter reporter(NodeSettings settings) throws StartupException {
+  private @Nullable ServiceReporter reporter(NodeSettings settings) throws SetupException {
     String text = settings.get(ServerSettings.MONITOR_ADDRESS);
     if (text.isEmpty()) {
       return null;
@@ -114,7 +114,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
           new InetSocketAddress(
               InetAddress.getByName(host), Integer.parseInt(text.substring(colon + 1)));
       if (!address.getAddress().isLoopbackAddress()) {
-        throw new StartupException(
+        throw new SetupException(
             "monitor.address "
                 + text
                 + " is on another machine; the control process of a node runs on the node itself,"
@@ -122,9 +122,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       }
       return new ServiceReporter(address, this::message);
     } catch (UnknownHostException e) {
-      throw new StartupException("monitor.address " + text + ": no host '" + host + "'", e);
+      throw new SetupException("monitor.address " + text + ": no host '" + host + "'", e);
     } catch (IllegalArgumentException e) {
-      throw new StartupException("monitor.address " + text + ": " + e.getMessage(), e);
+      throw new SetupException("monitor.address " + text + ": " + e.getMessage(), e);
     }
   }
 

@@ -19,9 +19,9 @@ final class PeerTls {
   private PeerTls() {}
 
   /**
-   * @throws StartupException if only some of the files are set, or one can't be used
+   * @throws SetupException if only some of the files are set, or one can't be used
    */
-  static PeerSecurity security(NodeSettings settings, byte[] secret) throws StartupException {
+  static PeerSecurity security(NodeSettings settings, byte[] secret) throws SetupException {
     String certificate = settings.get(ServerSettings.PEER_TLS_CERTIFICATE);
     String key = settings.get(ServerSettings.PEER_TLS_KEY);
     String authority = settings.get(ServerSettings.PEER_TLS_AUTHORITY);
@@ -29,7 +29,7 @@ final class PeerTls {
       return PeerSecurity.of(secret);
     }
     if (certificate.isEmpty() || key.isEmpty() || authority.isEmpty()) {
-      throw new StartupException(
+      throw new SetupException(
           "of peer.tls.certificate, peer.tls.key and peer.tls.authority all must be set, or none");
     }
     PrivateFile.requirePrivate(ServerSettings.PEER_TLS_KEY.key(), Path.of(key));
@@ -49,7 +49,7 @@ final class PeerTls {
               .build();
       return new PeerSecurity(secret, connecting, accepting);
     } catch (SSLException | IllegalArgumentException e) {
-      throw new StartupException(
+      throw new SetupException(
           "TLS between servers can't be set up with peer.tls.certificate "
               + certificate
               + ", peer.tls.key "

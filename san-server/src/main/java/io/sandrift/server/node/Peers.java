@@ -73,7 +73,7 @@ final class Peers implements AutoCloseable {
    * Begins to listen.
    *
    * @param target whose event loops block requests share, so that none changes threads
-   * @throws StartupException if the secret, the certificates or the address can't be used
+   * @throws SetupException if the secret, the certificates or the address can't be used
    */
   static Peers open(
       NodeSettings settings,
@@ -81,7 +81,7 @@ final class Peers implements AutoCloseable {
       CuratorFramework zookeeper,
       Membership membership,
       TargetServer target)
-      throws StartupException {
+      throws SetupException {
     PeerSecurity security = PeerTls.security(settings, ClusterSecret.find(settings, zookeeper));
     PeerLimits usual = PeerLimits.DEFAULT;
     PeerLimits limits =
@@ -118,7 +118,7 @@ final class Peers implements AutoCloseable {
     HostPort address;
     try {
       address = listen(server, settings.get(ServerSettings.PEER_ADDRESS), advertised.isPresent());
-    } catch (StartupException e) {
+    } catch (SetupException e) {
       end(loops);
       throw e;
     }
@@ -143,11 +143,11 @@ final class Peers implements AutoCloseable {
 
   /** Returns the address with the port that it really has. */
   private static HostPort listen(PeerServer server, HostPort wanted, boolean isAnotherAdvertised)
-      throws StartupException {
+      throws SetupException {
     try {
       InetSocketAddress resolved = wanted.resolve();
       if (!isAnotherAdvertised && resolved.getAddress().isAnyLocalAddress()) {
-        throw new StartupException(
+        throw new SetupException(
             "peer.address "
                 + wanted
                 + " is no address at which other servers reach this one; give the address of one"
@@ -155,10 +155,10 @@ final class Peers implements AutoCloseable {
       }
       return wanted.withPort(server.listen(resolved).getPort());
     } catch (UnknownHostException e) {
-      throw new StartupException(
+      throw new SetupException(
           "peer.address " + wanted + ": there is no host '" + wanted.host() + "'", e);
     } catch (IOException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
   }
 

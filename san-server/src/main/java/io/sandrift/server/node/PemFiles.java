@@ -41,10 +41,10 @@ final class PemFiles {
    * @param certificate the server's certificate, and those between it and its authority
    * @param key its private key, PKCS#8 without a password
    * @param setting the key of the setting that names the key's file, for the message
-   * @throws StartupException if a file can't be used, or others can read the key
+   * @throws SetupException if a file can't be used, or others can read the key
    */
   static SSLContext serverContext(Path certificate, Path key, String setting)
-      throws StartupException {
+      throws SetupException {
     PrivateFile.requirePrivate(setting, key);
     try {
       Certificate[] chain = certificates(certificate);
@@ -58,7 +58,7 @@ final class PemFiles {
       context.init(keys.getKeyManagers(), null, null);
       return context;
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      throw new StartupException(
+      throw new SetupException(
           "certificate "
               + certificate
               + " and key "

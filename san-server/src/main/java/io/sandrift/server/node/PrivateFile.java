@@ -21,9 +21,9 @@ final class PrivateFile {
    * The password or token in the file's first line.
    *
    * @param setting the key of the setting that names it, for the message
-   * @throws StartupException if it can't be read, or others can read it
+   * @throws SetupException if it can't be read, or others can read it
    */
-  static String firstLine(String setting, Path path) throws StartupException {
+  static String firstLine(String setting, Path path) throws SetupException {
     try {
       return SecretFile.token(path);
     } catch (IOException e) {
@@ -35,7 +35,7 @@ final class PrivateFile {
    * As {@link #firstLine}, with the byte-order mark that an editor may have put before it: where
    * only our own processes compare it, it has been part of the password from the first start on.
    */
-  static String exactFirstLine(String setting, Path path) throws StartupException {
+  static String exactFirstLine(String setting, Path path) throws SetupException {
     requirePrivate(setting, path);
     try {
       return TextFile.firstLine(TextFile.exact(path)).strip();
@@ -73,9 +73,9 @@ final class PrivateFile {
   }
 
   /**
-   * @throws StartupException if the file isn't there, or others can read it
+   * @throws SetupException if the file isn't there, or others can read it
    */
-  static void requirePrivate(String setting, Path path) throws StartupException {
+  static void requirePrivate(String setting, Path path) throws SetupException {
     try {
       SecretFile.requirePrivate(path);
     } catch (IOException e) {
@@ -83,7 +83,7 @@ final class PrivateFile {
     }
   }
 
-  private static StartupException refused(String setting, IOException cause) {
-    return new StartupException(setting + ": " + cause.getMessage(), cause);
+  private static SetupException refused(String setting, IOException cause) {
+    return new SetupException(setting + ": " + cause.getMessage(), cause);
   }
 }

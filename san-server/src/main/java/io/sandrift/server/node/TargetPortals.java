@@ -39,7 +39,7 @@ final class TargetPortals implements AutoCloseable {
   private final GroupPortals group;
   private final List<HostPort> portals = new CopyOnWriteArrayList<>();
 
-  TargetPortals(NodeSettings settings) throws StartupException {
+  TargetPortals(NodeSettings settings) throws SetupException {
     this.settings = settings;
     this.group = new GroupPortals(settings);
     this.server =
@@ -83,13 +83,13 @@ final class TargetPortals implements AutoCloseable {
   /**
    * Opens the portals.
    *
-   * @throws StartupException if an address is taken or isn't this machine's
+   * @throws SetupException if an address is taken or isn't this machine's
    */
-  void listen() throws StartupException {
+  void listen() throws SetupException {
     List<HostPort> listening = settings.get(ServerSettings.PORTALS);
     List<HostPort> advertised = settings.get(ServerSettings.PORTALS_ADVERTISED);
     if (!advertised.isEmpty() && advertised.size() != listening.size()) {
-      throw new StartupException(
+      throw new SetupException(
           "portals.advertised names "
               + advertised.size()
               + " addresses for "
@@ -101,7 +101,7 @@ final class TargetPortals implements AutoCloseable {
     }
   }
 
-  private HostPort listen(HostPort portal, @Nullable HostPort told) throws StartupException {
+  private HostPort listen(HostPort portal, @Nullable HostPort told) throws SetupException {
     try {
       int port =
           server
@@ -113,10 +113,10 @@ final class TargetPortals implements AutoCloseable {
               .getPort();
       return told == null ? portal.withPort(port) : told;
     } catch (UnknownHostException e) {
-      throw new StartupException(
+      throw new SetupException(
           "portal " + portal + ": there is no host '" + portal.host() + "'", e);
     } catch (IOException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -138,13 +138,13 @@ final class TargetPortals implements AutoCloseable {
   }
 
   /** The addresses that {@code limits.proxies} names. */
-  static Predicate<InetAddress> proxies(String text) throws StartupException {
+  static Predicate<InetAddress> proxies(String text) throws SetupException {
     List<Network> networks = new ArrayList<>();
     for (String one : text.isBlank() ? new String[0] : text.split(",", -1)) {
       try {
         networks.add(Network.parse(one.strip()));
       } catch (IllegalArgumentException e) {
-        throw new StartupException("limits.proxies: " + e.getMessage(), e);
+        throw new SetupException("limits.proxies: " + e.getMessage(), e);
       }
     }
     return address ->

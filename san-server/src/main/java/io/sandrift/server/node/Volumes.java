@@ -72,7 +72,7 @@ record Volumes(
       Consumer<Volume> onOnline,
       Clock clock,
       OpenParts parts)
-      throws StartupException {
+      throws SetupException {
     CatalogMirror mirror = ground.mirror();
     VolumeCatalog catalog =
         new MirroredCatalog(
@@ -188,7 +188,7 @@ record Volumes(
       abandoned.start(online::hosted);
       portals.targets().searchBy(new TargetSearch(ground.zookeeper(), hosting)::search);
     } catch (CatalogException e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
     Snapshots snapshots =
         parts.add(

@@ -34,9 +34,9 @@ public final class ZooKeeperAccess {
   /**
    * To the ensemble of {@code zookeeper.connect}.
    *
-   * @throws StartupException if a file can't be used, or others can read it
+   * @throws SetupException if a file can't be used, or others can read it
    */
-  public static Ensemble ofSettings(NodeSettings settings) throws StartupException {
+  public static Ensemble ofSettings(NodeSettings settings) throws SetupException {
     return new Ensemble(
         settings.get(ServerSettings.ZOOKEEPER_CONNECT),
         tls(settings),
@@ -49,16 +49,16 @@ public final class ZooKeeperAccess {
    * to them.
    *
    * @param passwordFile made if missing
-   * @throws StartupException if it can't be used, or others can read it
+   * @throws SetupException if it can't be used, or others can read it
    */
-  static Ensemble inside(String connectString, Path passwordFile) throws StartupException {
+  static Ensemble inside(String connectString, Path passwordFile) throws SetupException {
     if (!Files.exists(passwordFile)) {
       byte[] password = new byte[PASSWORD_BYTES];
       new SecureRandom().nextBytes(password);
       try {
         PrivateFile.create(passwordFile, HexFormat.of().formatHex(password));
       } catch (IOException e) {
-        throw new StartupException(passwordFile + " can't be written: " + e.getMessage(), e);
+        throw new SetupException(passwordFile + " can't be written: " + e.getMessage(), e);
       }
     }
     return new Ensemble(
@@ -84,11 +84,11 @@ public final class ZooKeeperAccess {
         dataDir.resolve(PASSWORD_FILE).toString());
   }
 
-  private static @Nullable Identity identity(NodeSettings settings) throws StartupException {
+  private static @Nullable Identity identity(NodeSettings settings) throws SetupException {
     String user = settings.get(ServerSettings.ZOOKEEPER_USER);
     String file = settings.get(ServerSettings.ZOOKEEPER_PASSWORD_FILE);
     if (user.isEmpty() != file.isEmpty()) {
-      throw new StartupException(
+      throw new SetupException(
           "zookeeper.user and zookeeper.password-file belong together; set both, or neither");
     }
     return user.isEmpty()
@@ -101,7 +101,7 @@ public final class ZooKeeperAccess {
   }
 
   private static Identity identity(Scheme scheme, String user, String setting, Path file)
-      throws StartupException {
+      throws SetupException {
     try {
       return new Identity(
           scheme,
@@ -110,18 +110,18 @@ public final class ZooKeeperAccess {
               ? PrivateFile.exactFirstLine(setting, file)
               : PrivateFile.firstLine(setting, file));
     } catch (IllegalArgumentException e) {
-      throw new StartupException(setting + " " + file + ": " + e.getMessage(), e);
+      throw new SetupException(setting + " " + file + ": " + e.getMessage(), e);
     }
   }
 
-  private static @Nullable Tls tls(NodeSettings settings) throws StartupException {
+  private static @Nullable Tls tls(NodeSettings settings) throws SetupException {
     String authority = settings.get(ServerSettings.ZOOKEEPER_TLS_AUTHORITY);
     String identity = settings.get(ServerSettings.ZOOKEEPER_TLS_IDENTITY);
     if (authority.isEmpty() && identity.isEmpty()) {
       return null;
     }
     if (authority.isEmpty()) {
-      throw new StartupException("zookeeper.tls.identity needs zookeeper.tls.authority as well");
+      throw new SetupException("zookeeper.tls.identity needs zookeeper.tls.authority as well");
     }
     @Nullable Path own = identity.isEmpty() ? null : Path.of(identity);
     if (own != null) {
@@ -136,16 +136,16 @@ public final class ZooKeeperAccess {
       if (own != null) {
         requireText(ServerSettings.ZOOKEEPER_TLS_IDENTITY, own);
       }
-      throw new StartupException("zookeeper.tls: " + e.getMessage(), e);
+      throw new SetupException("zookeeper.tls: " + e.getMessage(), e);
     }
   }
 
   /** Reports the encoding if that makes a file unreadable. */
-  private static void requireText(Setting<String> setting, Path file) throws StartupException {
+  private static void requireText(Setting<String> setting, Path file) throws SetupException {
     try {
       TextFile.read(file);
     } catch (IOException e) {
-      throw new StartupException(setting.key() + ": " + e.getMessage(), e);
+      throw new SetupException(setting.key() + ": " + e.getMessage(), e);
     }
   }
 }

@@ -2,8 +2,6 @@ package io.sandrift.server.qos;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.measure.Measurements;
-import io.sandrift.server.measure.ServerMetrics;
 import io.sandrift.server.peer.PeerCalls;
 import io.sandrift.server.session.Session;
 import io.sandrift.server.target.SessionWatcher;
@@ -11,7 +9,6 @@ import io.sandrift.volume.catalog.Limits;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -34,9 +31,6 @@ import org.apache.curator.framework.CuratorFramework;
  * <p>A published snapshot, {@code db:monday}, counts apart from its volume, with the same maximums.
  */
 public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable {
-
-  /** Bounds the series on the metrics page. */
-  private static final int MOST_IN_METRICS = 500;
 
   private final Function<VolumeName, Optional<Volume>> volumes;
   private final ClassLimits classes;
@@ -103,27 +97,15 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
     return guaranteedIops;
   }
 
-  /** Adds the metrics of the volumes that have done the most here, and returns the page. */
-  public Measurements addTo(Measurements page) {
-    record Row(String name, Limits limits, Traffic total) {}
-    page.tell(ServerMetrics.GUARANTEED_IOPS, this::guaranteedIops);
-    mounted.entrySet().stream()
-        .map(entry -> new Row(entry.getKey(), entry.getValue().limits(), entry.getValue().total()))
-        .sorted(Comparator.comparingDouble(row -> -row.total().commands()))
-        .limit(MOST_IN_METRICS)
-        .forEach(row -> tell(page, row.name(), row.limits(), row.total()));
-    return page;
-  }
+  /** A mounted volume's limits, and all that its sessions here have done. */
+  public record Usage(String name, Limits limits, Traffic total) {}
 
-  private static void tell(Measurements page, String name, Limits limits, Traffic total) {
-    page.tell(ServerMetrics.VOLUME_COMMANDS, name, total::commands);
-    page.tell(ServerMetrics.VOLUME_TRANSFERRED, name, total::bytes);
-    if (!limits.equals(Limits.NONE)) {
-      page.tell(ServerMetrics.VOLUME_LIMITED, name, total::heldSeconds);
-      page.tell(ServerMetrics.VOLUME_MAX_IOPS, name, limits::maxIops);
-      page.tell(ServerMetrics.VOLUME_MAX_BANDWIDTH, name, limits::maxBytesPerSecond);
-      page.tell(ServerMetrics.VOLUME_MIN_IOPS, name, limits::minIops);
-    }
+  /** The usage of each volume that has sessions here. */
+  public List<Usage> usage() {
+    return mounted.entrySet().stream()
+        .map(
+            entry -> new Usage(entry.getKey(), entry.getValue().limits(), entry.getValue().total()))
+        .toList();
   }
 
   @Override

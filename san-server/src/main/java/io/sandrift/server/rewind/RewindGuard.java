@@ -1,8 +1,5 @@
 package io.sandrift.server.rewind;
 
-import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.alert.AlertType;
-import io.sandrift.server.alert.Finding;
 import io.sandrift.server.rewind.CopyFiles.Kept;
 import io.sandrift.server.rewind.CopyFiles.State;
 import io.sandrift.volume.catalog.CatalogException;
@@ -20,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -233,31 +229,16 @@ public final class RewindGuard implements AutoCloseable {
     }
   }
 
-  /** What the administrator has to know. Doesn't block. */
-  public List<Finding> findings(ServerId self) {
-    List<Finding> findings = new ArrayList<>();
-    obstacles.values().stream()
-        .findFirst()
-        .ifPresent(
-            first ->
-                findings.add(
-                    new Finding(
-                        AlertType.CATALOG_OUTDATED,
-                        "server "
-                            + self
-                            + " refuses to open volumes: "
-                            + first
-                            + (obstacles.size() > 1 ? "; its log names more" : ""))));
-    if (clock.instant().isBefore(restoredAt.plus(RESTORE_TOLD))) {
-      findings.add(
-          new Finding(
-              AlertType.CATALOG_RESTORED,
-              ("ZooKeeper was older than the data, and server %s has put back the snapshots, clones and rollbacks of %s;"
-                      + " check access lists and schedules, since clones come back closed")
-                  .formatted(self, Words.listed(restored)),
-              List.copyOf(restored)));
-    }
-    return findings;
+  /** Why lineages can't be opened here, one reason for each. Doesn't block. */
+  public List<String> obstacles() {
+    return List.copyOf(obstacles.values());
+  }
+
+  /** The volumes whose snapshots this server has put back in the last hour. Doesn't block. */
+  public List<String> recentlyRestored() {
+    return clock.instant().isBefore(restoredAt.plus(RESTORE_TOLD))
+        ? List.copyOf(restored)
+        : List.of();
   }
 
   /** Differs between states of a lineage, and is the same in every process. */

@@ -3,7 +3,6 @@ package io.sandrift.server.unit;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.peer.PeerCalls;
 import io.sandrift.server.peer.PeerException;
-import io.sandrift.server.replica.Outcome;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChange;
 import io.sandrift.server.scsi.unit.UnitChanges;

@@ -59,7 +59,7 @@ class ClusterIdentityTest {
     UUID known = UUID.randomUUID();
     DataIdentity.verify(zookeeper, SERVER, known, settings());
     assertThatThrownBy(() -> DataIdentity.verify(zookeeper, SERVER, UUID.randomUUID(), settings()))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("is its disk mounted")
         .hasMessageContaining("store.replaces=" + known);
   }
@@ -74,7 +74,7 @@ class ClusterIdentityTest {
     DataIdentity.verify(zookeeper, SERVER, anew, replacing);
     DataIdentity.verify(zookeeper, SERVER, anew, settings());
     assertThatThrownBy(() -> DataIdentity.verify(zookeeper, SERVER, lost, settings()))
-        .isInstanceOf(StartupException.class);
+        .isInstanceOf(SetupException.class);
   }
 
   @Test
@@ -104,7 +104,7 @@ class ClusterIdentityTest {
   void aSecretThatOthersCanReadIsRefused() throws Exception {
     Path file = secret("a secret that is long enough", "rw-r-----");
     assertThatThrownBy(() -> ClusterSecret.find(secretFile(file), zookeeper))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("chmod 600 " + file);
   }
 
@@ -112,7 +112,7 @@ class ClusterIdentityTest {
   void aSecretThatIsTooShortIsRefused() throws Exception {
     Path file = secret("short", "rw-------");
     assertThatThrownBy(() -> ClusterSecret.find(secretFile(file), zookeeper))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("5 bytes, expected 16 or more");
   }
 
@@ -120,7 +120,7 @@ class ClusterIdentityTest {
   void aSecretFileThatIsMissingIsNamed() {
     Path file = directory.resolve("missing");
     assertThatThrownBy(() -> ClusterSecret.find(secretFile(file), zookeeper))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining(file.toString());
   }
 

@@ -36,7 +36,7 @@ class DataDirectoryTest {
   void theDirectoryOfAnotherServerIsRefused() throws Exception {
     DataDirectory.open(parent, "alpha").close();
     assertThatThrownBy(() -> DataDirectory.open(parent, "beta"))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("belongs to server 'alpha'");
   }
 
@@ -45,7 +45,7 @@ class DataDirectoryTest {
     try (DataDirectory held = DataDirectory.open(parent, "")) {
       assertThat(held.store().getParent()).isEqualTo(parent);
       assertThatThrownBy(() -> DataDirectory.open(parent, ""))
-          .isInstanceOf(StartupException.class)
+          .isInstanceOf(SetupException.class)
           .hasMessageContaining("process " + ProcessHandle.current().pid());
     }
   }
@@ -72,14 +72,14 @@ class DataDirectoryTest {
   void aFileInThePlaceOfTheDirectoryIsRefused() throws Exception {
     Path file = Files.createFile(parent.resolve("file"));
     assertThatThrownBy(() -> DataDirectory.open(file, ""))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("choose another data-dir");
   }
 
   @Test
   void aFullDiskIsNamedBeforeAnythingStumblesOverIt() throws Exception {
     assertThatThrownBy(() -> DataDirectory.requireFree(parent, 100 << 10))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("the disk of data directory " + parent + " is full")
         .hasMessageContaining("100 KiB are free");
     DataDirectory.requireFree(parent, 8 << 20);
@@ -90,7 +90,7 @@ class DataDirectoryTest {
     Files.writeString(parent.resolve("server.json"), "{\"format\":1,");
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> DataDirectory.open(parent, ""))
-          .isInstanceOf(StartupException.class)
+          .isInstanceOf(SetupException.class)
           .hasMessageContaining("server.json")
           .hasMessageContaining("backup");
     }
@@ -103,7 +103,7 @@ class DataDirectoryTest {
     Files.createFile(parent.resolve("store/store.json"));
     Files.delete(parent.resolve("server.json"));
     assertThatThrownBy(() -> DataDirectory.open(parent, "alpha"))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("server.json is missing");
     assertThat(parent.resolve("server.json")).doesNotExist();
   }

@@ -56,7 +56,7 @@ class EmbeddedZooKeeperTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       int port = taken.getLocalPort();
       assertThatThrownBy(() -> EmbeddedZooKeeper.start(directory, port))
-          .isInstanceOf(StartupException.class)
+          .isInstanceOf(SetupException.class)
           .hasMessageContaining("127.0.0.1:" + port)
           .hasMessageContaining("zookeeper.embedded-port");
     }

@@ -29,7 +29,7 @@ class GroupPortalsTest {
                 Map.of("SANDRIFT_PORTALS_GROUP", group, "SANDRIFT_PORTALS_GROUP_" + setting, value))
             .conclude();
     assertThatThrownBy(() -> new GroupPortals(settings))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining(why);
   }
 }

@@ -157,7 +157,7 @@ class PeerTlsTest {
                         .flag(ServerSettings.PEER_TLS_KEY, file("ours", "key"))
                         .conclude(),
                     SECRET))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("all must be set, or none");
   }
 
@@ -175,7 +175,7 @@ class PeerTlsTest {
                         .flag(ServerSettings.PEER_TLS_AUTHORITY, file("ours", "crt"))
                         .conclude(),
                     SECRET))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining("chmod 600 " + readable);
   }
 
@@ -190,7 +190,7 @@ class PeerTlsTest {
                         .flag(ServerSettings.PEER_TLS_AUTHORITY, file("ours", "crt"))
                         .conclude(),
                     SECRET))
-        .isInstanceOf(StartupException.class)
+        .isInstanceOf(SetupException.class)
         .hasMessageContaining(file("ours", "p12"));
   }
 

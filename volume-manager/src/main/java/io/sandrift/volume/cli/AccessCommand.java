@@ -57,7 +57,7 @@ public final class AccessCommand implements Runnable {
   }
 
   static String path(@Nullable VolumeName volume) {
-    return VolumeCommand.VOLUMES + "/" + volume + "/access";
+    return ApiPaths.VOLUMES + "/" + volume + "/access";
   }
 
   /**

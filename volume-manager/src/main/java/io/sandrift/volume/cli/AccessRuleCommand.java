@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.VolumeName;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,9 +74,9 @@ abstract class AccessRuleCommand implements Runnable {
           server.delete(
               path
                   + "?initiator="
-                  + encoded(initiator)
+                  + ApiPaths.encoded(initiator)
                   + "&network="
-                  + encoded(network)
+                  + ApiPaths.encoded(network)
                   + disconnect.parameter());
       AccessCommand.changed(before, server.get(list), "rule about these");
       return answer;
@@ -126,9 +124,5 @@ abstract class AccessRuleCommand implements Runnable {
         .put("allow", allow)
         .put("initiator", initiator)
         .put("network", network);
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 }

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -55,7 +53,8 @@ final class PolicySetCommand implements Runnable {
     }
     ObjectNode values = body.putObject("parameters");
     parameters.forEach(values::put);
-    JsonNode answer = shared.connect().put(PolicyCommand.POLICIES + "/" + encoded(service), body);
+    JsonNode answer =
+        shared.connect().put(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service), body);
     shared.print(answer, () -> table(answer));
     tellIfUnused(answer, shared.err());
   }
@@ -72,10 +71,6 @@ final class PolicySetCommand implements Runnable {
               + "' makes one.");
       err.flush();
     }
-  }
-
-  static String encoded(String name) {
-    return URLEncoder.encode(name, StandardCharsets.UTF_8);
   }
 
   static TextTable table(JsonNode policy) {

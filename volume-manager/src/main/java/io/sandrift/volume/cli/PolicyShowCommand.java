@@ -20,7 +20,7 @@ final class PolicyShowCommand implements Runnable {
   @Override
   public void run() {
     JsonNode answer =
-        shared.connect().get(PolicyCommand.POLICIES + "/" + PolicySetCommand.encoded(service));
+        shared.connect().get(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service));
     shared.print(answer, () -> PolicySetCommand.table(answer));
     PolicySetCommand.tellIfUnused(answer, shared.err());
   }

@@ -71,7 +71,7 @@ public final class ServerDrainCommand implements Runnable {
   public void run() {
 
     AdminClient client = admin.connect();
-    String path = ServerListCommand.SERVERS + "/" + PolicySetCommand.encoded(server);
+    String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
     JsonNode drained =
         awaitSessions(
             client, path, client.post(path + "/drain", JsonNodeFactory.instance.objectNode()));

@@ -57,7 +57,7 @@ public final class ServerRemoveCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     AdminClient client = admin.connect();
     OperationWatch watch = new OperationWatch(client, spec.commandLine().getErr());
-    String path = ServerListCommand.SERVERS + "/" + PolicySetCommand.encoded(server) + "/remove";
+    String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/remove";
     JsonNode request = JsonNodeFactory.instance.objectNode().put("bytesPerSecond", rate.bytes());
     String operation = client.begin(path, request);
     out.println(

@@ -37,7 +37,7 @@ public final class ServerUndrainCommand implements Runnable {
     admin
         .connect()
         .post(
-            ServerListCommand.SERVERS + "/" + PolicySetCommand.encoded(server) + "/undrain",
+            ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/undrain",
             JsonNodeFactory.instance.objectNode());
     spec.commandLine().getOut().println(server + " takes sessions again");
     spec.commandLine().getOut().flush();

@@ -92,7 +92,7 @@ final class SnapshotScheduleCommand implements Runnable {
   }
 
   private static String path(@Nullable VolumeName volume) {
-    return VolumeCommand.VOLUMES + "/" + volume + "/schedules";
+    return ApiPaths.VOLUMES + "/" + volume + "/schedules";
   }
 
   private static void print(AdminMixin shared, JsonNode answer) {

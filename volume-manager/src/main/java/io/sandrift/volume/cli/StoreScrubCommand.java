@@ -97,8 +97,7 @@ final class StoreScrubCommand implements Runnable {
   }
 
   private JsonNode look(AdminClient client) {
-    return client.get(
-        server.isEmpty() ? PATH : PATH + "?server=" + PolicySetCommand.encoded(server));
+    return client.get(server.isEmpty() ? PATH : PATH + "?server=" + ApiPaths.encoded(server));
   }
 
   private JsonNode awaitEnd(AdminClient client, JsonNode first) {

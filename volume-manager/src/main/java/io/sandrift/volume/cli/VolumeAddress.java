@@ -71,7 +71,7 @@ public final class VolumeAddress {
       request.put("initiator", initiator);
     }
     try {
-      JsonNode pass = server().post(VolumeCommand.VOLUMES + "/" + name() + "/access/pass", request);
+      JsonNode pass = server().post(ApiPaths.VOLUMES + "/" + name() + "/access/pass", request);
       return Optional.of(
           new Pass(
               pass.path("initiator").asText(),
@@ -108,7 +108,7 @@ public final class VolumeAddress {
   }
 
   private State askState() {
-    JsonNode volume = server().get(VolumeCommand.VOLUMES + "/" + name());
+    JsonNode volume = server().get(ApiPaths.VOLUMES + "/" + name());
     return new State(
         volume.path("id").asText().replace("-", ""),
         volume.path("sizeBytes").asLong(),
@@ -137,7 +137,7 @@ public final class VolumeAddress {
   public void create(long sizeBytes, int blockBytes) {
     server()
         .post(
-            VolumeCommand.VOLUMES,
+            ApiPaths.VOLUMES,
             JsonNodeFactory.instance
                 .objectNode()
                 .put("name", name().value())
@@ -148,7 +148,7 @@ public final class VolumeAddress {
   public void grow(long sizeBytes) {
     server()
         .put(
-            VolumeCommand.VOLUMES + "/" + name() + "/size",
+            ApiPaths.VOLUMES + "/" + name() + "/size",
             JsonNodeFactory.instance.objectNode().put("sizeBytes", sizeBytes));
   }
 
@@ -179,7 +179,7 @@ public final class VolumeAddress {
     if (url != null) {
       return new Found(url, 0);
     }
-    JsonNode volume = server().get(VolumeCommand.VOLUMES + "/" + name());
+    JsonNode volume = server().get(ApiPaths.VOLUMES + "/" + name());
     String found = volume.path("urls").path(0).asText("");
     if (found.isEmpty()) {
       throw new CommandFailure(

@@ -47,8 +47,6 @@ import picocli.CommandLine.Spec;
 public final class VolumeCommand implements Runnable {
 
   /** Where the admin API keeps the volumes. */
-  static final String VOLUMES = "/v1/volumes";
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override

@@ -72,7 +72,7 @@ final class VolumeCreateCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = admin.connect();
-    JsonNode created = server.post(VolumeCommand.VOLUMES, request(server));
+    JsonNode created = server.post(ApiPaths.VOLUMES, request(server));
     output.format().print(spec.commandLine().getOut(), created, () -> VolumeViews.one(created));
     Warnings.tell(created, output.format(), spec.commandLine().getErr());
   }

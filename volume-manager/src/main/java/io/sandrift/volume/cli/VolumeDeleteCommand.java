@@ -59,7 +59,7 @@ final class VolumeDeleteCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = admin.connect();
-    String path = VolumeCommand.VOLUMES + "/" + name;
+    String path = ApiPaths.VOLUMES + "/" + name;
     if (!yes) {
       confirm(server.get(path));
     }

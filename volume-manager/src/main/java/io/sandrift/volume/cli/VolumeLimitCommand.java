@@ -60,7 +60,7 @@ final class VolumeLimitCommand implements Runnable {
       changes = Limits.NONE.json().setAll(changes);
     }
     if (name != null && serviceClass == null) {
-      JsonNode volume = send(VolumeCommand.VOLUMES + "/" + name + "/limits", changes);
+      JsonNode volume = send(ApiPaths.VOLUMES + "/" + name + "/limits", changes);
       shared.print(volume, () -> LimitViews.ofVolume(volume));
       Limits limits = Limits.read(volume.path("limits"));
       if (!limits.hasMaximum() && !limits.burst().equals(Burst.NONE)) {

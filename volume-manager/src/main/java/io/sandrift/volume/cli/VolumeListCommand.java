@@ -64,7 +64,7 @@ final class VolumeListCommand implements Runnable {
     JsonNode answer =
         options.fetch(
             shared.connect(),
-            VolumeCommand.VOLUMES,
+            ApiPaths.VOLUMES,
             "volumes",
             sort,
             Map.of("state", states, "class", serviceClass, "server", server));

@@ -25,7 +25,7 @@ final class VolumeLoadCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode load = shared.connect().get(VolumeCommand.VOLUMES + "/" + name + "/load");
+    JsonNode load = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/load");
     shared.print(load, () -> RepartitionViews.load(load));
   }
 }

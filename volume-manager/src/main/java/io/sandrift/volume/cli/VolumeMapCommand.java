@@ -39,7 +39,7 @@ final class VolumeMapCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode map = shared.connect().get(VolumeCommand.VOLUMES + "/" + name + "/map");
+    JsonNode map = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/map");
     shared.print(map, () -> partitions ? partitions(map) : servers(map));
     if (shared.format() == OutputFormat.table) {
       shared.err().println();

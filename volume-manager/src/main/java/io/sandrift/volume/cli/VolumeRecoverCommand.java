@@ -75,15 +75,13 @@ final class VolumeRecoverCommand implements Runnable {
   @Override
   public void run() {
     AdminClient client = shared.connect();
-    String path = VolumeCommand.VOLUMES + "/" + name + "/recovery";
+    String path = ApiPaths.VOLUMES + "/" + name + "/recovery";
     JsonNode preview =
         client.get(
             path
                 + "?from="
-                + PolicySetCommand.encoded(from)
-                + (off.isEmpty()
-                    ? ""
-                    : "&isOff=" + PolicySetCommand.encoded(String.join(",", off))));
+                + ApiPaths.encoded(from)
+                + (off.isEmpty() ? "" : "&isOff=" + ApiPaths.encoded(String.join(",", off))));
     show(preview);
     if (preview.has("obstacle")) {
       throw new CommandFailure(ExitCode.CONFLICT, Visible.line(preview.path("obstacle").asText()));

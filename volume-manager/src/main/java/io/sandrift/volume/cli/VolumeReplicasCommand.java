@@ -51,7 +51,7 @@ final class VolumeReplicasCommand implements Runnable {
   @Override
   public void run() {
     AdminClient client = shared.connect();
-    String path = VolumeCommand.VOLUMES + "/" + name;
+    String path = ApiPaths.VOLUMES + "/" + name;
     JsonNode changed =
         client.put(
             path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));

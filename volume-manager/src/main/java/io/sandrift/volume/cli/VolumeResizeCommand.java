@@ -58,7 +58,7 @@ final class VolumeResizeCommand implements Runnable {
       throw new IllegalStateException("picocli requires it");
     }
     AdminClient server = admin.connect();
-    String path = VolumeCommand.VOLUMES + "/" + name;
+    String path = ApiPaths.VOLUMES + "/" + name;
     int blockBytes = server.get(path).path("blockBytes").asInt(1);
     JsonNode volume =
         server.put(

@@ -54,8 +54,7 @@ final class VolumeSetCommand implements Runnable {
                   .map(PropertyOptions::name)
                   .collect(Collectors.joining(", ")));
     }
-    JsonNode volume =
-        admin.connect().put(VolumeCommand.VOLUMES + "/" + name + "/properties", changes);
+    JsonNode volume = admin.connect().put(ApiPaths.VOLUMES + "/" + name + "/properties", changes);
     output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
     Warnings.tell(volume, output.format(), spec.commandLine().getErr());
   }

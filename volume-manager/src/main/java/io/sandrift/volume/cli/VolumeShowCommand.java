@@ -25,7 +25,7 @@ final class VolumeShowCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode volume = shared.connect().get(VolumeCommand.VOLUMES + "/" + name);
+    JsonNode volume = shared.connect().get(ApiPaths.VOLUMES + "/" + name);
     shared.print(volume, () -> VolumeViews.one(volume));
   }
 }

@@ -73,7 +73,7 @@ public final class VolumeSnapshots {
 
   /** From a snapshot to its volume as it is now. */
   public Changes changesSince(SnapshotName since, long offset) {
-    return changesOf(VolumeCommand.VOLUMES + "/" + since.volume(), since, offset);
+    return changesOf(ApiPaths.VOLUMES + "/" + since.volume(), since, offset);
   }
 
   private Changes changesOf(String path, SnapshotName since, long offset) {

@@ -36,8 +36,7 @@ final class VolumeWhyCommand implements Runnable {
 
   @Override
   public void run() {
-    JsonNode why =
-        shared.connect().get(VolumeCommand.VOLUMES + "/" + name + "/why?seconds=" + seconds);
+    JsonNode why = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/why?seconds=" + seconds);
     shared.print(why, () -> table(why));
     Silent.tell(why, shared.err());
   }
