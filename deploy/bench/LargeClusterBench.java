@@ -1,5 +1,7 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.hosting.fencing.LoginZnodes;
+
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SimulatedServer.Placed;

@@ -1,5 +1,9 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.hosting.fencing.AbandonedLogins;
+import io.sandrift.server.hosting.fencing.LostLogins;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
+
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
@@ -12,10 +16,10 @@ import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.server.block.Extents;
 import io.sandrift.server.block.OwnedVolume;
-import io.sandrift.server.hosted.HostedVolume;
-import io.sandrift.server.peer.PeerCalls;
-import io.sandrift.server.target.LoginWindow;
-import io.sandrift.server.unit.ClusterUnits;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.iscsi.LoginWindow;
+import io.sandrift.server.hosting.lun.ClusterUnits;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;

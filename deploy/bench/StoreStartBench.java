@@ -1,5 +1,9 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.index.IndexBatch;
+import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.index.VolumeSummary;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;

@@ -2,9 +2,9 @@ package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.SettingsReader;
-import io.sandrift.server.trend.Trends;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

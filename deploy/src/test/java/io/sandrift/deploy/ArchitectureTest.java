@@ -1,7 +1,9 @@
 package io.sandrift.deploy;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -10,7 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The house's arrows: which packages may know which. */
+/** Enforces which packages may use which. */
 @AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -72,49 +74,103 @@ class ArchitectureTest {
               "io.sandrift.load..",
               "io.sandrift.deploy..");
 
+  /** The floors of the server, as docs/architecture.md draws them. {@code node} may use all. */
   @ArchTest
-  static final ArchRule scsiKnowsNeitherSessionsNorFiles =
+  static final ArchRule serverAreasUseOnlyTheAreasBelowThem =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("node")
+          .definedBy("io.sandrift.server.node..")
+          .layer("admin")
+          .definedBy("io.sandrift.server.admin..")
+          .layer("hosting")
+          .definedBy("io.sandrift.server.hosting..")
+          .layer("distribution")
+          .definedBy("io.sandrift.server.distribution..")
+          .layer("monitoring")
+          .definedBy("io.sandrift.server.monitoring..")
+          .layer("iscsi")
+          .definedBy("io.sandrift.server.iscsi..")
+          .layer("replication")
+          .definedBy("io.sandrift.server.replication..")
+          .layer("scsi")
+          .definedBy("io.sandrift.server.scsi..")
+          .layer("store")
+          .definedBy("io.sandrift.server.store..")
+          .layer("net")
+          .definedBy("io.sandrift.server.net..")
+          .layer("block")
+          .definedBy("io.sandrift.server.block..")
+          .layer("settings")
+          .definedBy("io.sandrift.server.settings..")
+          .whereLayer("node")
+          .mayNotBeAccessedByAnyLayer()
+          .whereLayer("admin")
+          .mayOnlyAccessLayers(
+              "hosting",
+              "distribution",
+              "monitoring",
+              "iscsi",
+              "replication",
+              "store",
+              "net",
+              "block")
+          .whereLayer("hosting")
+          .mayOnlyAccessLayers("iscsi", "replication", "scsi", "store", "net", "block")
+          .whereLayer("distribution")
+          .mayOnlyAccessLayers("iscsi", "net")
+          .whereLayer("monitoring")
+          .mayOnlyAccessLayers("iscsi", "store", "net", "block")
+          .whereLayer("iscsi")
+          .mayOnlyAccessLayers("scsi", "net")
+          .whereLayer("replication")
+          .mayOnlyAccessLayers("store", "net", "block")
+          .whereLayer("scsi")
+          .mayOnlyAccessLayers("block")
+          .whereLayer("store")
+          .mayOnlyAccessLayers("block")
+          .whereLayer("net")
+          .mayOnlyAccessLayers("block")
+          .whereLayer("block")
+          .mayNotAccessAnyLayer()
+          .whereLayer("settings")
+          .mayNotAccessAnyLayer()
+          .ensureAllClassesAreContainedInArchitectureIgnoring(
+              resideOutsideOfPackage("io.sandrift.server.."));
+
+  @ArchTest
+  static final ArchRule protocolsAndPoliciesDoNoIo =
       noClasses()
           .that()
-          .resideInAPackage("io.sandrift.server.scsi..")
+          .resideInAnyPackage(
+              "io.sandrift.server.replication.protocol..",
+              "io.sandrift.server.distribution.policy..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              "io.sandrift.iscsi..",
-              "io.sandrift.server.target..",
-              "io.sandrift.server.login..",
-              "io.sandrift.server.session..",
-              "io.sandrift.server.store..",
-              "io.sandrift.server.admin..",
-              "io.sandrift.server.unit..",
-              "io.sandrift.server.peer..",
               "org.apache.curator..",
-              "io.sandrift.server.node..");
+              "org.apache.zookeeper..",
+              "io.netty.channel..",
+              "java.nio.file..",
+              "java.nio.channels..");
 
   @ArchTest
-  static final ArchRule theStoreKnowsOnlyBlocks =
+  static final ArchRule scsiAndTheStoreUseNeitherIscsiNorZooKeeper =
       noClasses()
           .that()
-          .resideInAPackage("io.sandrift.server.store..")
+          .resideInAnyPackage("io.sandrift.server.scsi..", "io.sandrift.server.store..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io.sandrift.iscsi..",
-              "io.sandrift.server.scsi..",
-              "io.sandrift.server.target..",
-              "io.sandrift.server.session..",
-              "io.sandrift.server.admin..",
-              "io.sandrift.server.node..",
-              "org.apache.curator..");
+          .resideInAnyPackage("io.sandrift.iscsi..", "org.apache.curator..");
 
   @ArchTest
-  static final ArchRule nothingButTheCommandsStartsNodes =
+  static final ArchRule onlyTheAdminApiUsesJavalin =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.sandrift.server.node..", "io.sandrift.deploy..")
+          .resideOutsideOfPackage("io.sandrift.server.admin..")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.sandrift.server.node..");
+          .resideInAPackage("io.javalin..");
 
   @ArchTest
   static final ArchRule nativeCallsAreJudgedByTheirResults =
@@ -126,7 +182,7 @@ class ArchitectureTest {
           .because("JNA then goes by errno alone, which a call that succeeds may change");
 
   @ArchTest
-  static final ArchRule noPackageIsALumberRoom =
+  static final ArchRule packagesAreNamedForAFeature =
       noClasses().should().resideInAnyPackage("..util..", "..common..", "..helper..", "..impl..");
 
   @ArchTest

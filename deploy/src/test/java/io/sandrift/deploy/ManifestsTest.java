@@ -477,7 +477,7 @@ class ManifestsTest {
   private static String described() throws Exception {
     Path descriptions = Path.of("../san-server/src/main/resources/io/sandrift/server/admin");
     StringBuilder paths = new StringBuilder();
-    try (Stream<Path> files = Files.list(descriptions)) {
+    try (Stream<Path> files = Files.walk(descriptions)) {
       for (Path file : files.filter(name -> name.toString().endsWith(".openapi.json")).toList()) {
         paths.append(new ObjectMapper().readTree(file.toFile()).path("paths"));
       }

@@ -2,8 +2,8 @@ package io.sandrift.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.measure.Metric;
-import io.sandrift.server.measure.ServerMetrics;
+import io.sandrift.server.monitoring.metrics.Metric;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.demo;
 
-import io.sandrift.server.node.LocalZooKeeper;
-import io.sandrift.server.node.SetupException;
+import io.sandrift.server.node.setup.LocalZooKeeper;
+import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.ByteSize;

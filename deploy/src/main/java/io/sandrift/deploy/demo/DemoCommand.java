@@ -1,7 +1,7 @@
 package io.sandrift.deploy.demo;
 
 import io.sandrift.load.membership.MembershipException;
-import io.sandrift.server.node.SetupException;
+import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;

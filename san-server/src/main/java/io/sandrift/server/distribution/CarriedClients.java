@@ -2,7 +2,7 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -47,7 +47,7 @@ final class CarriedClients {
         (from, news) -> CompletableFuture.completedFuture(remember(news)));
   }
 
-  /** As {@link io.sandrift.server.target.ClientDistribution#carries}. */
+  /** As {@link io.sandrift.server.iscsi.ClientDistribution#carries}. */
   CompletableFuture<Void> tell(TargetAddress to, InetSocketAddress connection, InetAddress client) {
     Optional<ServerId> destination =
         surroundings.members().stream()

@@ -1,6 +1,6 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,8 +1,8 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.peer.PeerException;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;

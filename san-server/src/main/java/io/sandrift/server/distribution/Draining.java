@@ -1,8 +1,8 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.trace.Trace;
+import io.sandrift.server.net.Trace;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.server.session.SessionIdentity;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.List;
 import java.util.Set;
 

@@ -2,10 +2,10 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.Expected;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.session.Session;
-import io.sandrift.server.session.SessionIdentity;
-import io.sandrift.server.trace.Trace;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.net.Trace;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

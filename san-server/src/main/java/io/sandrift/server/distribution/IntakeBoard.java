@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.policy.IntakeChange;
 import io.sandrift.server.distribution.policy.IntakeState;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Instant;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;

@@ -8,7 +8,7 @@ import io.sandrift.server.distribution.policy.IntakeChange;
 import io.sandrift.server.distribution.policy.IntakeList;
 import io.sandrift.server.distribution.policy.IntakePolicy;
 import io.sandrift.server.distribution.policy.IntakeState;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.target.LoginRoute;
+import io.sandrift.server.iscsi.LoginRoute;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

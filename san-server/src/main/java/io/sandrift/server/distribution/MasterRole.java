@@ -7,7 +7,7 @@ import io.sandrift.load.sample.SampleFormatException;
 import io.sandrift.load.sample.SampleJson;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.server.distribution.policy.AllocationRequest;
-import io.sandrift.server.peer.PeerException;
+import io.sandrift.server.net.peer.PeerException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.HashSet;

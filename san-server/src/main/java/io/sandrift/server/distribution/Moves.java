@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 

@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import io.sandrift.load.view.Expected;
 import io.sandrift.server.distribution.policy.Allocation;
 import io.sandrift.server.distribution.policy.AllocationRequest;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;

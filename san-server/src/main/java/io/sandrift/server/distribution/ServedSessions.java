@@ -1,9 +1,9 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.session.Session;
-import io.sandrift.server.session.SessionIdentity;
-import io.sandrift.server.target.Target;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

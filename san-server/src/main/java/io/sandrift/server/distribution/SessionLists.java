@@ -1,9 +1,9 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.listing.Order;
-import io.sandrift.server.listing.Slice;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.volume.listing.Order;
+import io.sandrift.volume.listing.Slice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

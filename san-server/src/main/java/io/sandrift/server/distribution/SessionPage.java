@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.listing.Slice;
+import io.sandrift.volume.listing.Slice;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.server.listing.Order;
-import io.sandrift.server.listing.Search;
-import io.sandrift.server.listing.Sort;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.listing.Order;
+import io.sandrift.volume.listing.Search;
+import io.sandrift.volume.listing.Sort;
 import java.util.List;
 
 /**

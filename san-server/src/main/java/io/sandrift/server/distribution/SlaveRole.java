@@ -2,9 +2,9 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SampleJson;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.peer.PeerException;
-import io.sandrift.server.target.Target;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;

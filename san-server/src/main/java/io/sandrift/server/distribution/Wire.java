@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import io.sandrift.server.trace.Trace;
+import io.sandrift.server.net.Trace;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.hosted.HostedVolume;
+import io.sandrift.server.block.HostedVolume;
 import io.sandrift.server.replication.ReplicatedVolume;
 
 /** An open lineage, as seen by the code that decides whether to close it. Thread-safe. */

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.unit.UnitName;
+import io.sandrift.server.hosting.fencing.NexusScope;
+import io.sandrift.server.hosting.lun.UnitName;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;

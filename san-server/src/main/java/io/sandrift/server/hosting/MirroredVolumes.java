@@ -2,8 +2,8 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.Extents;
-import io.sandrift.server.hosted.KnownVolume;
-import io.sandrift.server.hosted.KnownVolumes;
+import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.block.KnownVolumes;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;

@@ -1,10 +1,10 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedVolumes;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.hosted.HostedVolume;
-import io.sandrift.server.hosted.HostedVolumes;
-import io.sandrift.server.hosted.KnownVolumes;
+import io.sandrift.server.block.KnownVolumes;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;

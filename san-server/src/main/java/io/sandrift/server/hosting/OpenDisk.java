@@ -3,7 +3,7 @@ package io.sandrift.server.hosting;
 import io.netty.channel.EventLoop;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.StripedDevice;
-import io.sandrift.server.trace.Trace;
+import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;

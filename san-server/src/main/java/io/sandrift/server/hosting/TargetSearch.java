@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.hosting.fencing.LoginZnodes;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.time.Duration;

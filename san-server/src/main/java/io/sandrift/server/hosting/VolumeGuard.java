@@ -1,9 +1,9 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.access.AccessLists;
-import io.sandrift.server.login.Authentication;
-import io.sandrift.server.target.Target;
-import io.sandrift.server.target.TargetGuard;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.TargetGuard;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.VolumeId;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.store.StoreException;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;

@@ -1,10 +1,13 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.admin.AdminResource;
-import io.sandrift.server.admin.AdminServer;
-import io.sandrift.server.admin.AuditLog;
-import io.sandrift.server.admin.Entry;
-import io.sandrift.server.admin.Users;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminServer;
+import io.sandrift.server.admin.http.AuditLog;
+import io.sandrift.server.admin.http.Entry;
+import io.sandrift.server.admin.http.Users;
+import io.sandrift.server.node.setup.PemFiles;
+import io.sandrift.server.node.setup.PrivateFile;
+import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;

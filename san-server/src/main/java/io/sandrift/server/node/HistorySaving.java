@@ -1,7 +1,7 @@
 package io.sandrift.server.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.server.audit.AuditTrail;
+import io.sandrift.server.monitoring.audit.AuditTrail;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,9 +4,9 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
-import io.sandrift.server.mending.Mender;
-import io.sandrift.server.reconcile.ClusterView;
-import io.sandrift.server.reconcile.KnownVersions;
+import io.sandrift.server.replication.reconcile.ClusterView;
+import io.sandrift.server.replication.reconcile.KnownVersions;
+import io.sandrift.server.replication.repair.Mender;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.ClusterRoles;
+import io.sandrift.server.admin.cluster.ClusterRoles;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.IntakeInfo;
 import java.util.ArrayList;

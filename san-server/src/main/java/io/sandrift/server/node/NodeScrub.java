@@ -1,14 +1,14 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.admin.PeerQuestions;
-import io.sandrift.server.admin.ScrubResource;
-import io.sandrift.server.admin.ServerStatus;
-import io.sandrift.server.measure.Measurements;
-import io.sandrift.server.measure.ServerMetrics;
-import io.sandrift.server.mending.Mender;
+import io.sandrift.server.admin.cluster.ScrubResource;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.replication.repair.Mender;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import io.sandrift.server.store.Scrubber;
+import io.sandrift.server.store.scrub.Scrubber;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;

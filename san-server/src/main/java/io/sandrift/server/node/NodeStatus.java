@@ -2,7 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
-import io.sandrift.server.admin.ServerStatus;
+import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;

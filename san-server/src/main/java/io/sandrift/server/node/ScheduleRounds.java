@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.snapshot.Snapshots;
+import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
 import io.sandrift.volume.schedule.Schedules;

@@ -1,6 +1,6 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.repartition.StoreRoom;
+import io.sandrift.server.replication.repartition.StoreRoom;
 import io.sandrift.server.store.ExtentStore;
 import java.io.IOException;
 

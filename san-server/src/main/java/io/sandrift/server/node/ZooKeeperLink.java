@@ -1,6 +1,6 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.admin.Coordination;
+import io.sandrift.server.admin.http.Coordination;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.sandrift.server.replica.Answer;
-import io.sandrift.server.replica.ReplicaRecord;
+import io.sandrift.server.replication.protocol.Answer;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.List;
 
 /**

@@ -2,8 +2,8 @@ package io.sandrift.server.replication;
 
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.replica.Content;
-import io.sandrift.server.replica.Leading;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.Leading;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LentPartition;
-import io.sandrift.server.ledger.PartitionLedger;
-import io.sandrift.server.replica.Leading;
-import io.sandrift.server.replica.PartitionId;
-import io.sandrift.server.replica.Readiness;
-import io.sandrift.server.replica.Replica;
-import io.sandrift.server.replica.ReplicaRecord;
+import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.protocol.Leading;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.replication.protocol.Readiness;
+import io.sandrift.server.replication.protocol.Replica;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replica.Message;
+import io.sandrift.server.replication.protocol.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

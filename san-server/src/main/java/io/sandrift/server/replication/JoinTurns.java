@@ -1,8 +1,8 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replica.Content;
-import io.sandrift.server.replica.PartitionId;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.PartitionId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

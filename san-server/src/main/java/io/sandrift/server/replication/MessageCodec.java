@@ -3,12 +3,12 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.sandrift.server.replica.Content;
-import io.sandrift.server.replica.Link;
-import io.sandrift.server.replica.Message;
-import io.sandrift.server.replica.PartitionId;
-import io.sandrift.server.replica.Range;
-import io.sandrift.server.replica.RequestId;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.Link;
+import io.sandrift.server.replication.protocol.Message;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.replication.protocol.Range;
+import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
 

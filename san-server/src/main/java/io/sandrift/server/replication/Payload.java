@@ -2,7 +2,7 @@ package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sandrift.server.replica.Content;
+import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.volume.lineage.View;
 
 /**

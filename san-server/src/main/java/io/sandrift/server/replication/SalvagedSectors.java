@@ -2,7 +2,7 @@ package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.sandrift.server.replica.Salvage;
+import io.sandrift.server.replication.protocol.Salvage;
 import io.sandrift.server.store.checksum.Sectors;
 import java.nio.ByteBuffer;
 import java.util.BitSet;

@@ -1,8 +1,8 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.PeerCalls;
-import io.sandrift.server.replica.Replicas;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.protocol.Replicas;
 import io.sandrift.volume.partition.EntryChanges;
 import java.util.function.Consumer;
 

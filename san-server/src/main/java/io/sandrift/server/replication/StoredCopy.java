@@ -1,6 +1,6 @@
 package io.sandrift.server.replication;
 
-import static io.sandrift.server.ledger.PartitionLedger.PIECE_BYTES;
+import static io.sandrift.server.replication.ledger.PartitionLedger.PIECE_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -10,12 +10,12 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LineageGate;
-import io.sandrift.server.ledger.PartitionLedger;
-import io.sandrift.server.replica.Content;
-import io.sandrift.server.replica.LocalCopy;
-import io.sandrift.server.replica.Range;
-import io.sandrift.server.replica.ReplicaRecord;
-import io.sandrift.server.replica.Salvage;
+import io.sandrift.server.replication.ledger.PartitionLedger;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.LocalCopy;
+import io.sandrift.server.replication.protocol.Range;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.replication.protocol.Salvage;
 import io.sandrift.server.store.PieceHistory;
 import io.sandrift.server.store.checksum.Sectors;
 import io.sandrift.volume.lineage.View;

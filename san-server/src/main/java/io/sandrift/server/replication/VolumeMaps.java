@@ -2,7 +2,7 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MapSource;
-import io.sandrift.server.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;

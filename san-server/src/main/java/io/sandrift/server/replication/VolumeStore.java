@@ -4,7 +4,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.ledger.VolumeLedger;
+import io.sandrift.server.replication.ledger.VolumeLedger;
 import io.sandrift.server.store.LocalVolume;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.stripe.StripeLayout;

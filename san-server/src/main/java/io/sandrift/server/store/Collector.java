@@ -1,6 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.server.store.layer.MergePlan;
 import io.sandrift.server.store.layer.MergePlanner;

@@ -2,6 +2,8 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.RegionMarks;
+import io.sandrift.server.store.file.Threads;
+import io.sandrift.server.store.slot.SlotFamily;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

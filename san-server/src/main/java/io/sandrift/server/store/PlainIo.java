@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.Patch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

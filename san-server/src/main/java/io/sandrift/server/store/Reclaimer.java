@@ -1,5 +1,8 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.file.Threads;
+import io.sandrift.server.store.index.IndexDatabase;
+import io.sandrift.server.store.slot.SlotFamily;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;

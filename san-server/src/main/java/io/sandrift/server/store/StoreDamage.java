@@ -1,7 +1,9 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.layer.UnitLayers;
+import io.sandrift.server.store.slot.SlotFamily;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
+import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.index.IndexWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -1,9 +1,17 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.Journal;
 import io.sandrift.server.store.file.RunRecord;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.index.ExtentIndex;
+import io.sandrift.server.store.index.Generations;
+import io.sandrift.server.store.index.IndexDatabase;
+import io.sandrift.server.store.index.VolumeSummary;
+import io.sandrift.server.store.slot.SlotFamily;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.LiveViews;

@@ -2,6 +2,11 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.file.Threads;
+import io.sandrift.server.store.index.ExtentIndex;
+import io.sandrift.server.store.index.Generations;
+import io.sandrift.server.store.index.IndexDatabase;
+import io.sandrift.server.store.slot.SlotFamily;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

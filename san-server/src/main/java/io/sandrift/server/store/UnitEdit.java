@@ -1,5 +1,6 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;

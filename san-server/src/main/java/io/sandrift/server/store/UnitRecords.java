@@ -1,5 +1,10 @@
 package io.sandrift.server.store;
 
+import io.sandrift.server.store.index.Generations;
+import io.sandrift.server.store.index.LayerIndex;
+import io.sandrift.server.store.index.LayeredUnits;
+import io.sandrift.server.store.index.UnitMap;
+import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.ResolvedUnit;

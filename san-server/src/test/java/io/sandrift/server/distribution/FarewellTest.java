@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.iscsi.pdu.Isid;
-import io.sandrift.server.session.SessionIdentity;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;

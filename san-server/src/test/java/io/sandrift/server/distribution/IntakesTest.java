@@ -7,7 +7,7 @@ import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.server.distribution.policy.IntakeState;
 import io.sandrift.server.distribution.policy.PolicySpec;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;

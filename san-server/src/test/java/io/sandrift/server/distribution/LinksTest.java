@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.target.LoginRoute;
+import io.sandrift.server.iscsi.LoginRoute;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

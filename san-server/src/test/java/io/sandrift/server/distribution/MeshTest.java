@@ -3,9 +3,9 @@ package io.sandrift.server.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.peer.PeerCalls;
-import io.sandrift.server.peer.PeerException;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.server.Handler;

@@ -3,12 +3,12 @@ package io.sandrift.server.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.login.Authentication;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.peer.PeerCalls;
-import io.sandrift.server.peer.PeerException;
-import io.sandrift.server.target.PresentedTargets;
-import io.sandrift.server.target.Target;
+import io.sandrift.server.iscsi.PresentedTargets;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;

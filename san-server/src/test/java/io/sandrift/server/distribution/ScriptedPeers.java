@@ -1,9 +1,9 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.peer.PeerCalls;
-import io.sandrift.server.peer.PeerException;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.peer.Mesh;
+import io.sandrift.server.net.peer.Mesh;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.policy.PolicySpec;
-import io.sandrift.server.login.Authentication;
-import io.sandrift.server.peer.Mesh;
-import io.sandrift.server.target.Target;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.net.peer.Mesh;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

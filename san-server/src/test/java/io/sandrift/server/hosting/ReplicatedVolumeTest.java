@@ -14,6 +14,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.OwnedVolume;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.volume.catalog.Volume;

@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.SettingsReader;
 import java.util.Map;

@@ -9,6 +9,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.volume.catalog.VolumeId;

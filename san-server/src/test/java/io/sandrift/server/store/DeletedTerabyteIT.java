@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static io.sandrift.server.store.StoreProcess.require;
 
+import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.file.Files;
 import java.nio.file.Path;

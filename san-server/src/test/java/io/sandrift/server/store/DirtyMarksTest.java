@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.store.slot.SlotFamily;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;

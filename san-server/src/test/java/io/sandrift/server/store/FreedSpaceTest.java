@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;

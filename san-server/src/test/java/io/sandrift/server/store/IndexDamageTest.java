@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;

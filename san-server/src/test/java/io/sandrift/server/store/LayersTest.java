@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.CrashingStore.End;
+import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.LiveViews;

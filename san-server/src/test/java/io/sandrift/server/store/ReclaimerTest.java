@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.server.store.index.ExtentIndex;
+import io.sandrift.server.store.index.IndexDatabase;
+import io.sandrift.server.store.slot.SlotFamily;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

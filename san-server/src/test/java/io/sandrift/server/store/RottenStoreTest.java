@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.store.file.RunRecord;
+import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.index.IndexKeys;
+import io.sandrift.server.store.index.UnitMap;
+import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.layer.Blocks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;

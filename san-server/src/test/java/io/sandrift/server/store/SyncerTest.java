@@ -9,6 +9,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.server.store.slot.SlotFamily;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * holds up the end of the process for another 300 ms, which together is most of what a command
  * takes.
  */
-final class AdminClient {
+public final class AdminClient {
 
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
@@ -86,7 +86,7 @@ final class AdminClient {
             + " 127.0.0.1:8480");
   }
 
-  JsonNode get(String path) {
+  public JsonNode get(String path) {
     return exchange("GET", path, null).body();
   }
 
@@ -97,7 +97,7 @@ final class AdminClient {
    * @param field the list's name in the answer
    * @return the answer as if it had come in one part
    */
-  JsonNode list(String path, String field) {
+  public JsonNode list(String path, String field) {
     String part = path + (path.indexOf('?') < 0 ? "?" : "&") + "limit=" + PART;
     JsonNode whole = get(part);
     JsonNode next = whole.path("next");
@@ -110,7 +110,7 @@ final class AdminClient {
     return whole instanceof ObjectNode answer ? answer.without("next") : whole;
   }
 
-  JsonNode post(String path, JsonNode body) {
+  public JsonNode post(String path, JsonNode body) {
     return exchange("POST", path, body).body();
   }
 
@@ -119,7 +119,7 @@ final class AdminClient {
    *
    * @return the path of the operation to watch
    */
-  String begin(String path, JsonNode body) {
+  public String begin(String path, JsonNode body) {
     String operation = exchange("POST", path, body).location();
     if (operation == null) {
       throw new CommandFailure(
@@ -128,11 +128,11 @@ final class AdminClient {
     return operation;
   }
 
-  JsonNode put(String path, JsonNode body) {
+  public JsonNode put(String path, JsonNode body) {
     return exchange("PUT", path, body).body();
   }
 
-  JsonNode delete(String path) {
+  public JsonNode delete(String path) {
     return exchange("DELETE", path, null).body();
   }
 
@@ -244,7 +244,7 @@ final class AdminClient {
   }
 
   /** A further query parameter; nothing for an empty value. */
-  static String parameter(String name, String value) {
+  public static String parameter(String name, String value) {
     return value.isEmpty()
         ? ""
         : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
       ExitCode.DENIED_LINE
     },
     footerHeading = "%nExamples:%n")
-class AdminMixin {
+public class AdminMixin {
 
   @Mixin private AdminOption admin = new AdminOption();
   @Mixin private OutputOption output = new OutputOption();
@@ -32,28 +32,28 @@ class AdminMixin {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
-  AdminClient connect() {
+  public AdminClient connect() {
     return admin.connect();
   }
 
-  OutputFormat format() {
+  public OutputFormat format() {
     return output.format();
   }
 
-  CommandSpec command() {
+  public CommandSpec command() {
     return command;
   }
 
-  PrintWriter out() {
+  public PrintWriter out() {
     return command.commandLine().getOut();
   }
 
   /** For what isn't the result, such as progress. */
-  PrintWriter err() {
+  public PrintWriter err() {
     return command.commandLine().getErr();
   }
 
-  void print(JsonNode result, Supplier<TextTable> table) {
+  public void print(JsonNode result, Supplier<TextTable> table) {
     output.format().print(out(), result, table);
   }
 }

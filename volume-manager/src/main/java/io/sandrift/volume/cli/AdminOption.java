@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options by which commands find the server, and say who they are. */
-final class AdminOption {
+public final class AdminOption {
 
   @Option(
       names = "--admin",
@@ -42,7 +42,7 @@ final class AdminOption {
    *
    * @throws CommandFailure if the address or a file can't be used
    */
-  AdminClient connect() {
+  public AdminClient connect() {
     return AdminClient.at(
         address, token(), authority == null || authority.isEmpty() ? null : authority);
   }

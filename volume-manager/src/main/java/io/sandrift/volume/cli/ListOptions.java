@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Search and pages, for the commands that print long lists. */
-final class ListOptions {
+public final class ListOptions {
   private static final int USUAL_PAGE = 100;
 
   @Option(names = "--reverse", description = "Reverse the order.")
@@ -37,7 +37,7 @@ final class ListOptions {
    * @param filters further parameters; empty ones aren't sent, since an older server refuses those
    *     it doesn't know
    */
-  JsonNode fetch(
+  public JsonNode fetch(
       AdminClient client, String path, String field, String sort, Map<String, String> filters) {
     Map<String, String> parameters = new TreeMap<>(filters);
     parameters.put("search", search);
@@ -59,12 +59,12 @@ final class ListOptions {
     return isPaged() ? client.get(request.toString()) : client.list(request.toString(), field);
   }
 
-  boolean isSearch() {
+  public boolean isSearch() {
     return !search.isBlank();
   }
 
   /** Says beneath a table which part of the list it shows, unless that is all. */
-  void tellPosition(JsonNode answer, String field, AdminMixin shared) {
+  public void tellPosition(JsonNode answer, String field, AdminMixin shared) {
     int shown = answer.path(field).size();
     int total = answer.path("total").asInt();
     if (shared.format() != OutputFormat.table || !isPaged() || shown >= total) {

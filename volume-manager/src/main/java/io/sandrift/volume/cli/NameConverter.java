@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads volume names; a whole target name ({@code iqn.2026-11.io.sandrift:demo}) is fine too. */
-final class NameConverter implements ITypeConverter<VolumeName> {
+public final class NameConverter implements ITypeConverter<VolumeName> {
 
   @Override
   public VolumeName convert(String value) {

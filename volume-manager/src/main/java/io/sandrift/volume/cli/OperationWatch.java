@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Tells how far an operation is, until it is over. Used by one thread. */
-final class OperationWatch {
+public final class OperationWatch {
 
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -15,7 +15,7 @@ final class OperationWatch {
   private final PrintWriter err;
   private String last = "";
 
-  OperationWatch(AdminClient client, PrintWriter err) {
+  public OperationWatch(AdminClient client, PrintWriter err) {
     this.client = client;
     this.err = err;
   }
@@ -27,7 +27,7 @@ final class OperationWatch {
    * @return how it ended
    * @throws CommandFailure if it ended otherwise
    */
-  JsonNode untilDone(String path) {
+  public JsonNode untilDone(String path) {
     while (true) {
       JsonNode operation = client.get(path);
       tell(operation);

@@ -34,7 +34,7 @@ public enum OutputFormat {
   }
 
   /** Prints a result for programs, without holding its text in memory. */
-  void stream(PrintWriter out, Object result) {
+  public void stream(PrintWriter out, Object result) {
     ObjectMapper mapper =
         this == yaml
             ? new YAMLMapper()

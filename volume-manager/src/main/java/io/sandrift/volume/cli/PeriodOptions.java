@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code --since} and {@code --until}, in this machine's time zone. */
-final class PeriodOptions {
+public final class PeriodOptions {
   private static final DateTimeFormatter SHOWN =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);
 
@@ -33,12 +33,12 @@ final class PeriodOptions {
   private CommandSpec command = CommandSpec.create();
 
   /** A time as tables show it, and as these options read it. */
-  static String shown(Instant time) {
+  public static String shown(Instant time) {
     return SHOWN.format(time.atZone(ZoneId.systemDefault()));
   }
 
   /** The period as query parameters, each after an ampersand. */
-  String parameters() {
+  public String parameters() {
     ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
     Optional<Instant> from = parse("--since", since, now);
     Optional<Instant> to = parse("--until", until, now);

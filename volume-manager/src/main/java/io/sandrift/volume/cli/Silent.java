@@ -5,12 +5,12 @@ import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 
 /** The servers whose part is missing in an answer for the whole cluster. */
-final class Silent {
+public final class Silent {
 
   private Silent() {}
 
   /** Says on standard error what the answer doesn't hold. */
-  static void tell(JsonNode answer, PrintWriter err) {
+  public static void tell(JsonNode answer, PrintWriter err) {
     for (JsonNode server : answer.path("missing")) {
       err.println("sandrift: not all is here: " + Visible.line(server.path("reason").asText()));
     }

@@ -28,7 +28,7 @@ public final class Terminal {
   }
 
   /** Asks a question; anything but yes is no. */
-  static boolean agrees(Console console, String question) {
+  public static boolean agrees(Console console, String question) {
     String answer = console.readLine("%s [y/N] ", question);
     return answer != null && answer.strip().matches("(?i)y(es)?");
   }

@@ -12,4 +12,4 @@ import picocli.CommandLine.Command;
       ExitCode.UNREACHABLE_LINE,
       ExitCode.DENIED_LINE
     })
-final class VolumeMixin extends AdminMixin {}
+public final class VolumeMixin extends AdminMixin {}

@@ -5,11 +5,11 @@ import io.sandrift.volume.text.Visible;
 import java.io.PrintWriter;
 
 /** The warnings in an answer. They change no exit code. */
-final class Warnings {
+public final class Warnings {
   private Warnings() {}
 
   /** Prints them after a table; other formats have them in the field {@code warnings}. */
-  static void tell(JsonNode answer, OutputFormat format, PrintWriter out) {
+  public static void tell(JsonNode answer, OutputFormat format, PrintWriter out) {
     if (format == OutputFormat.table) {
       answer
           .path("warnings")

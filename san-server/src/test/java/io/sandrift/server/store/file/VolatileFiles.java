@@ -1,7 +1,7 @@
 package io.sandrift.server.store.file;
 
 import io.sandrift.server.store.checksum.CheckedFiles;
-import io.sandrift.server.store.writeback.Writeback;
+import io.sandrift.server.store.slot.Writeback;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

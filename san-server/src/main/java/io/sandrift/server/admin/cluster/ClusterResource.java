@@ -1,0 +1,283 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.redundancy.RedundancyWords;
+import io.sandrift.volume.redundancy.Report;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** {@code /v1/cluster}: all servers, and what is wrong with them in words. */
+public final class ClusterResource implements AdminResource {
+
+  /** How many volumes get a line of their own among the problems, the worst first. */
+  private static final int VOLUMES_TOLD = 10;
+
+  private final ServerStatus status;
+  private final Shares shares;
+  private final Redundancies redundancies;
+  private final Coordination coordination;
+  private final ClusterRoles roles;
+  private Supplier<List<String>> warnings = List::of;
+
+  public ClusterResource(
+      ServerStatus status,
+      Shares shares,
+      Redundancies redundancies,
+      Coordination coordination,
+      ClusterRoles roles) {
+    this.status = Objects.requireNonNull(status);
+    this.shares = Objects.requireNonNull(shares);
+    this.redundancies = Objects.requireNonNull(redundancies);
+    this.coordination = Objects.requireNonNull(coordination);
+    this.roles = Objects.requireNonNull(roles);
+  }
+
+  /** Adds these warnings to the answer; they don't count against the health. */
+  public ClusterResource warningOf(Supplier<List<String>> source) {
+    warnings = source;
+    return this;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.link("cluster", "/v1/cluster").get("/v1/cluster", Role.VIEWER, this::show);
+  }
+
+  private void show(Exchange exchange) {
+    List<String> problems = new ArrayList<>();
+    int mostNames = ListRequest.mostNames(exchange);
+    coordination.trouble().ifPresentOrElse(problems::add, redundancies::catchUp);
+    List<Member> members = status.members();
+    Redundancies.Survey begun = redundancies.survey();
+    Map<ServerId, PeerQuestions.Reply> stores = shares.stores();
+    Redundancies.Survey survey = redundancies.afterHandOvers(begun);
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    answer.put("health", "ok").put("answeredBy", status.self().id().value());
+    ArrayNode words = answer.putArray("problems");
+    warnings.get().forEach(answer.putArray("warnings")::add);
+    ObjectNode zookeeper = answer.putObject("zookeeper");
+    zookeeper
+        .put("connect", coordination.connectString())
+        .put("connected", coordination.awaySince().isEmpty());
+    coordination.awaySince().ifPresent(since -> zookeeper.put("awaySince", since.toString()));
+    ArrayNode servers = answer.putArray("servers");
+    for (Member member : members) {
+      PeerQuestions.Reply reply = stores.getOrDefault(member.id(), NOT_ASKED);
+      ObjectNode view = server(member, reply, problems);
+      fault(member.id(), survey)
+          .ifPresent(
+              fault -> {
+                view.put("health", "failed");
+                problems.add(fault);
+              });
+      servers.add(view);
+    }
+    versions(members, problems);
+    List<Redundancy> volumes = survey.all();
+    gone(members, volumes, servers, problems);
+    incomplete(volumes, problems);
+    unreadable(problems);
+    answer.set("notes", Views.names(notes(volumes)));
+    byState(volumes, mostNames, answer);
+    boolean isFailing = volumes.stream().anyMatch(this::isFailing);
+    problems.forEach(words::add);
+    answer.put("health", isFailing ? "failing" : problems.isEmpty() ? "ok" : "degraded");
+    exchange.answer(answer);
+  }
+
+  private static void byState(List<Redundancy> volumes, int mostNames, ObjectNode answer) {
+    ObjectNode names = answer.putObject("volumes");
+    ObjectNode counts = answer.put("volumeTotal", volumes.size()).putObject("volumeCounts");
+    for (Redundancy.State state : Redundancy.State.values()) {
+      List<VolumeName> found = Redundancy.names(volumes, each -> each.state() == state);
+      names.set(state.toString(), Views.names(found, mostNames));
+      counts.put(state.toString(), found.size());
+    }
+  }
+
+  private void unreadable(List<String> problems) {
+    Set<VolumeName> names = redundancies.unreadable();
+    if (!names.isEmpty()) {
+      problems.add(
+          "the records of "
+              + Words.listed(names)
+              + " in ZooKeeper can't be read; 'sandrift volume show NAME' says why");
+    }
+  }
+
+  private static final PeerQuestions.Reply NOT_ASKED =
+      new PeerQuestions.Reply(null, "it joined while this was asked");
+
+  private ObjectNode server(Member member, PeerQuestions.Reply reply, List<String> problems) {
+    ObjectNode view = Views.member(member);
+    roles.of(member.id()).forEach(view.putArray("roles")::add);
+    JsonNode store = reply.view();
+    if (store == null) {
+      problems.add(reply.missing());
+      return view.put("health", "silent").put("missing", reply.missing());
+    }
+    long capacity = store.path("capacityBytes").asLong();
+    long allocated = store.path("allocatedBytes").asLong();
+    view.put("health", "ok")
+        .put("capacityBytes", capacity)
+        .put("allocatedBytes", allocated)
+        .put("sessions", store.path("sessions").asInt());
+    if (new ServerStatus.StoreSpace(capacity, allocated).isNearlyFull()) {
+      view.put("health", "full");
+      problems.add(
+          "server "
+              + member.id()
+              + " has used "
+              + Math.round(allocated / (double) capacity * 100)
+              + " % of its space; delete or move something, or add a server");
+    }
+    String damage = store.path("damage").asText();
+    if (!damage.isEmpty()) {
+      view.put("health", "damaged");
+      problems.add("server " + member.id() + " " + damage);
+    }
+    return view;
+  }
+
+  private static Optional<String> fault(ServerId server, Redundancies.Survey survey) {
+    if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
+      return Optional.of(
+          "the disk of server " + server + " has failed or hangs; its log says which");
+    }
+    long unopened = survey.faults(server, Report.Fault.NOT_OPENED);
+    return unopened == 0
+        ? Optional.empty()
+        : Optional.of(
+            "server %s can't open %s; its log says why"
+                .formatted(server, Words.counted(unopened, "volume")));
+  }
+
+  private static void versions(List<Member> members, List<String> problems) {
+    Map<String, List<String>> byVersion =
+        members.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Member::version,
+                    TreeMap::new,
+                    Collectors.mapping(member -> member.id().value(), Collectors.toList())));
+    if (byVersion.size() > 1) {
+      problems.add(
+          "the servers run different versions, which is for the time of an upgrade only: "
+              + byVersion.entrySet().stream()
+                  .map(entry -> entry.getKey() + " at " + String.join(", ", entry.getValue()))
+                  .collect(Collectors.joining("; ")));
+    }
+  }
+
+  /** A takeover is a matter of seconds, unless it has to wait for ZooKeeper. */
+  private boolean isFailing(Redundancy volume) {
+    return switch (volume.state()) {
+      case UNREACHABLE, WRITES_WAITING -> true;
+      case FAILING_OVER -> coordination.awaySince().isPresent();
+      default -> false;
+    };
+  }
+
+  /** Adds the servers that hold partitions and aren't registered. */
+  private void gone(
+      List<Member> members, List<Redundancy> volumes, ArrayNode servers, List<String> problems) {
+    Map<ServerId, List<VolumeName>> gone = new TreeMap<>();
+    for (Redundancy volume : volumes) {
+      for (ServerId server : volume.away()) {
+        gone.computeIfAbsent(server, first -> new ArrayList<>()).add(volume.volume().name());
+      }
+    }
+    members.forEach(member -> gone.remove(member.id()));
+    gone.forEach(
+        (server, names) -> {
+          boolean isRemoved = redundancies.isRemoved(server);
+          servers
+              .addObject()
+              .put("id", server.value())
+              .put("health", "gone")
+              .put("missing", "it isn't registered")
+              .put("removed", isRemoved);
+          problems.add(
+              "server %s isn't registered, and holds %s of %s; %s"
+                  .formatted(
+                      server,
+                      Words.counted(redundancies.replicasAt(server), "partition"),
+                      Words.listed(names),
+                      isRemoved
+                          ? "it is being removed, see 'sandrift operation show remove-"
+                              + server
+                              + "'"
+                          : "start that server"));
+        });
+  }
+
+  private void incomplete(List<Redundancy> volumes, List<String> problems) {
+    List<Redundancy> incomplete = volumes.stream().filter(each -> !each.isComplete()).toList();
+    Set<String> advised = new HashSet<>();
+    for (Redundancy volume : incomplete.subList(0, Math.min(VOLUMES_TOLD, incomplete.size()))) {
+      Optional<String> advice = redundancies.advice(volume).filter(advised::add);
+      problems.add(problem(volume) + advice.map(words -> " (" + words + ")").orElse(""));
+    }
+    if (incomplete.size() > VOLUMES_TOLD) {
+      problems.add(
+          incomplete.size() + " volumes lack copies in all; 'sandrift volume list' shows them");
+    }
+  }
+
+  private static String problem(Redundancy volume) {
+    return "volume %s has %d of %s: %s"
+            .formatted(
+                volume.volume().name(),
+                volume.copies(),
+                Words.counted(volume.wanted(), "copy", "copies"),
+                RedundancyWords.summary(volume))
+        + (volume.isServed() ? "; " + RedundancyWords.nextLoss(volume) : "");
+  }
+
+  /** Risks that may be deliberate. They don't affect the health status. */
+  private static List<String> notes(List<Redundancy> volumes) {
+    List<String> notes = new ArrayList<>();
+    List<VolumeName> single = Redundancy.names(volumes, each -> each.wanted() == 1);
+    if (!single.isEmpty()) {
+      notes.add(
+          "one copy only, so a lost server takes data away: "
+              + Words.listed(single)
+              + "; 'sandrift volume replicas NAME 2' adds one at another server");
+    }
+    List<VolumeName> sharing = Redundancy.names(volumes, each -> each.sharingAZone() > 0);
+    if (!sharing.isEmpty()) {
+      notes.add(
+          "copies share a zone, and may fail together: "
+              + Words.listed(sharing)
+              + "; see the setting server.zone");
+    }
+    return notes;
+  }
+}

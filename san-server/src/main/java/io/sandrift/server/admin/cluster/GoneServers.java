@@ -1,0 +1,116 @@
+package io.sandrift.server.admin.cluster;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.redundancy.RemovalWords;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Servers that the cluster knows and that aren't registered. Safe for all threads that may wait.
+ */
+public final class GoneServers {
+
+  /** Longer than ZooKeeper's usual session timeout. */
+  private static final Duration REGISTERED_LIMIT = Duration.ofSeconds(15);
+
+  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+
+  private final CuratorFramework zookeeper;
+  private final ServerStatus status;
+  private final Redundancies redundancies;
+  private final @Nullable Shares shares;
+
+  public GoneServers(CuratorFramework zookeeper, ServerStatus status, Redundancies redundancies) {
+    this(zookeeper, status, redundancies, null);
+  }
+
+  /**
+   * @param shares without them no server counts as full
+   */
+  public GoneServers(
+      CuratorFramework zookeeper,
+      ServerStatus status,
+      Redundancies redundancies,
+      @Nullable Shares shares) {
+    this.zookeeper = zookeeper;
+    this.status = status;
+    this.redundancies = redundancies;
+    this.shares = shares;
+  }
+
+  boolean isGone(ServerId server) {
+    return status.members().stream().noneMatch(member -> member.id().equals(server));
+  }
+
+  /** Whether it has ever run in this cluster. */
+  boolean isKnown(ServerId server) {
+    try {
+      return replicasAt(server) > 0
+          || zookeeper.checkExists().forPath(DeletionMarks.SERVERS + "/" + server) != null;
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new CatalogException(
+          "the cluster's servers can't be read (" + e + "); check that ZooKeeper runs", e);
+    }
+  }
+
+  /** Doesn't ask ZooKeeper. */
+  boolean holdsCopies(String id) {
+    try {
+      return replicasAt(new ServerId(id)) > 0;
+    } catch (IllegalArgumentException noId) {
+      return false;
+    }
+  }
+
+  long replicasAt(ServerId server) {
+    return redundancies.replicasAt(server);
+  }
+
+  /**
+   * Waits while a server is registered and doesn't answer: ZooKeeper lists a dead one for a while.
+   *
+   * @return false if that is still so
+   */
+  boolean awaitGoneOrAnswering(ServerId server) {
+    long end = System.nanoTime() + REGISTERED_LIMIT.toNanos();
+    while (!isGone(server) && !redundancies.survey(List.of()).answering().contains(server)) {
+      if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+    }
+    return true;
+  }
+
+  /** How it stands with the copies of a server, which may be running. */
+  RemovalWords removalOf(ServerId server) {
+    redundancies.catchUp();
+    return new RemovalWords(server, redundancies.all());
+  }
+
+  /** The servers that have little room for copies. */
+  Set<ServerId> nearlyFull() {
+    if (shares == null) {
+      return Set.of();
+    }
+    return shares.spaceAt(status.members().stream().map(Member::id).toList()).entrySet().stream()
+        .filter(each -> each.getValue().isNearlyFull())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,140 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Gathered;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.repair.DamageReport;
+import io.sandrift.server.store.scrub.ScrubProgress;
+import io.sandrift.server.store.scrub.Scrubber;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** {@code /v1/scrub}: the check of all stored blocks, and what it has found. */
+public final class ScrubResource implements AdminResource {
+
+  private static final String PATH = "/v1/scrub";
+  private static final String TOPIC = "admin.scrub";
+  private static final long LEAST_RATE = 1 << 20;
+
+  private final ServerStatus status;
+  private final PeerQuestions peers;
+  private final Scrubber scrubber;
+  private final Supplier<DamageReport> damage;
+
+  /** Answers the other servers from now on. */
+  public ScrubResource(
+      ServerStatus status, PeerQuestions peers, Scrubber scrubber, Supplier<DamageReport> damage) {
+    this.status = status;
+    this.peers = peers;
+    this.scrubber = scrubber;
+    this.damage = damage;
+    peers.serve(TOPIC, (from, question) -> answer(question));
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("scrub", PATH)
+        .get(PATH, Role.VIEWER, this::show)
+        .post(PATH, Role.OPERATOR, this::begin);
+  }
+
+  private void show(Exchange exchange) {
+    exchange.answer(
+        ask(exchange.parameter("server").orElse(""), JsonNodeFactory.instance.objectNode()));
+  }
+
+  private void begin(Exchange exchange) {
+    RequestBody body = exchange.body("server", "bytesPerSecond");
+    long rate = body.integer("bytesPerSecond", 0);
+    if (body.has("bytesPerSecond") && rate < LEAST_RATE) {
+      throw new Problem(422, "the rate is " + rate + " bytes a second; give 1MiB or more");
+    }
+    exchange.answer(
+        ask(
+            body.text("server", ""),
+            JsonNodeFactory.instance.objectNode().put("begin", true).put("bytesPerSecond", rate)));
+  }
+
+  /**
+   * @param server empty for all
+   */
+  private JsonNode ask(String server, JsonNode question) {
+    List<Member> members =
+        status.members().stream()
+            .filter(member -> server.isEmpty() || member.id().value().equals(server))
+            .toList();
+    if (members.isEmpty()) {
+      throw new Problem(
+          404, "no server '" + server + "' is running; 'sandrift server list' shows them");
+    }
+    List<ServerId> able =
+        members.stream()
+            .filter(member -> PeerVersions.knows(member, ReplicaControl.PROTOCOL))
+            .map(Member::id)
+            .toList();
+    Map<ServerId, PeerQuestions.Reply> replies =
+        new LinkedHashMap<>(peers.askAll(able, TOPIC, question, Shares.PATIENCE));
+    for (Member member : members) {
+      replies.putIfAbsent(
+          member.id(),
+          new PeerQuestions.Reply(
+              null, "server " + member.id() + " runs a version without checksums; upgrade it"));
+    }
+    Gathered all = Gathered.from(replies);
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    answer.putArray("servers").addAll(all.views());
+    return answer.set("missing", all.missing());
+  }
+
+  private JsonNode answer(JsonNode question) {
+    if (question.path("begin").asBoolean()) {
+      scrubber.begin(question.path("bytesPerSecond").asLong());
+    }
+    // In this order, so that a pass which has ended is told with all that it has found.
+    ScrubProgress progress = scrubber.progress();
+    DamageReport report = damage.get();
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("server", status.self().id().value())
+            .put(
+                "state", progress.isRunning() ? "running" : report.isMending() ? "mending" : "idle")
+            .put("doneBytes", progress.doneBytes())
+            .put("totalBytes", progress.totalBytes())
+            .put("bytesPerSecond", progress.bytesPerSecond())
+            .put("foundBlocks", report.foundBlocks())
+            .put("damagedBlocks", report.damagedBlocks());
+    if (progress.ended() != null) {
+      view.put("lastEnded", progress.ended().truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+    ArrayNode ranges = view.putArray("damage");
+    for (DamageReport.Loss loss : report.losses()) {
+      ranges
+          .addObject()
+          .put("offset", loss.offset())
+          .put("length", loss.length())
+          .set("names", Views.names(loss.names()));
+    }
+    return view;
+  }
+}

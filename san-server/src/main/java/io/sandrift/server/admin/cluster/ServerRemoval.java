@@ -1,0 +1,225 @@
+package io.sandrift.server.admin.cluster;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.Operation;
+import io.sandrift.server.admin.http.OperationSource;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.distribution.DistributionException;
+import io.sandrift.server.distribution.Drain;
+import io.sandrift.server.replication.repartition.Repartitioner;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.redundancy.RemovalWords;
+import io.sandrift.volume.repartition.PlanRecord;
+import io.sandrift.volume.repartition.PlanRequest;
+import io.sandrift.volume.repartition.Planning;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Empties servers for good: holds sessions and new partitions off, moves the ones that are there
+ * away, and tells how far that is.
+ *
+ * <p>Nothing is remembered here. A server that is drained, with a plan to remove it, is being
+ * removed; both lie in ZooKeeper, so every server knows, and it goes on when the one that was asked
+ * stops. A server that is gone needs no plan: its drain is marked as a removal, and the primaries
+ * of its partitions replace its copies. Safe for all threads that may wait.
+ */
+public final class ServerRemoval implements OperationSource {
+
+  private static final String KIND = "remove";
+
+  /** A plan that is older than the drain belongs to an earlier removal. */
+  private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
+
+  private final Repartitioner repartitioner;
+  private final Distribution distribution;
+  private final GoneServers gone;
+
+  public ServerRemoval(Repartitioner repartitioner, Distribution distribution, GoneServers gone) {
+    this.gone = Objects.requireNonNull(gone);
+    this.repartitioner = Objects.requireNonNull(repartitioner);
+    this.distribution = Objects.requireNonNull(distribution);
+  }
+
+  /**
+   * Begins to empty a server, or goes on with that.
+   *
+   * @param bytesPerSecond the most to copy; 0 for no limit
+   * @return the operation's id: of its drain alone, if it owns nothing
+   * @throws Problem 409 if the others have no room, or another plan runs: it is as it was then
+   */
+  String begin(ServerId server, long bytesPerSecond, String by) {
+    if (!gone.awaitGoneOrAnswering(server)) {
+      throw new Problem(
+          409,
+          "plan-refused",
+          "server %s doesn't answer, but is still registered; repeat this once it answers, or 'sandrift cluster status' shows it as gone"
+              .formatted(server));
+    }
+    if (gone.isGone(server)) {
+      return giveUp(server, by);
+    }
+    boolean wasDraining = distribution.isDraining(server);
+    change(() -> distribution.drain(server, by));
+    boolean isMoving = plan(server).filter(plan -> !plan.state().isOver()).isPresent();
+    if (!isMoving) {
+      try {
+        isMoving = moveAway(server, bytesPerSecond, by);
+      } catch (Problem refused) {
+        if (!wasDraining) {
+          change(() -> distribution.undrain(server));
+        }
+        throw refused;
+      }
+    }
+    // Only now: a refusal leaves an earlier drain as it was.
+    change(() -> distribution.remove(server, by));
+    return isMoving ? KIND + "-" + server : DrainOperations.id(server);
+  }
+
+  private String giveUp(ServerId server, String by) {
+    Optional<String> obstacle = obstacle(gone.removalOf(server));
+    if (obstacle.isPresent()) {
+      throw new Problem(409, "plan-refused", obstacle.get());
+    }
+    change(() -> distribution.remove(server, by));
+    return gone.replicasAt(server) > 0 ? KIND + "-" + server : DrainOperations.id(server);
+  }
+
+  private static Optional<String> obstacle(RemovalWords removal) {
+    return removal.unreachableData().or(removal::tooFewServers);
+  }
+
+  /** Whether there is anything to move; it is under way then. */
+  private boolean moveAway(ServerId server, long bytesPerSecond, String by) {
+    Planning planning = repartitioner.plan(PlanRequest.removing(server));
+    if (planning instanceof Planning.Refused refused) {
+      throw new Problem(409, "plan-refused", refused.reason());
+    }
+    var plan = ((Planning.Planned) planning).plan();
+    if (plan.moves().isEmpty()) {
+      return false;
+    }
+    if (repartitioner.run(plan, bytesPerSecond, by)
+        instanceof Repartitioner.Answer.Refused refused) {
+      throw new Problem(409, "plan-refused", refused.reason());
+    }
+    return true;
+  }
+
+  private static void change(Runnable change) {
+    try {
+      change.run();
+    } catch (DistributionException e) {
+      throw new Problem(503, String.valueOf(e.getMessage()));
+    }
+  }
+
+  @Override
+  public String kind() {
+    return KIND;
+  }
+
+  @Override
+  public Known list() {
+    List<Operation> operations = new ArrayList<>();
+    for (DrainOperations.Drained drained : DrainOperations.drained(distribution)) {
+      boolean isGivenUp = drained.drain().isRemoval() && gone.isGone(drained.server());
+      plan(drained.server())
+          .filter(plan -> plan.created().plus(CLOCKS_DIFFER).isAfter(drained.drain().since()))
+          .map(plan -> operation(drained, plan))
+          .filter(planned -> !isGivenUp || planned.state() == Operation.State.DONE)
+          .or(() -> isGivenUp ? Optional.of(replacement(drained)) : Optional.empty())
+          .ifPresent(operations::add);
+    }
+    return Known.all(operations);
+  }
+
+  private Operation operation(DrainOperations.Drained drained, PlanRecord plan) {
+    Operation.State state = PlanOperations.state(plan.state());
+    if (state == Operation.State.DONE && drained.sessions() > 0) {
+      state = Operation.State.RUNNING;
+    }
+    List<VolumeName> unreachable =
+        plan.state().isMoving() ? gone.removalOf(drained.server()).unreachableVolumes() : List.of();
+    return new Operation(
+        KIND + "-" + drained.server(),
+        drained.server().value(),
+        state,
+        PlanOperations.progress(repartitioner, plan),
+        PlanOperations.words(repartitioner, plan)
+            + "; "
+            + drained.words()
+            + (unreachable.isEmpty()
+                ? ""
+                : "; it waits for unreachable parts of "
+                    + Words.listed(unreachable)
+                    + ", see 'sandrift volume show'"),
+        plan.by(),
+        drained.drain().since(),
+        state == Operation.State.RUNNING ? null : ended(drained.drain(), plan),
+        Map.of(
+            "server",
+            ServersResource.path(drained.server()),
+            "plan",
+            RepartitionResource.PLANS + "/" + plan.id()));
+  }
+
+  private Operation replacement(DrainOperations.Drained drained) {
+    ServerId server = drained.server();
+    long left = gone.replicasAt(server);
+    Optional<RemovalWords> removal =
+        left == 0 ? Optional.empty() : Optional.of(gone.removalOf(server));
+    Optional<String> obstacle = removal.flatMap(ServerRemoval::obstacle);
+    String progress =
+        server
+            + " is gone; copies still to be made elsewhere: "
+            + left
+            + removal.flatMap(this::noDestination).map(words -> "; " + words).orElse("");
+    Operation.State state = left == 0 ? Operation.State.DONE : Operation.State.RUNNING;
+    return new Operation(
+        KIND + "-" + server,
+        server.value(),
+        obstacle.isPresent() ? Operation.State.FAILED : state,
+        left == 0 ? 1 : 0,
+        obstacle.orElse(progress),
+        drained.drain().by(),
+        drained.drain().since(),
+        null,
+        Map.of());
+  }
+
+  private Optional<String> noDestination(RemovalWords removal) {
+    Set<ServerId> drained =
+        DrainOperations.drained(distribution).stream()
+            .map(DrainOperations.Drained::server)
+            .filter(server -> !gone.isGone(server))
+            .collect(Collectors.toSet());
+    return removal.noDestination(drained, gone.nearlyFull());
+  }
+
+  /** When the later of the two was done: its partitions away, and its sessions. */
+  private static @Nullable Instant ended(Drain drain, PlanRecord plan) {
+    Instant emptied = drain.emptied();
+    Instant moved = plan.ended();
+    return emptied != null && moved != null && emptied.isAfter(moved) ? emptied : moved;
+  }
+
+  /** The newest plan to remove that server. */
+  private Optional<PlanRecord> plan(ServerId server) {
+    String purpose = PlanRequest.removing(server).toString();
+    return repartitioner.history().stream()
+        .filter(record -> record.plan().purpose().equals(purpose))
+        .findFirst();
+  }
+}

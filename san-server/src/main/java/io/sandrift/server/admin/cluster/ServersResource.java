@@ -1,0 +1,188 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.distribution.DistributionException;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.redundancy.Redundancy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@code /v1/servers}: the servers of the cluster, and emptying one of its sessions. */
+public final class ServersResource implements AdminResource {
+
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
+
+  private final Distribution distribution;
+  private final ServerStatus status;
+  private final ServerRemoval removal;
+  private final GoneServers gone;
+  private final Redundancies redundancies;
+
+  public ServersResource(
+      Distribution distribution,
+      ServerStatus status,
+      ServerRemoval removal,
+      GoneServers gone,
+      Redundancies redundancies) {
+    this.gone = Objects.requireNonNull(gone);
+    this.redundancies = Objects.requireNonNull(redundancies);
+    this.distribution = Objects.requireNonNull(distribution);
+    this.status = Objects.requireNonNull(status);
+    this.removal = Objects.requireNonNull(removal);
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("servers", "/v1/servers")
+        .get("/v1/servers", Role.VIEWER, this::list)
+        .get("/v1/servers/{id}", Role.VIEWER, this::show)
+        .post("/v1/servers/{id}/drain", Role.OPERATOR, exchange -> drain(exchange, true))
+        .post("/v1/servers/{id}/undrain", Role.OPERATOR, exchange -> drain(exchange, false))
+        .post("/v1/servers/{id}/remove", Role.OPERATOR, this::remove);
+  }
+
+  private void list(Exchange exchange) {
+    Map<ServerId, Integer> sessions = Settled.within(distribution.lists().counts(), QUESTION_LIMIT);
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    var servers = view.putArray("servers");
+    status.members().forEach(member -> servers.add(view(member, sessions)));
+    exchange.answer(view);
+  }
+
+  private void show(Exchange exchange) {
+    exchange.answer(view(member(exchange).id(), ListRequest.mostNames(exchange)));
+  }
+
+  private void drain(Exchange exchange, boolean drains) {
+    int mostNames = ListRequest.mostNames(exchange);
+    ServerId server = drains ? member(exchange).id() : known(exchange);
+    try {
+      if (drains) {
+        distribution.drain(server, exchange.caller().name());
+      } else {
+        distribution.undrain(server);
+      }
+    } catch (DistributionException e) {
+      throw new Problem(503, String.valueOf(e.getMessage()));
+    }
+    ObjectNode view = view(server, mostNames);
+    if (drains) {
+      exchange.accepted(DrainOperations.id(server), view);
+    } else {
+      exchange.answer(view);
+    }
+  }
+
+  private void remove(Exchange exchange) {
+    int mostNames = ListRequest.mostNames(exchange);
+    ServerId server = known(exchange);
+    long rate = exchange.body("bytesPerSecond").amount("bytesPerSecond", 0);
+    String operation = removal.begin(server, rate, exchange.caller().name());
+    exchange.accepted(operation, view(server, mostNames));
+  }
+
+  static String path(ServerId server) {
+    return "/v1/servers/" + server;
+  }
+
+  private Member member(Exchange exchange) {
+    String id = exchange.path("id");
+    return status.members().stream()
+        .filter(member -> member.id().value().equals(id))
+        .findFirst()
+        .orElseThrow(() -> gone.holdsCopies(id) ? notRunning(id) : missing(id));
+  }
+
+  /** The server that the path names, whether it runs or not. */
+  private ServerId known(Exchange exchange) {
+    ServerId server;
+    try {
+      server = new ServerId(exchange.path("id"));
+    } catch (IllegalArgumentException e) {
+      throw missing(exchange.path("id"));
+    }
+    if (gone.isGone(server) && !gone.isKnown(server)) {
+      throw missing(server.value());
+    }
+    return server;
+  }
+
+  private static Problem notRunning(String id) {
+    return new Problem(
+        404,
+        "server '%s' isn't running; start it, or give it up by 'sandrift server remove %s'"
+            .formatted(id, id));
+  }
+
+  private static Problem missing(String id) {
+    return new Problem(404, "there is no server '" + id + "'");
+  }
+
+  /** One server, with the volumes that would suffer from its stop. */
+  private ObjectNode view(ServerId server, int mostNames) {
+    Optional<Member> member =
+        status.members().stream().filter(each -> each.id().equals(server)).findFirst();
+    if (member.isEmpty()) {
+      return JsonNodeFactory.instance
+          .objectNode()
+          .put("id", server.value())
+          .put("state", "gone")
+          .put("draining", distribution.isDraining(server))
+          .put("sessions", 0);
+    }
+    redundancies.catchUp();
+    Redundancies.Survey survey = redundancies.survey();
+    ObjectNode view =
+        view(member.get(), Settled.within(distribution.lists().counts(), QUESTION_LIMIT));
+    Map<Redundancy.Loss, List<VolumeName>> losses =
+        survey.all().stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> each.lossOf(server),
+                    Collectors.mapping(each -> each.volume().name(), Collectors.toList())));
+    List<VolumeName> lost = losses.getOrDefault(Redundancy.Loss.DATA_UNREACHABLE, List.of());
+    List<VolumeName> waiting = losses.getOrDefault(Redundancy.Loss.WRITES_WAIT, List.of());
+    view.put("onlyCopyOfCount", lost.size()).set("onlyCopyOf", Views.names(lost, mostNames));
+    view.put("neededForWritesOfCount", waiting.size())
+        .set("neededForWritesOf", Views.names(waiting, mostNames));
+    return view;
+  }
+
+  private ObjectNode view(Member member, Map<ServerId, Integer> sessions) {
+    ServerId id = member.id();
+    ServerLoad load = distribution.load().find(id);
+    ObjectNode view = JsonNodeFactory.instance.objectNode().put("id", id.value());
+    member.portals().forEach(view.putArray("portals")::add);
+    view.put("admin", member.admin())
+        .put("state", load == null ? "starting" : load.liveness().name().toLowerCase(Locale.ROOT))
+        .put("draining", distribution.isDraining(id))
+        .put("sessions", sessions.getOrDefault(id, 0))
+        .put("pressure", load == null ? 0 : load.pressure().value())
+        .put(
+            "master",
+            distribution.master().map(master -> master.getKey().equals(id)).orElse(false));
+    member.services().stream().sorted().forEach(view.putArray("serviceClasses")::add);
+    return view;
+  }
+}

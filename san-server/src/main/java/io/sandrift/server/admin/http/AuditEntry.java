@@ -1,0 +1,88 @@
+package io.sandrift.server.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.net.Trace;
+import io.sandrift.volume.text.Visible;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One requested change and its outcome.
+ *
+ * @param server who was asked
+ * @param caller who asked
+ * @param trace what the log lines about it have in common, on all servers
+ * @param action what was to be done: the route, such as {@code POST /v1/servers/{id}/drain}
+ * @param target what it was to be done to: the values of the route's variables
+ * @param request method, path and query, as they were sent, without secrets
+ * @param body the body's JSON, without secrets; empty if there was none
+ * @param status the answer's HTTP status
+ * @param detail why it was refused; empty if it wasn't
+ * @param changes see {@link Differences}; null if the route doesn't tell them
+ */
+record AuditEntry(
+    Instant at,
+    String server,
+    Caller caller,
+    Trace trace,
+    String action,
+    String target,
+    String request,
+    String body,
+    int status,
+    String detail,
+    @Nullable JsonNode changes) {
+
+  static AuditEntry of(Instant at, String server, Exchange exchange, int status, String detail) {
+    return new AuditEntry(
+        at,
+        server,
+        exchange.caller(),
+        exchange.trace(),
+        exchange.action(),
+        exchange.target(),
+        exchange.shownLine(),
+        exchange.shownBody(),
+        status,
+        detail,
+        exchange.changes());
+  }
+
+  /** The same with the parts cut short whose length a stranger can choose. */
+  AuditEntry shortened(String detail) {
+    return new AuditEntry(
+        at,
+        server,
+        caller,
+        trace,
+        action,
+        Exchange.shortened(target),
+        Exchange.shortened(request),
+        body,
+        status,
+        detail,
+        changes);
+  }
+
+  ObjectNode view() {
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("at", at.toString())
+            .put("server", server)
+            .put("user", Visible.line(caller.name()))
+            .put("role", caller.role().toString())
+            .put("from", caller.address())
+            .put("trace", trace.toString())
+            .put("action", action)
+            .put("target", Visible.line(target))
+            .put("outcome", status < 400 ? "done" : status < 500 ? "refused" : "failed")
+            .put("status", status)
+            .put("request", Visible.line(request))
+            .put("body", Visible.line(body))
+            .put("detail", Visible.line(detail));
+    return changes == null ? view : view.set("changes", changes);
+  }
+}

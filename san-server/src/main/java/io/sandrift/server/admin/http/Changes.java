@@ -1,0 +1,228 @@
+package io.sandrift.server.admin.http;
+
+import io.sandrift.server.monitoring.audit.Entries;
+import io.sandrift.volume.lineage.LineageException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out whatever changes something: writes down who asked for what and what came of it, and
+ * answers a request that is repeated with its {@code Idempotency-Key} as the first time, without
+ * doing it again. Keys are this server's, kept for an hour in memory. Safe for all threads.
+ */
+final class Changes {
+
+  private static final int MOST_KEYS = 1000;
+  private static final int MOST_KEY_CHARACTERS = 200;
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  /** Of the answers that are kept; the oldest ones are forgotten sooner when there are more. */
+  static final int MOST_KEPT_BYTES = 4 << 20;
+
+  /** Refused requests of strangers that are written down each minute. */
+  static final int MOST_STRANGERS = 10;
+
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final Consumer<AuditEntry> audit;
+  private final String server;
+  private final InstantSource clock;
+
+  /** Guarded by this. */
+  private final Map<String, Known> known =
+      new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
+          return size() > MOST_KEYS;
+        }
+      };
+
+  /** When the minute began in which strangers are counted. Guarded by this. */
+  private Instant minute = Instant.EPOCH;
+
+  /** How many came in it. Guarded by this. */
+  private int strangers;
+
+  /** A long body, and what is made of it, takes much memory: there is one at a time. */
+  private final Semaphore longBody = new Semaphore(1);
+
+  /**
+   * @param fingerprint of the request
+   * @param answer null while it is being carried out
+   */
+  private record Known(String fingerprint, Exchange.@Nullable Answer answer, Instant at) {
+    int bytes() {
+      return answer == null ? 0 : answer.body().length;
+    }
+  }
+
+  Changes(Consumer<AuditEntry> audit, String server, InstantSource clock) {
+    this.audit = audit;
+    this.server = server;
+    this.clock = clock;
+  }
+
+  void carryOut(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
+    int status = 500;
+    String detail = "";
+    try {
+      inTurn(exchange, endpoint);
+      status = exchange.context().statusCode();
+    } catch (Problem problem) {
+      status = problem.status();
+      detail = String.valueOf(problem.getMessage());
+      throw problem;
+    } catch (Exception e) {
+      status = e instanceof LineageException refusal ? Problem.of(refusal).status() : status;
+      detail = String.valueOf(e.getMessage());
+      throw e;
+    } finally {
+      audit.accept(AuditEntry.of(clock.instant(), server, exchange, status, detail));
+    }
+  }
+
+  /**
+   * Audits a request refused on entry. Unauthenticated callers can send any number, so only a few
+   * of theirs are recorded each minute, in short form.
+   */
+  void refused(Exchange exchange, Problem problem) {
+    String detail = String.valueOf(problem.getMessage());
+    AuditEntry entry = AuditEntry.of(clock.instant(), server, exchange, problem.status(), detail);
+    if (!Entries.isStrangers(entry.view())) {
+      audit.accept(entry);
+      return;
+    }
+    int many = countStranger();
+    if (many <= MOST_STRANGERS) {
+      String last = "; more like it aren't written down within this minute";
+      audit.accept(entry.shortened(many == MOST_STRANGERS ? detail + last : detail));
+    }
+  }
+
+  /** Writes down a request to read that came with a wrong token. The audit log limits how many. */
+  void refusedToken(Exchange exchange, Problem problem) {
+    audit.accept(
+        AuditEntry.of(
+            clock.instant(),
+            server,
+            exchange,
+            problem.status(),
+            String.valueOf(problem.getMessage())));
+  }
+
+  private synchronized int countStranger() {
+    Instant now = clock.instant();
+    if (Duration.between(minute, now).compareTo(MINUTE) >= 0) {
+      minute = now;
+      strangers = 0;
+    }
+    return ++strangers;
+  }
+
+  private void inTurn(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
+    if (!exchange.isLong()) {
+      once(exchange, endpoint);
+      return;
+    }
+    if (!longBody.tryAcquire()) {
+      exchange.skipBody();
+      throw new Problem(
+          503, "another request with a long body is being carried out; repeat this one after it");
+    }
+    try {
+      once(exchange, endpoint);
+    } finally {
+      longBody.release();
+    }
+  }
+
+  private void once(Exchange exchange, AdminRoutes.Endpoint endpoint) throws Exception {
+    String given = exchange.context().header("Idempotency-Key");
+    if (given == null) {
+      endpoint.answer(exchange);
+      return;
+    }
+    if (given.isBlank() || given.length() > MOST_KEY_CHARACTERS) {
+      throw new Problem(
+          400,
+          "an Idempotency-Key has 1 to " + MOST_KEY_CHARACTERS + " characters; a UUID will do");
+    }
+    String key = exchange.caller().name() + '\n' + given;
+    String fingerprint = fingerprint(exchange);
+    Exchange.Answer before = begin(key, fingerprint);
+    if (before != null) {
+      exchange.context().header("Idempotency-Replayed", "true");
+      exchange.repeat(before);
+      return;
+    }
+    Exchange.Answer answer = null;
+    try {
+      endpoint.answer(exchange);
+      answer = exchange.answered();
+    } finally {
+      end(key, fingerprint, answer);
+    }
+  }
+
+  private synchronized Exchange.@Nullable Answer begin(String key, String fingerprint) {
+    Known before = known.get(key);
+    if (before == null || before.at().plus(KEPT).isBefore(clock.instant())) {
+      known.put(key, new Known(fingerprint, null, clock.instant()));
+      return null;
+    }
+    if (!before.fingerprint().equals(fingerprint)) {
+      throw new Problem(
+          422, "key-reused", "this Idempotency-Key was another request's; make a new one for each");
+    }
+    if (before.answer() == null) {
+      throw new Problem(
+          409,
+          "still-under-way",
+          "the request with this Idempotency-Key is under way; repeat it later");
+    }
+    return before.answer();
+  }
+
+  /** What failed, or told a secret, is forgotten: it may be asked again. */
+  private synchronized void end(String key, String fingerprint, Exchange.@Nullable Answer answer) {
+    if (answer == null) {
+      known.remove(key);
+    } else {
+      known.put(key, new Known(fingerprint, answer, clock.instant()));
+      forgetOldest();
+    }
+  }
+
+  private void forgetOldest() {
+    long bytes = known.values().stream().mapToLong(Known::bytes).sum();
+    for (Iterator<Known> oldest = known.values().iterator(); bytes > MOST_KEPT_BYTES; ) {
+      long freed = oldest.next().bytes();
+      if (freed > 0) {
+        oldest.remove();
+        bytes -= freed;
+      }
+    }
+  }
+
+  private static String fingerprint(Exchange exchange) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(exchange.line().getBytes(StandardCharsets.UTF_8));
+      digest.update(exchange.bytes());
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.sandrift.server.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.listing.Slice;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The parameters that lists with search, sort and pages share, and the form of their answers. */
+public record ListRequest(String search, String sort, String after, int offset, int limit) {
+  private static final int MOST_OFFSET = 999_999_999;
+
+  public static ListRequest of(Exchange exchange) {
+    Page page = exchange.page();
+    return new ListRequest(
+        exchange.parameter("search").orElse("").strip(),
+        exchange.parameter("sort").orElse(""),
+        page.after(),
+        exchange.number("offset", 0, MOST_OFFSET, 0),
+        page.limit());
+  }
+
+  /** The most names that an answer may give in each of its lists of volumes; all unless asked. */
+  public static int mostNames(Exchange exchange) {
+    return exchange.number("names", 0, Page.MOST, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Runs what interprets parameters.
+   *
+   * @throws Problem 400 if it refuses them
+   */
+  public static <T> T checked(Supplier<T> interpretation) {
+    try {
+      return interpretation.get();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(400, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * @param total how many match, on all pages
+   */
+  public static <T> ObjectNode answer(
+      String name, Slice<T> slice, int total, Function<T, JsonNode> view) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    slice.elements().stream().map(view).forEach(answer.putArray(name)::add);
+    answer.put("total", total);
+    return slice.next().isEmpty() ? answer : answer.put("next", slice.next());
+  }
+}

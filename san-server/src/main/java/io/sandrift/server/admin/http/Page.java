@@ -1,0 +1,35 @@
+package io.sandrift.server.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.listing.Order;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A part of a long list: at most {@code limit} elements whose key comes after {@code after}. The
+ * answer's {@code next}, if there is one, is the {@code after} of the part that follows.
+ *
+ * @param after keys up to this one were seen; empty for the beginning
+ * @param limit 1 to {@link #MOST}
+ */
+public record Page(String after, int limit) {
+
+  /** How many elements a request gets that doesn't say. */
+  public static final int USUAL = 1000;
+
+  /** The most that a request may ask for. */
+  public static final int MOST = 5000;
+
+  /**
+   * The answer {@code {"<name>": [...], "total": 12, "next": "..."}}.
+   *
+   * @param sorted all elements in the order of their keys
+   * @param key unique
+   */
+  public <T> ObjectNode of(
+      String name, List<T> sorted, Function<T, String> key, Function<T, JsonNode> view) {
+    return ListRequest.answer(
+        name, Order.byKey(key, false).slice(sorted, after, 0, limit), sorted.size(), view);
+  }
+}

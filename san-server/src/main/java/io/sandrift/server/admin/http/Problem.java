@@ -1,0 +1,82 @@
+package io.sandrift.server.admin.http;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.javalin.http.HttpStatus;
+import io.sandrift.volume.lineage.LineageException;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * A request that ends with an error: the HTTP status and a sentence that says what is wrong and
+ * what to do. It is the one thing that endpoints throw, and becomes an {@code
+ * application/problem+json} (RFC 9457).
+ */
+public final class Problem extends RuntimeException {
+
+  /** What problem types' names begin with; docs/api.md lists them. */
+  public static final String TYPES = "urn:sandrift:problem:";
+
+  /** What exceptions' texts begin with; people are told what was wrong, not which class says so. */
+  private static final Pattern CLASS_NAME =
+      Pattern.compile("\\b([a-z][a-z0-9_]*\\.)+[A-Z][\\w$]*(Exception|Error): ");
+
+  private final int status;
+  private final String type;
+
+  /**
+   * @param status 400 to 599; the type is named after it
+   * @param detail what is wrong and what to do, without a full stop
+   */
+  public Problem(int status, String detail) {
+    this(status, slug(status), detail);
+  }
+
+  /**
+   * @param type a word for programs to tell this problem by, such as {@code volume-in-use}; it
+   *     never changes its meaning
+   */
+  public Problem(int status, String type, String detail) {
+    super(CLASS_NAME.matcher(detail).replaceAll(""), null, false, false);
+    this.status = status;
+    this.type = type;
+  }
+
+  /** Why a snapshot, a clone or a rollback can't be had. */
+  static Problem of(LineageException refusal) {
+    String detail = String.valueOf(refusal.getMessage());
+    return switch (refusal.reason()) {
+      case NOT_FOUND -> new Problem(404, detail);
+      case EXISTS -> new Problem(409, "snapshot-exists", detail);
+      case REFUSED -> new Problem(409, "snapshot-refused", detail);
+      case BUSY -> new Problem(503, "snapshot-busy", detail);
+    };
+  }
+
+  public int status() {
+    return status;
+  }
+
+  /** The word for programs. */
+  public String type() {
+    return type;
+  }
+
+  /** As RFC 9457 wants it. */
+  public ObjectNode view() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("type", TYPES + type)
+        .put("title", HttpStatus.forStatus(status).getMessage())
+        .put("status", status)
+        .put("detail", String.valueOf(getMessage()));
+  }
+
+  /** {@code not-found} for 404. */
+  private static String slug(int status) {
+    return HttpStatus.forStatus(status)
+        .getMessage()
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("[^a-z]+", "-");
+  }
+}

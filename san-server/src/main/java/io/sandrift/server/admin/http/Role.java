@@ -1,0 +1,26 @@
+package io.sandrift.server.admin.http;
+
+import java.util.Locale;
+
+/** A level of permission in the admin API. Each role includes the preceding ones. */
+public enum Role {
+  /** Unauthenticated access: the server's health and the API description. */
+  ANYONE,
+  /** Look at everything but secrets. */
+  VIEWER,
+  /** Run the cluster: move sessions, drain servers, repartition, create and grow volumes. */
+  OPERATOR,
+  /** Whatever can't be undone or gives power to others: delete volumes, users, access lists. */
+  ADMIN;
+
+  /** Whether a caller of this role may do what {@code needed} may. */
+  public boolean covers(Role needed) {
+    return compareTo(needed) >= 0;
+  }
+
+  /** As it is written: {@code viewer}. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

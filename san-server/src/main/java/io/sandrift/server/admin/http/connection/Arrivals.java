@@ -1,0 +1,73 @@
+package io.sandrift.server.admin.http.connection;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.LowResourceMonitor;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.handler.EagerContentHandler;
+import org.eclipse.jetty.server.handler.EagerContentHandler.RetainedContentLoaderFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+
+/**
+ * Runs before the routes, so that slow or flooding clients cannot lock others out.
+ *
+ * <pre>
+ *   socket ─▶ {@link Connections}: counted by address, closed at a deadline
+ *          ─▶ a short body is gathered while no thread waits for it
+ *          ─▶ {@link Workers}: a thread for the route; /health needs none
+ *          ─▶ {@link Outbox}: the answer, which no thread waits with until it is read
+ * </pre>
+ */
+public final class Arrivals {
+
+  /** Jetty's own threads, which never wait for a route: to accept, to select, to read. */
+  private static final int THREADS = 8;
+
+  /** For answers that are read slowly. */
+  private static final long OUTBOX_BYTES = 32L << 20;
+
+  private final ArrivalLimits limits;
+  private final Connections connections;
+
+  public Arrivals(ArrivalLimits limits) {
+    this.limits = limits;
+    this.connections = new Connections(limits, System::nanoTime);
+  }
+
+  /** Says which addresses many callers share: the limit for one address isn't held against them. */
+  public void expectProxies(Predicate<InetAddress> isProxy) {
+    connections.expectProxies(isProxy);
+  }
+
+  /** The threads that Jetty is to have. */
+  public QueuedThreadPool threads() {
+    QueuedThreadPool threads = new QueuedThreadPool(THREADS, 3);
+    threads.setName("admin-io");
+    threads.setDaemon(true);
+    return threads;
+  }
+
+  /** Watches what comes through a connector. */
+  public void watch(Connector connector) {
+    connector.addBean(connections);
+  }
+
+  /** Puts itself before the server's handler, which is to be added behind it. */
+  public void install(Server server) {
+    server.addBean(new NetworkConnectionLimit(limits.connections(), server));
+    Handler.Wrapper workers = new Workers(limits.waiting(), new Outbox(OUTBOX_BYTES));
+    EagerContentHandler gathering =
+        new EagerContentHandler(
+            workers, new RetainedContentLoaderFactory(limits.gatheredBytes(), -1, false));
+    // A longer one is for the route to read, on its thread, or to refuse unread.
+    gathering.exclude(request -> request.getLength() > limits.gatheredBytes());
+    server.setHandler(connections.before(gathering));
+    server.addBean(connections.sweeps(Duration.ofSeconds(1)));
+    // Javalin adds one. It has nothing to check here, and would wake every second.
+    server.getBeans(LowResourceMonitor.class).forEach(server::removeBean);
+  }
+}

@@ -1,0 +1,191 @@
+package io.sandrift.server.admin.http.connection;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.AbstractLifeCycle;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open connections. Limits their number per address, and closes one whose request takes too
+ * long to arrive. Jetty's idle timeout is not enough: an occasional byte resets it. Safe for all
+ * threads.
+ *
+ * <pre>
+ *   HEADER ──header is whole──▶ BODY ──body is whole──▶ ANSWER ──answered──▶ IDLE ──a byte──▶ HEADER
+ * </pre>
+ */
+final class Connections implements Connection.Listener {
+
+  private enum Phase {
+    HEADER,
+    BODY,
+    ANSWER,
+    IDLE
+  }
+
+  /** One connection; its fields are written by whoever serves it, and by the sweep while idle. */
+  private final class Open {
+    private final Connection connection;
+    private final @Nullable InetAddress address;
+    private volatile Phase phase = Phase.HEADER;
+    private volatile long sinceNanos = nanoTime.getAsLong();
+    private volatile long bytesWhenIdle;
+
+    Open(Connection connection, @Nullable InetAddress address) {
+      this.connection = connection;
+      this.address = address;
+    }
+
+    void enter(Phase next) {
+      if (next == Phase.IDLE) {
+        bytesWhenIdle = connection.getBytesIn();
+      }
+      sinceNanos = nanoTime.getAsLong();
+      phase = next;
+    }
+
+    boolean isLate() {
+      if (phase == Phase.IDLE && connection.getBytesIn() > bytesWhenIdle) {
+        enter(Phase.HEADER);
+      }
+      long nanos = nanoTime.getAsLong() - sinceNanos;
+      return switch (phase) {
+        case HEADER -> nanos > limits.header().toNanos();
+        case BODY -> nanos > limits.body().toNanos();
+        case ANSWER, IDLE -> false;
+      };
+    }
+  }
+
+  private final ArrivalLimits limits;
+  private final LongSupplier nanoTime;
+  private final Map<Connection, Open> open = new ConcurrentHashMap<>();
+  private final Map<InetAddress, Integer> ofAddress = new ConcurrentHashMap<>();
+  private volatile Predicate<InetAddress> proxies = address -> false;
+  private volatile Runnable sweepSoon = () -> {};
+
+  Connections(ArrivalLimits limits, LongSupplier nanoTime) {
+    this.limits = limits;
+    this.nanoTime = nanoTime;
+  }
+
+  void expectProxies(Predicate<InetAddress> isProxy) {
+    proxies = isProxy;
+  }
+
+  @Override
+  public void onOpened(Connection connection) {
+    // With TLS there is a second one beneath it, of the same socket.
+    if (!(connection instanceof ConnectionMetaData)) {
+      return;
+    }
+    InetAddress address =
+        connection.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote
+            ? remote.getAddress()
+            : null;
+    open.put(connection, new Open(connection, address));
+    sweepSoon.run();
+    if (address != null
+        && ofAddress.merge(address, 1, Integer::sum) > limits.connectionsOfAddress()
+        && !proxies.test(address)) {
+      connection.getEndPoint().close();
+    }
+  }
+
+  @Override
+  public void onClosed(Connection connection) {
+    Open closed = open.remove(connection);
+    if (closed != null && closed.address != null) {
+      ofAddress.computeIfPresent(closed.address, (key, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /** A handler that notes how far each request is, and hands it to the next one. */
+  Handler before(Handler next) {
+    return new Handler.Wrapper(next) {
+      @Override
+      public boolean handle(Request request, Response response, Callback callback)
+          throws Exception {
+        Open connection = open.get(request.getConnectionMetaData().getConnection());
+        if (connection == null) {
+          return super.handle(request, response, callback);
+        }
+        connection.enter(hasBody(request) ? Phase.BODY : Phase.ANSWER);
+        Request.addCompletionListener(request, failure -> connection.enter(Phase.IDLE));
+        return super.handle(new Arriving(request, connection), response, callback);
+      }
+    };
+  }
+
+  /** Jetty gives no length where none is told, as in most requests without a body. */
+  private static boolean hasBody(Request request) {
+    return request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
+  }
+
+  /** Closes late connections every so often, while there are any connections. */
+  LifeCycle sweeps(Duration every) {
+    ScheduledExecutorService thread =
+        Executors.newSingleThreadScheduledExecutor(
+            new DefaultThreadFactory("admin-deadlines", true));
+    sweepSoon =
+        new Rounds(
+                thread,
+                every,
+                () -> {
+                  closeLate();
+                  return !open.isEmpty();
+                })
+            ::wake;
+    return new AbstractLifeCycle() {
+      @Override
+      protected void doStop() {
+        thread.shutdownNow();
+      }
+    };
+  }
+
+  void closeLate() {
+    for (Open connection : open.values()) {
+      if (connection.isLate()) {
+        connection.connection.getEndPoint().close();
+      }
+    }
+  }
+
+  /** A request that tells when its body has arrived. */
+  private static final class Arriving extends Request.Wrapper {
+    private final Open connection;
+
+    Arriving(Request request, Open connection) {
+      super(request);
+      this.connection = connection;
+    }
+
+    @Override
+    public Content.@Nullable Chunk read() {
+      Content.Chunk chunk = super.read();
+      if (chunk != null && chunk.isLast() && connection.phase == Phase.BODY) {
+        connection.enter(Phase.ANSWER);
+      }
+      return chunk;
+    }
+  }
+}

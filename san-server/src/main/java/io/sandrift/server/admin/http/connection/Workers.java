@@ -1,0 +1,80 @@
+package io.sandrift.server.admin.http.connection;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Gives each request a thread on which its route may block. Health checks run on Jetty's own
+ * threads, which never block, so they are answered even when all workers are blocked.
+ */
+final class Workers extends Handler.Wrapper {
+
+  private static final int THREADS = 16;
+  private static final String HEALTH = "/health";
+
+  private final ThreadPoolExecutor threads;
+  private final Outbox outbox;
+
+  /**
+   * @param waiting the most requests that wait for a thread
+   * @param outbox where answers are until they are read
+   */
+  Workers(int waiting, Outbox outbox) {
+    this.outbox = outbox;
+    AtomicInteger count = new AtomicInteger();
+    this.threads =
+        new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(waiting),
+            work -> {
+              Thread thread = new Thread(work, "admin-" + count.incrementAndGet());
+              thread.setDaemon(true);
+              return thread;
+            });
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) throws Exception {
+    String path = Request.getPathInContext(request);
+    if (path.equals(HEALTH) || path.startsWith(HEALTH + "/")) {
+      return super.handle(request, response, callback);
+    }
+    try {
+      threads.execute(() -> answer(request, response, callback));
+    } catch (RejectedExecutionException e) {
+      Response.writeError(
+          request, response, callback, HttpStatus.TOO_MANY_REQUESTS_429, "too many requests wait");
+    }
+    return true;
+  }
+
+  private void answer(Request request, Response response, Callback callback) {
+    Outbox.Letter letter = outbox.new Letter(request, response);
+    Callback handled = letter.whenHandled(callback);
+    try {
+      if (!super.handle(request, letter, handled)) {
+        Response.writeError(request, letter, handled, HttpStatus.NOT_FOUND_404);
+      }
+    } catch (Throwable e) {
+      Response.writeError(request, letter, handled, e);
+    }
+  }
+
+  @Override
+  protected void doStop() throws Exception {
+    threads.shutdownNow();
+    super.doStop();
+  }
+}

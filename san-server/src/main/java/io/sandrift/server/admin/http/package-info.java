@@ -1,0 +1,25 @@
+/**
+ * The admin API's HTTP server: routes, requests, authentication, roles and errors. The resources
+ * are in the packages beside this one.
+ *
+ * <p>Started and stopped by the node. Requests run on Jetty's threads, and may wait a bounded time
+ * for ZooKeeper or another server.
+ *
+ * <p>To add a resource:
+ *
+ * <ol>
+ *   <li>Implement {@link io.sandrift.server.admin.http.AdminResource} in the package of its
+ *       subject, and declare its routes.
+ *   <li>An endpoint reads and answers its {@link io.sandrift.server.admin.http.Exchange}, and
+ *       throws {@link io.sandrift.server.admin.http.Problem} to refuse.
+ *   <li>Describe it in {@code <SimpleName>.openapi.json} beside the class, in {@code
+ *       src/main/resources}. Refusals and roles are added automatically.
+ *   <li>List it in {@code node.AdminStage}.
+ *   <li>Add its command below {@code io.sandrift.volume.cli}, and regenerate {@code
+ *       docs/commands.md} as {@code ReferencePagesTest} describes.
+ * </ol>
+ */
+@NullMarked
+package io.sandrift.server.admin.http;
+
+import org.jspecify.annotations.NullMarked;

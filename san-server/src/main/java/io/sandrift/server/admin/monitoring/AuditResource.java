@@ -1,0 +1,106 @@
+package io.sandrift.server.admin.monitoring;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.AuditLog;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Gathered;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.monitoring.audit.AuditQuery;
+import io.sandrift.server.monitoring.audit.Kind;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * {@code /v1/audit}: what happened in the cluster. Each server keeps its own log; whichever is
+ * asked gathers them, and says whose it doesn't have.
+ */
+public final class AuditResource implements AdminResource {
+
+  private static final String TOPIC = "admin.audit";
+  private static final int USUAL = 100;
+  private static final int MOST = 1000;
+
+  private final AuditLog log;
+  private final ServerStatus status;
+  private final PeerQuestions peers;
+  private final Function<Instant, List<String>> goneSince;
+
+  /** Answers the others from now on. */
+  public AuditResource(AuditLog log, ServerStatus status, PeerQuestions peers) {
+    this(log, status, peers, since -> List.of());
+  }
+
+  /**
+   * @param goneSince gives the servers that ran since a time, and don't now
+   */
+  public AuditResource(
+      AuditLog log,
+      ServerStatus status,
+      PeerQuestions peers,
+      Function<Instant, List<String>> goneSince) {
+    this.goneSince = goneSince;
+    this.log = Objects.requireNonNull(log);
+    this.status = Objects.requireNonNull(status);
+    this.peers = Objects.requireNonNull(peers);
+    peers.serve(TOPIC, (from, question) -> own(AuditQuery.decode(question)));
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.link("audit", "/v1/audit").get("/v1/audit", Role.ADMIN, this::show);
+  }
+
+  private void show(Exchange exchange) {
+    AuditQuery query =
+        new AuditQuery(
+            kinds(exchange),
+            exchange.parameter("user").orElse(""),
+            exchange.parameter("action").orElse(""),
+            exchange.parameter("volume").orElse("").toLowerCase(Locale.ROOT),
+            exchange.time("since").orElse(Instant.EPOCH),
+            exchange.time("until").orElse(Instant.MAX),
+            exchange.number("limit", 1, MOST, USUAL));
+    Gathered gathered = Gathered.ask(status, peers, TOPIC, query.encode());
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    ArrayNode shown = answer.putArray("entries");
+    shown.addAll(query.choose(gathered.elements().stream()));
+    if (query.kinds().contains(Kind.CHANGE) || query.kinds().contains(Kind.LOGIN)) {
+      for (String server : goneSince.apply(query.since())) {
+        gathered
+            .missing()
+            .addObject()
+            .put("server", server)
+            .put(
+                "reason",
+                "server "
+                    + server
+                    + " isn't running, and keeps the changes and logins that went to it");
+      }
+    }
+    answer.set("missing", gathered.missing());
+    exchange.answer(answer);
+  }
+
+  private ArrayNode own(AuditQuery query) {
+    return JsonNodeFactory.instance.arrayNode().addAll(log.newest(query));
+  }
+
+  private static Set<Kind> kinds(Exchange exchange) {
+    try {
+      return Kind.parse(exchange.parameter("kind").orElse("change"));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(400, String.valueOf(e.getMessage()));
+    }
+  }
+}

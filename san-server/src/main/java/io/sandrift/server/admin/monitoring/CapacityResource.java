@@ -1,0 +1,115 @@
+package io.sandrift.server.admin.monitoring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.monitoring.trend.Capacity;
+import io.sandrift.server.monitoring.trend.Space;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** {@code /v1/capacity}: space used, free and promised, and each server's time until full. */
+public final class CapacityResource implements AdminResource {
+  private static final String TOPIC = "admin.forecast";
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final Capacity capacity;
+  private final Supplier<List<ServerId>> forecasters;
+  private final PeerQuestions peers;
+
+  /**
+   * @param forecasters the running servers that keep trends
+   */
+  public CapacityResource(
+      Capacity capacity, Supplier<List<ServerId>> forecasters, PeerQuestions peers) {
+    this.capacity = capacity;
+    this.forecasters = forecasters;
+    this.peers = peers;
+    peers.serve(TOPIC, (from, question) -> ownForecast());
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.link("capacity", "/v1/capacity").get("/v1/capacity", Role.VIEWER, this::show);
+  }
+
+  private void show(Exchange exchange) {
+    long moreBytes = moreBytes(exchange);
+    Map<ServerId, Space> spaces = capacity.servers();
+    Map<ServerId, PeerQuestions.Reply> forecasts =
+        peers.askAll(forecasters.get(), TOPIC, JsonNodeFactory.instance.objectNode(), PATIENCE);
+    ObjectNode answer =
+        view(Space.total(spaces.values(), capacity.promisedBytes() + moreBytes))
+            .put("overcommitPercent", capacity.overcommitPercent());
+    ArrayNode servers = answer.putArray("servers");
+    ArrayNode missing = answer.putArray("missing");
+    spaces.forEach(
+        (id, space) -> {
+          ObjectNode server = servers.addObject().put("id", id.value()).setAll(view(space));
+          PeerQuestions.Reply reply =
+              forecasts.getOrDefault(
+                  id,
+                  new PeerQuestions.Reply(
+                      null, "server " + id + " makes no forecast until it is upgraded"));
+          if (reply.view() instanceof ObjectNode forecast) {
+            server.setAll(forecast);
+            if (fullInSeconds(forecast) < fullInSeconds(answer)) {
+              answer.put("fullFirst", id.value()).setAll(forecast);
+            }
+          } else {
+            missing.addObject().put("server", id.value()).put("reason", reply.missing());
+          }
+        });
+    capacity.warnings(moreBytes).forEach(answer.putArray("warnings")::add);
+    exchange.answer(answer);
+  }
+
+  private ObjectNode ownForecast() {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    capacity
+        .forecast()
+        .ifPresent(
+            forecast -> {
+              view.put(
+                      "growthBytesPerDay",
+                      Math.round(forecast.bytesPerSecond() * Duration.ofDays(1).toSeconds()))
+                  .put("basisSeconds", forecast.basis().toSeconds());
+              forecast.fullIn().ifPresent(time -> view.put("fullInSeconds", time.toSeconds()));
+            });
+    return view;
+  }
+
+  private static long fullInSeconds(JsonNode view) {
+    return view.path("fullInSeconds").asLong(Long.MAX_VALUE);
+  }
+
+  private static ObjectNode view(Space space) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("capacityBytes", space.capacityBytes())
+        .put("usedBytes", space.usedBytes())
+        .put("freeBytes", space.freeBytes())
+        .put("promisedBytes", space.promisedBytes());
+  }
+
+  private static long moreBytes(Exchange exchange) {
+    String text = exchange.parameter("addBytes").orElse("0");
+    if (!text.matches("[0-9]{1,18}")) {
+      throw new Problem(
+          400,
+          "parameter addBytes is '" + Words.shortened(text, 40) + "'; expected a number of bytes");
+    }
+    return Long.parseLong(text);
+  }
+}

@@ -1,0 +1,115 @@
+package io.sandrift.server.admin.monitoring;
+
+import io.sandrift.load.ensemble.Ensemble;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts changes in ZooKeeper, by subject. It reads nothing, and the server watches the busy trees
+ * anyway, so it adds next to no traffic. Safe for all threads; doesn't block.
+ */
+public final class ChangeStamps {
+  private static final Logger log = LoggerFactory.getLogger(ChangeStamps.class);
+
+  /** By the name of a tree beneath the root. */
+  private static final Map<String, String> SUBJECTS =
+      Map.ofEntries(
+          Map.entry("volumes", "volumes"),
+          Map.entry("maps", "maps"),
+          Map.entry("lineages", "snapshots"),
+          Map.entry("schedules", "schedules"),
+          Map.entry("access", "access"),
+          Map.entry("servers", "servers"),
+          Map.entry("draining", "servers"),
+          Map.entry("policies", "policies"),
+          Map.entry("intakes", "policies"),
+          Map.entry("repartition", "plans"),
+          Map.entry("limits", "limits"),
+          Map.entry("alerts", "alerts"));
+
+  private final CuratorFramework zookeeper;
+  private final Supplier<CompletableFuture<Long>> sessions;
+  private final Watcher watcher = this::hear;
+
+  /** Guarded by this, like the session that has the watches. */
+  private final Map<String, Long> counts = new HashMap<>();
+
+  private @Nullable ZooKeeper watching;
+
+  /**
+   * @param sessions gives the stamp of the cluster's iSCSI sessions
+   */
+  public ChangeStamps(CuratorFramework zookeeper, Supplier<CompletableFuture<Long>> sessions) {
+    this.zookeeper = zookeeper;
+    this.sessions = sessions;
+    SUBJECTS.values().forEach(subject -> counts.put(subject, 0L));
+  }
+
+  /** For each subject a number that differs after a change. The first call begins to count. */
+  public CompletableFuture<Map<String, Long>> now() {
+    Map<String, Long> stamps = counted();
+    return sessions
+        .get()
+        .thenApply(
+            stamp -> {
+              stamps.put("sessions", stamp);
+              return stamps;
+            });
+  }
+
+  private synchronized Map<String, Long> counted() {
+    try {
+      ZooKeeper session = zookeeper.getZookeeperClient().getZooKeeper();
+      if (session != watching && zookeeper.getZookeeperClient().isConnected()) {
+        watching = session;
+        countAll();
+        for (String tree : SUBJECTS.keySet()) {
+          session.addWatch(
+              Ensemble.ROOT + "/" + tree,
+              watcher,
+              AddWatchMode.PERSISTENT_RECURSIVE,
+              (code, path, context) -> added(KeeperException.Code.get(code)),
+              null);
+        }
+      }
+    } catch (Exception e) {
+      log.debug("Changes are counted once ZooKeeper answers", e);
+    }
+    return new TreeMap<>(counts);
+  }
+
+  private synchronized void added(KeeperException.Code outcome) {
+    if (outcome != KeeperException.Code.OK) {
+      watching = null;
+    }
+  }
+
+  private synchronized void hear(WatchedEvent event) {
+    if (event.getPath() == null) {
+      countAll();
+      return;
+    }
+    String subject =
+        SUBJECTS.get(event.getPath().substring(Ensemble.ROOT.length() + 1).split("/", 2)[0]);
+    if (subject != null) {
+      counts.merge(subject, 1L, Long::sum);
+    }
+  }
+
+  /** Anything may have changed while the connection was down. */
+  private void countAll() {
+    counts.replaceAll((subject, count) -> count + 1);
+  }
+}

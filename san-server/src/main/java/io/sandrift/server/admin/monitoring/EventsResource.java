@@ -1,0 +1,137 @@
+package io.sandrift.server.admin.monitoring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.EventStream;
+import io.sandrift.server.admin.http.Role;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code /v1/events}: server-sent events. {@code load} comes each second, {@code changes} when
+ * something has changed. Each is worked out once for all listeners, and not at all without any.
+ */
+public final class EventsResource implements AdminResource, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(EventsResource.class);
+
+  /** Lets this server's caches take up a change before listeners ask for it. */
+  private static final long SETTLE_MILLIS = 200;
+
+  private final Supplier<? extends JsonNode> load;
+  private final Supplier<CompletableFuture<Map<String, Long>>> stamps;
+
+  /** The listeners that want changes, with the stamps that each was sent last. */
+  private final Map<EventStream, String> sent = new ConcurrentHashMap<>();
+
+  /** Null while nobody listens. Guarded by this. */
+  private @Nullable Future<?> ticks;
+
+  private final Set<EventStream> listeners = ConcurrentHashMap.newKeySet();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread worker = new Thread(task, "admin-events");
+            worker.setDaemon(true);
+            return worker;
+          });
+
+  /**
+   * @param load the load as {@code GET /v1/load} gives it
+   */
+  public EventsResource(Supplier<? extends JsonNode> load) {
+    this(load, () -> CompletableFuture.completedFuture(Map.of()));
+  }
+
+  /**
+   * @param stamps for each subject a number that differs after a change
+   */
+  public EventsResource(
+      Supplier<? extends JsonNode> load, Supplier<CompletableFuture<Map<String, Long>>> stamps) {
+    this.load = load;
+    this.stamps = stamps;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("events", "/v1/events")
+        .eventsFor(
+            "/v1/events",
+            Role.VIEWER,
+            exchange -> {
+              boolean wantsChanges = exchange.flag("changes");
+              return stream -> listen(stream, wantsChanges);
+            });
+  }
+
+  /** Ends all streams. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    listeners.forEach(EventStream::close);
+    listeners.clear();
+  }
+
+  private synchronized void listen(EventStream stream, boolean wantsChanges) {
+    listeners.add(stream);
+    if (wantsChanges) {
+      sent.put(stream, "");
+    }
+    if (ticks == null) {
+      ticks = thread.scheduleWithFixedDelay(this::tell, 0, 1, TimeUnit.SECONDS);
+    }
+    stream.onEnd(() -> leave(stream));
+  }
+
+  private synchronized void leave(EventStream stream) {
+    listeners.remove(stream);
+    sent.remove(stream);
+    if (listeners.isEmpty() && ticks != null) {
+      ticks.cancel(false);
+      ticks = null;
+    }
+  }
+
+  private void tell() {
+    try {
+      String text = load.get().toString();
+      listeners.forEach(stream -> stream.send("load", text));
+      if (!sent.isEmpty()) {
+        stamps
+            .get()
+            .thenAccept(
+                now ->
+                    thread.schedule(() -> tellChanges(now), SETTLE_MILLIS, TimeUnit.MILLISECONDS));
+      }
+    } catch (RuntimeException e) {
+      // One second's event is lost; an exception that escapes would end all that follow.
+      log.warn("An event could not be sent: {}", e.toString());
+    }
+  }
+
+  private void tellChanges(Map<String, Long> now) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    now.forEach((subject, stamp) -> view.put(subject, stamp.toString()));
+    String text = view.toString();
+    for (EventStream stream : List.copyOf(sent.keySet())) {
+      if (!text.equals(sent.replace(stream, text))) {
+        stream.send("changes", text);
+      }
+    }
+  }
+}

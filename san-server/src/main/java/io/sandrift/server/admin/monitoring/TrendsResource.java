@@ -1,0 +1,197 @@
+package io.sandrift.server.admin.monitoring;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.monitoring.trend.Quantity;
+import io.sandrift.server.monitoring.trend.Reading;
+import io.sandrift.server.monitoring.trend.TrendFile;
+import io.sandrift.server.monitoring.trend.Trends;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/trends}. For the times when this server was down, the cluster's trend comes from
+ * others.
+ */
+public final class TrendsResource implements AdminResource {
+  private static final String TOPIC = "admin.trends";
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration USUAL_PERIOD = Duration.ofDays(1);
+  private static final int MOST_POINTS = 750;
+  private static final int MOST_ASKED = 2;
+
+  private final Trends trends;
+  private final ServerId self;
+  private final Supplier<List<ServerId>> servers;
+  private final PeerQuestions peers;
+  private final InstantSource clock;
+
+  /**
+   * @param servers the running servers that keep trends
+   */
+  public TrendsResource(
+      Trends trends,
+      ServerId self,
+      Supplier<List<ServerId>> servers,
+      PeerQuestions peers,
+      InstantSource clock) {
+    this.trends = trends;
+    this.self = self;
+    this.servers = servers;
+    this.peers = peers;
+    this.clock = clock;
+    peers.serve(TOPIC, (from, question) -> answer(question));
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.link("trends", "/v1/trends").get("/v1/trends", Role.VIEWER, this::show);
+  }
+
+  private void show(Exchange exchange) throws IOException {
+    Instant now = clock.instant();
+    Instant until = exchange.time("until").filter(now::isAfter).orElse(now);
+    Instant since = exchange.time("since").orElse(until.minus(USUAL_PERIOD));
+    if (since.isAfter(until)) {
+      throw new Problem(
+          400,
+          "the period begins at "
+              + since
+              + ", after its end at "
+              + until
+              + "; give an earlier since");
+    }
+    int points = exchange.number("points", 1, MOST_POINTS, MOST_POINTS);
+    String server = exchange.parameter("server").orElse("");
+    Duration step = TrendFile.stepFor(since, until, now, points);
+    NavigableMap<Long, Reading> readings = gather(server, since, until, step);
+    // A trend that is younger than the period is shown in finer steps.
+    while (!readings.isEmpty()) {
+      Instant first = Instant.ofEpochSecond(Math.max(since.getEpochSecond(), readings.firstKey()));
+      Duration finer = TrendFile.stepFor(first, until, now, points);
+      if (finer.compareTo(step) >= 0) {
+        break;
+      }
+      step = finer;
+      readings = gather(server, first, until, step);
+    }
+    exchange.answer(view(server, step.toSeconds(), readings));
+  }
+
+  /**
+   * By the start of their steps. Of several readings of a step, the one that measured longest
+   * counts.
+   */
+  private NavigableMap<Long, Reading> gather(
+      String server, Instant since, Instant until, Duration step) throws IOException {
+    JsonNode question =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("cluster", server.isEmpty())
+            .put("since", since.getEpochSecond())
+            .put("until", until.getEpochSecond())
+            .put("step", step.toSeconds());
+    NavigableMap<Long, Reading> readings = new TreeMap<>();
+    for (JsonNode answer :
+        server.isEmpty()
+            ? askSeveral(question)
+            : List.of(peers.ask(find(server), TOPIC, question, PATIENCE))) {
+      for (ByteBuffer rows = ByteBuffer.wrap(answer.binaryValue()); rows.hasRemaining(); ) {
+        Reading reading = Reading.decode(rows);
+        readings.merge(
+            reading.epochSecond() - reading.epochSecond() % step.toSeconds(),
+            reading,
+            (one, other) -> other.seconds() > one.seconds() ? other : one);
+      }
+    }
+    return readings;
+  }
+
+  private List<JsonNode> askSeveral(JsonNode question) {
+    List<JsonNode> answers = new ArrayList<>(List.of(answer(question)));
+    List<ServerId> others =
+        servers.get().stream().filter(id -> !id.equals(self)).limit(MOST_ASKED).toList();
+    for (PeerQuestions.Reply reply : peers.askAll(others, TOPIC, question, PATIENCE).values()) {
+      if (reply.view() != null) {
+        answers.add(reply.view());
+      }
+    }
+    return answers;
+  }
+
+  private ServerId find(String server) {
+    List<ServerId> known = servers.get();
+    return known.stream()
+        .filter(id -> id.value().equalsIgnoreCase(server))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new Problem(
+                    404,
+                    "no running server '%s' keeps a trend; these do: %s"
+                        .formatted(Words.shortened(server, 63), Words.listed(known))));
+  }
+
+  private JsonNode answer(JsonNode question) {
+    TrendFile file = question.path("cluster").asBoolean() ? trends.cluster() : trends.own();
+    List<Reading> readings =
+        file.read(
+            Instant.ofEpochSecond(question.path("since").asLong()),
+            Instant.ofEpochSecond(question.path("until").asLong()),
+            Duration.ofSeconds(question.path("step").asLong()));
+    ByteBuffer rows = ByteBuffer.allocate(readings.size() * Reading.BYTES);
+    readings.forEach(reading -> reading.encode(rows));
+    return JsonNodeFactory.instance.binaryNode(rows.array());
+  }
+
+  private static ObjectNode view(
+      String server, long stepSeconds, NavigableMap<Long, Reading> readings) {
+    List<Long> times =
+        readings.isEmpty()
+            ? List.of()
+            : Stream.iterate(
+                    readings.firstKey(), at -> at <= readings.lastKey(), at -> at + stepSeconds)
+                .toList();
+    ObjectNode view =
+        JsonNodeFactory.instance.objectNode().put("server", server).put("stepSeconds", stepSeconds);
+    times.forEach(view.putArray("at")::add);
+    ObjectNode series = view.putObject("series");
+    for (Quantity quantity : Quantity.ALL) {
+      ArrayNode values = series.putArray(quantity.field);
+      times.forEach(at -> append(values, quantity, readings.get(at)));
+    }
+    return view;
+  }
+
+  private static void append(ArrayNode values, Quantity quantity, @Nullable Reading reading) {
+    if (reading == null
+        || (quantity.overTime == Quantity.Rule.BY_OPERATIONS
+            && reading.get(Quantity.OPERATIONS) == 0)) {
+      values.addNull();
+    } else if (reading.get(quantity) >= 100) {
+      values.add(Math.round(reading.get(quantity)));
+    } else {
+      values.add(Math.round(reading.get(quantity) * 1000) / 1000.0);
+    }
+  }
+}

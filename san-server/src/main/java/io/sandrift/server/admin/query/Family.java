@@ -1,0 +1,82 @@
+package io.sandrift.server.admin.query;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Branch;
+import io.sandrift.volume.lineage.Carriers;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A lineage together with its volumes, so that all in it has a name.
+ *
+ * @param volumes at least one, by name
+ */
+public record Family(Lineage lineage, List<Volume> volumes) {
+
+  /** The oldest first. */
+  public List<Snapshot> snapshotsOf(Volume volume) {
+    return lineage.snapshotsOf(volume.id()).stream()
+        .map(point -> new Snapshot(this, volume, point))
+        .toList();
+  }
+
+  public List<VolumeName> relativesOf(Volume volume) {
+    return volumes.stream().map(Volume::name).filter(name -> !name.equals(volume.name())).toList();
+  }
+
+  /** The volume with which the space of all is counted, so that a sum has it once. */
+  public VolumeName countedAt() {
+    return oldest();
+  }
+
+  public VolumeName oldest() {
+    return Carriers.oldest(volumes).name();
+  }
+
+  /** The point that a volume was cloned from, however often it was rolled back since. */
+  public Optional<Point> originOf(Volume volume) {
+    Optional<Point> origin = lineage.branchOf(volume.id()).flatMap(this::beginning);
+    while (origin.isPresent() && origin.get().volume().equals(volume.id())) {
+      long number = origin.get().branch();
+      origin =
+          lineage.branches().stream()
+              .filter(branch -> branch.number() == number)
+              .findAny()
+              .flatMap(this::beginning);
+    }
+    return origin;
+  }
+
+  /** By the numbers of the points that they were cloned from. */
+  public Map<Long, List<VolumeName>> clones() {
+    Map<Long, List<VolumeName>> clones = new HashMap<>();
+    for (Volume volume : volumes) {
+      originOf(volume)
+          .ifPresent(
+              point ->
+                  clones
+                      .computeIfAbsent(point.number(), first -> new ArrayList<>())
+                      .add(volume.name()));
+    }
+    return clones;
+  }
+
+  /** Empty if the point is no snapshot any more. */
+  public Optional<SnapshotName> nameOf(Point point) {
+    return volumes.stream()
+        .filter(volume -> point.state() == Point.State.READY && volume.id().equals(point.volume()))
+        .map(volume -> new SnapshotName(volume.name(), point.name()))
+        .findAny();
+  }
+
+  private Optional<Point> beginning(Branch branch) {
+    return lineage.point(branch.origin());
+  }
+}

@@ -1,0 +1,110 @@
+package io.sandrift.server.admin.query;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.ReplicaStanding;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.Report;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What this server says of its replicas: nothing, while all is well. Doesn't block. */
+public final class OwnReports implements Supplier<Map<String, Report>> {
+
+  private final ServerId self;
+  private final OnlineVolumes volumes;
+  private final ServedVolumes served;
+  private final ReplicaControl replicas;
+  private final BooleanSupplier hasDiskFailed;
+
+  public OwnReports(
+      ServerId self,
+      OnlineVolumes volumes,
+      ServedVolumes served,
+      ReplicaControl replicas,
+      BooleanSupplier hasDiskFailed) {
+    this.self = self;
+    this.volumes = volumes;
+    this.served = served;
+    this.replicas = replicas;
+    this.hasDiskFailed = hasDiskFailed;
+  }
+
+  /** By the ids of the lineages that aren't whole here. */
+  @Override
+  public Map<String, Report> get() {
+    Map<HostedVolume, Map<Integer, Report.Replica>> notable = new HashMap<>();
+    for (HostedVolume volume : volumes.allHosted()) {
+      Map<Integer, Report.Replica> its = notable(volume);
+      int wanted = volume.volume().live().replicas();
+      if (!its.isEmpty() || held(volume).anyMatch(entry -> entry.inSync().size() < wanted)) {
+        notable.put(volume, its);
+      }
+    }
+    // The rate is the server's; its volumes share it by what each has left.
+    long allWeights = notable.values().stream().mapToLong(OwnReports::weight).sum();
+    double ratePerWeight = replicas.copiedBytesPerSecond() / Math.max(1, allWeights);
+    Map<String, Report> reports = new HashMap<>();
+    notable.forEach(
+        (volume, its) ->
+            reports.put(
+                volume.volume().id().toString(),
+                new Report(its, partitionBytes(volume), Math.round(ratePerWeight * weight(its)))));
+    if (hasDiskFailed.getAsBoolean()) {
+      volumes
+          .allHosted()
+          .forEach(volume -> add(reports, volume.volume().id(), Report.Fault.DISK_FAILED));
+      volumes.known().ids().forEach(id -> add(reports, id, Report.Fault.DISK_FAILED));
+    }
+    volumes.unopened().forEach(id -> add(reports, id, Report.Fault.NOT_OPENED));
+    return reports;
+  }
+
+  private static void add(Map<String, Report> reports, VolumeId lineage, Report.Fault fault) {
+    reports.put(
+        lineage.toString(), reports.getOrDefault(lineage.toString(), Report.NOTHING).with(fault));
+  }
+
+  private Map<Integer, Report.Replica> notable(HostedVolume volume) {
+    PartitionMap map = volume.map();
+    Map<Integer, Report.Replica> notable = new HashMap<>();
+    for (ReplicaStanding standing : replicas.standings(volume.volume().id())) {
+      if (!isWhole(map.entry(standing.partition()), standing)) {
+        long bytes = standing.bytesToCopy().values().stream().mapToLong(Long::longValue).sum();
+        notable.put(
+            standing.partition(),
+            new Report.Replica(
+                standing.isLeading(), standing.lastInSync(), standing.isUnsure(), bytes));
+      }
+    }
+    return notable;
+  }
+
+  private boolean isWhole(PartitionEntry entry, ReplicaStanding standing) {
+    return entry.inSync().size() == entry.replicas().size()
+        && standing.isLeading() == entry.primary().equals(self)
+        && standing.lastInSync() > 0
+        && !standing.isUnsure();
+  }
+
+  private long partitionBytes(HostedVolume volume) {
+    return served.served(volume.volume().id()).allocatedBytes() / Math.max(1, held(volume).count());
+  }
+
+  private Stream<PartitionEntry> held(HostedVolume volume) {
+    return volume.map().entries().stream().filter(entry -> entry.inSync().contains(self));
+  }
+
+  /** Never 0, so that a volume keeps its rate between two joins. */
+  private static long weight(Map<Integer, Report.Replica> replicas) {
+    return 1 + replicas.values().stream().mapToLong(Report.Replica::bytesToCopy).sum();
+  }
+}

@@ -1,0 +1,328 @@
+package io.sandrift.server.admin.query;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.FixedProperties;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.Assessments;
+import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.redundancy.RedundancyWords;
+import io.sandrift.volume.redundancy.Report;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out how safe volumes are: from the maps in memory, and one question to each server, however
+ * many volumes there are. Safe for all threads that may wait.
+ */
+public final class Redundancies {
+
+  private static final String TOPIC = "admin.replicas";
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(1);
+
+  /** An answer that would name more replicas is abridged; one volume's never is. */
+  private static final int MOST_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
+
+  private static final Logger log = LoggerFactory.getLogger(Redundancies.class);
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+  private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
+
+  private final ServerStatus status;
+  private final HostedVolumes volumes;
+  private final Supplier<List<Volume>> listed;
+  private final Supplier<Map<String, Report>> own;
+  private final PeerQuestions peers;
+  private final Duration rebuildAfter;
+  private final Optional<CatalogMirror> mirror;
+  private final Assessments assessments = new Assessments();
+  private volatile Predicate<ServerId> isRemoved = server -> false;
+
+  /**
+   * Answers the others from now on.
+   *
+   * @param own see {@link OwnReports}
+   * @param rebuildAfter how long a replica may be away before it is replaced
+   */
+  public Redundancies(
+      ServerStatus status,
+      CatalogMirror mirror,
+      HostedVolumes volumes,
+      Supplier<Map<String, Report>> own,
+      PeerQuestions peers,
+      Duration rebuildAfter) {
+    this(status, Optional.of(mirror), volumes, mirror::volumes, own, peers, rebuildAfter);
+  }
+
+  /** The same for the volumes that are open here, and no others. */
+  public Redundancies(
+      ServerStatus status,
+      HostedVolumes volumes,
+      Supplier<List<Volume>> online,
+      Supplier<Map<String, Report>> own,
+      PeerQuestions peers,
+      Duration rebuildAfter) {
+    this(status, Optional.empty(), volumes, online, own, peers, rebuildAfter);
+  }
+
+  private Redundancies(
+      ServerStatus status,
+      Optional<CatalogMirror> mirror,
+      HostedVolumes volumes,
+      Supplier<List<Volume>> listed,
+      Supplier<Map<String, Report>> own,
+      PeerQuestions peers,
+      Duration rebuildAfter) {
+    this.mirror = mirror;
+    this.status = status;
+    this.volumes = volumes;
+    this.listed = listed;
+    this.own = own;
+    this.peers = peers;
+    this.rebuildAfter = rebuildAfter;
+    peers.serve(TOPIC, (from, question) -> JSON.valueToTree(reports(question)));
+  }
+
+  /** Says which servers were given up for good, before the first question. */
+  public void knowRemovalsBy(Predicate<ServerId> removals) {
+    isRemoved = removals;
+  }
+
+  public boolean isRemoved(ServerId server) {
+    return isRemoved.test(server);
+  }
+
+  /** What an administrator can do for a volume; empty if there is no need. */
+  public Optional<String> advice(Redundancy volume) {
+    return RedundancyWords.advice(volume, rebuildAfter, isRemoved);
+  }
+
+  /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */
+  public void catchUp() {
+    try {
+      mirror.ifPresent(copy -> copy.catchUp(CATCH_UP_LIMIT));
+    } catch (CatalogException e) {
+      log.debug("Using the volumes as last read: {}", e.getMessage());
+    }
+  }
+
+  /** The volumes whose records can't be read. */
+  public Set<VolumeName> unreadable() {
+    return mirror.map(copy -> copy.unreadable().keySet()).orElse(Set.of());
+  }
+
+  /** Asks the servers; the caller may ask them other things before it looks at the result. */
+  public Survey survey() {
+    return new Survey(JSON.createObjectNode());
+  }
+
+  /** Asks again while leads change hands: that takes a moment, and is no trouble. */
+  public Survey afterHandOvers(Survey first) {
+    Survey survey = first;
+    long end = System.nanoTime() + HAND_OVER_LIMIT.toNanos();
+    while (survey.hasHandOvers() && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+      survey = survey();
+    }
+    return survey;
+  }
+
+  /** Asks about these volumes only. An older server tells of all. */
+  public Survey survey(List<Volume> some) {
+    ObjectNode question = JSON.createObjectNode();
+    question.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
+    return new Survey(question);
+  }
+
+  /** Of all volumes, the worst first; of none while this server is starting. */
+  public List<Redundancy> all() {
+    try {
+      return survey().all();
+    } catch (CatalogException starting) {
+      return List.of();
+    }
+  }
+
+  /** Opens a volume at its servers, if they can: closed copies don't say how old they are. */
+  public void open(Volume volume) {
+    volumes.open(volume.lineage()).exceptionally(failure -> null).join();
+  }
+
+  /** Returns when the volume is so, or false when the time is over. */
+  public boolean await(Volume volume, Predicate<Redundancy> condition, Duration limit) {
+    long end = System.nanoTime() + limit.toNanos();
+    catchUp();
+    while (survey(List.of(volume)).of(volume).filter(condition.negate()).isPresent()) {
+      if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+        return false;
+      }
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+    }
+    return true;
+  }
+
+  /** How many replicas of partitions the maps have at a server. */
+  public long replicasAt(ServerId server) {
+    return mirror
+        .map(copy -> copy.replicasAt(server))
+        .orElseGet(
+            () ->
+                volumes.allHosted().stream()
+                    .mapToLong(volume -> PackedMap.of(volume.map()).replicasAt(server))
+                    .sum());
+  }
+
+  private Map<String, Report> reports(JsonNode question) {
+    Map<String, Report> reports = new HashMap<>(own.get());
+    if (question.has("lineages")) {
+      Set<String> asked = new HashSet<>();
+      question.path("lineages").forEach(id -> asked.add(id.asText()));
+      reports.keySet().retainAll(asked);
+    }
+    // An older server uses the answer for recovery too, and needs all of it.
+    if (question.has("abridge")
+        && reports.values().stream().mapToInt(report -> report.replicas().size()).sum()
+            > MOST_REPLICAS) {
+      reports.replaceAll(
+          (id, report) ->
+              volumes
+                  .hosted(VolumeId.parse(id))
+                  .map(open -> report.abridged(open.map(), status.self().id()))
+                  .orElse(report));
+    }
+    return reports;
+  }
+
+  /** One round of answers. Used by one thread. */
+  public final class Survey {
+    private final Map<ServerId, String> zones = new HashMap<>();
+    private final Map<ServerId, Map<String, Report>> answers = new HashMap<>();
+    private Supplier<Map<ServerId, PeerQuestions.Reply>> outstanding;
+
+    private Assessments.@Nullable Round round;
+
+    private Survey(ObjectNode question) {
+      question.put("abridge", true);
+      ServerId self = status.self().id();
+      List<ServerId> asked = new ArrayList<>();
+      for (Member member : status.members()) {
+        if (!member.zone().isEmpty()) {
+          zones.put(member.id(), member.zone());
+        }
+        if (!PeerVersions.knows(member, ReplicaControl.PROTOCOL)) {
+          // It has no replicas, and wouldn't understand the question.
+          answers.put(member.id(), Map.of());
+        } else if (!member.id().equals(self)) {
+          asked.add(member.id());
+        }
+      }
+      outstanding = peers.beginAll(asked, TOPIC, question, PATIENCE);
+      answers.put(self, reports(question));
+    }
+
+    /** Of all volumes that are placed, the worst first, then by name. */
+    public List<Redundancy> all() {
+      List<Redundancy> all = assessAll();
+      assessments.keep(all);
+      all.sort(Comparator.comparing(Redundancy::state).thenComparing(each -> each.volume().name()));
+      return all;
+    }
+
+    /** The same without an order. */
+    public Map<VolumeId, Redundancy> byVolume() {
+      return assessments.keepByVolume(assessAll());
+    }
+
+    private List<Redundancy> assessAll() {
+      List<Redundancy> all = new ArrayList<>();
+      listed.get().forEach(volume -> of(volume).ifPresent(all::add));
+      return all;
+    }
+
+    /** Among the volumes that are open here, and that some server reports on. */
+    private boolean hasHandOvers() {
+      return answers().values().stream()
+          .flatMap(reports -> reports.keySet().stream())
+          .distinct()
+          .flatMap(lineage -> volumes.hosted(VolumeId.parse(lineage)).stream())
+          .flatMap(open -> of(open.volume()).stream())
+          .anyMatch(Redundancy::lacksOnlyAPrimary);
+    }
+
+    /** Empty until the volume is placed. An open volume may know a newer map than the mirror. */
+    public Optional<Redundancy> of(Volume volume) {
+      Optional<PackedMap> mirrored = mirror.flatMap(copy -> copy.map(volume.lineage()));
+      Optional<PartitionMap> open = volumes.hosted(volume.lineage()).map(HostedVolume::map);
+      return open.filter(map -> map.version() > mirrored.map(PackedMap::version).orElse(-1))
+          .map(PackedMap::of)
+          .or(() -> mirrored)
+          .map(map -> round().of(volume, map, open.isEmpty()));
+    }
+
+    public Redundancy of(Volume volume, PartitionMap map) {
+      return round().of(volume, PackedMap.of(map), volumes.hosted(volume.lineage()).isEmpty());
+    }
+
+    private Assessments.Round round() {
+      if (round == null) {
+        round = assessments.round(answers(), zones);
+      }
+      return round;
+    }
+
+    /** How many lineages a server can't serve for that reason. */
+    public long faults(ServerId server, Report.Fault fault) {
+      return answers().getOrDefault(server, Map.of()).values().stream()
+          .filter(report -> report.fault() == fault)
+          .count();
+    }
+
+    public Set<ServerId> answering() {
+      return answers().keySet();
+    }
+
+    private Map<ServerId, Map<String, Report>> answers() {
+      outstanding
+          .get()
+          .forEach(
+              (server, reply) -> {
+                if (reply.view() != null) {
+                  answers.put(server, JSON.convertValue(reply.view(), REPORTS));
+                }
+              });
+      outstanding = Map::of;
+      return answers;
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.sandrift.server.admin.query;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * What each server has of volumes and in its store, asked of that server. A server that doesn't
+ * answer within {@link #PATIENCE} is left out, with the reason in words.
+ */
+public final class Shares {
+
+  /** The most that a request waits for other servers. */
+  public static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private static final String VOLUMES = "admin.volumes";
+  private static final String USE = "admin.use";
+  private static final String STORE = "admin.store";
+
+  private final ServerStatus status;
+  private final ServedVolumes served;
+  private final PeerQuestions peers;
+
+  /**
+   * One server's share of a volume.
+   *
+   * @param missing why it isn't known; empty if it is
+   */
+  public record Share(long allocatedBytes, int sessions, boolean isOnline, String missing) {}
+
+  public enum Figure {
+    ALLOCATED_BYTES,
+    SESSIONS
+  }
+
+  /** Answers the others from now on. */
+  public Shares(ServerStatus status, ServedVolumes served, PeerQuestions peers) {
+    this.status = Objects.requireNonNull(status);
+    this.served = Objects.requireNonNull(served);
+    this.peers = Objects.requireNonNull(peers);
+    peers.serve(VOLUMES, (from, question) -> volumes(question));
+    peers.serve(STORE, (from, question) -> store());
+  }
+
+  /** Answers the others' {@link #ofAll} from now on. */
+  public void tellOfAll(Supplier<List<Volume>> volumes) {
+    peers.serve(
+        USE,
+        (from, question) -> {
+          ArrayNode pairs = JsonNodeFactory.instance.arrayNode();
+          Figure figure = Figure.valueOf(question.path("figure").asText());
+          for (Volume volume : volumes.get()) {
+
+            long value =
+                figure == Figure.SESSIONS ? served.sessions(volume) : served.allocatedBytes(volume);
+            if (value > 0) {
+              pairs.add(volume.id().toString()).add(value);
+            }
+          }
+          return pairs;
+        });
+  }
+
+  /**
+   * One figure of all volumes, to sort by. Leaves out zeros, and servers that are silent or too old
+   * for the question.
+   */
+  public Map<VolumeId, Long> ofAll(Figure figure) {
+    Map<VolumeId, Long> sums = new HashMap<>();
+    JsonNode question = JsonNodeFactory.instance.objectNode().put("figure", figure.name());
+    for (JsonNode pairs : Gathered.ask(status, peers, USE, question).views()) {
+      for (int i = 0; i < pairs.size(); i += 2) {
+        sums.merge(VolumeId.parse(pairs.path(i).asText()), pairs.path(i + 1).asLong(), Long::sum);
+      }
+    }
+    return sums;
+  }
+
+  /** Every member's share of one volume, by server. */
+  public Map<ServerId, Share> of(VolumeId volume) {
+    Map<ServerId, Share> shares = new LinkedHashMap<>();
+    ObjectNode question = JsonNodeFactory.instance.objectNode();
+    question.putArray("ids").add(volume.toString());
+    peers
+        .askAll(members(), VOLUMES, question, PATIENCE)
+        .forEach((server, reply) -> shares.put(server, share(reply, volume)));
+    return shares;
+  }
+
+  /** What all members together have of each of these volumes, as far as they answer. */
+  public Map<VolumeId, Share> totals(Collection<VolumeId> volumes) {
+    ObjectNode question = JsonNodeFactory.instance.objectNode();
+    var ids = question.putArray("ids");
+    volumes.forEach(id -> ids.add(id.toString()));
+    Map<ServerId, PeerQuestions.Reply> replies =
+        peers.askAll(members(), VOLUMES, question, PATIENCE);
+    Map<VolumeId, Share> totals = new LinkedHashMap<>();
+    for (VolumeId id : volumes) {
+      totals.put(id, total(replies.values().stream().map(reply -> share(reply, id)).toList()));
+    }
+    return totals;
+  }
+
+  /** Every member's store and sessions, by server. */
+  public Map<ServerId, PeerQuestions.Reply> stores() {
+    return peers.askAll(members(), STORE, JsonNodeFactory.instance.objectNode(), PATIENCE);
+  }
+
+  /** The space of those of these servers that answer. */
+  public Map<ServerId, ServerStatus.StoreSpace> spaceAt(Collection<ServerId> servers) {
+    List<ServerId> asked = members().stream().filter(servers::contains).toList();
+    Map<ServerId, ServerStatus.StoreSpace> spaces = new LinkedHashMap<>();
+    peers
+        .askAll(asked, STORE, JsonNodeFactory.instance.objectNode(), PATIENCE)
+        .forEach(
+            (server, reply) -> {
+              JsonNode store = reply.view();
+              if (store != null) {
+                spaces.put(
+                    server,
+                    new ServerStatus.StoreSpace(
+                        store.path("capacityBytes").asLong(),
+                        store.path("allocatedBytes").asLong()));
+              }
+            });
+    return spaces;
+  }
+
+  public static Share total(Collection<Share> shares) {
+    long bytes = 0;
+    int sessions = 0;
+    boolean isOnline = false;
+    List<String> missing = new ArrayList<>();
+    for (Share share : shares) {
+      bytes += share.allocatedBytes();
+      sessions += share.sessions();
+      isOnline |= share.isOnline();
+      if (!share.missing().isEmpty()) {
+        missing.add(share.missing());
+      }
+    }
+    return new Share(bytes, sessions, isOnline, String.join("; ", missing));
+  }
+
+  private List<ServerId> members() {
+    return status.members().stream().map(Member::id).toList();
+  }
+
+  private JsonNode volumes(JsonNode question) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    for (JsonNode id : question.path("ids")) {
+      ServedVolumes.Served here = served.served(VolumeId.parse(id.asText()));
+      answer
+          .putObject(id.asText())
+          .put("allocatedBytes", here.allocatedBytes())
+          .put("sessions", here.sessions())
+          .put("online", here.online());
+    }
+    return answer;
+  }
+
+  private JsonNode store() {
+    ServerStatus.StoreSpace space = status.store();
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("capacityBytes", space.capacityBytes())
+        .put("allocatedBytes", space.allocatedBytes())
+        .put("sessions", status.sessions())
+        .put("damage", status.damage().orElse(""));
+  }
+
+  private static Share share(PeerQuestions.Reply reply, VolumeId volume) {
+    JsonNode view = reply.view();
+    if (view == null) {
+      return new Share(0, 0, false, reply.missing());
+    }
+    JsonNode share = view.path(volume.toString());
+    return new Share(
+        share.path("allocatedBytes").asLong(),
+        share.path("sessions").asInt(),
+        share.path("online").asBoolean(),
+        "");
+  }
+}

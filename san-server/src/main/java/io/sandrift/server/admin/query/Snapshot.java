@@ -1,0 +1,18 @@
+package io.sandrift.server.admin.query;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+
+/** A snapshot, as it was found in the catalog. */
+public record Snapshot(Family family, Volume volume, Point point) {
+
+  public SnapshotName name() {
+    return new SnapshotName(volume.name(), point.name());
+  }
+
+  /** Its place in lists: by volume, then by age. A comma sorts before all that names have. */
+  public String key() {
+    return "%s,%016x".formatted(volume.name(), point.number());
+  }
+}

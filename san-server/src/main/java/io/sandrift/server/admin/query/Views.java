@@ -1,0 +1,153 @@
+package io.sandrift.server.admin.query;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.ServedVolumes.Served;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.redundancy.RedundancyWords;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What the API's resources look like as JSON; the OpenAPI parts describe the same. */
+public final class Views {
+
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+  /** Else a list of a thousand clones would have a million names. */
+  private static final int MOST_RELATIVES = 8;
+
+  private Views() {}
+
+  /**
+   * @param served by the server that answers
+   * @param total what all servers have of it
+   */
+  public static ObjectNode volume(Volume volume, Served served, Shares.Share total) {
+    ObjectNode view =
+        JSON.objectNode().put("name", volume.name().value()).put("id", volume.id().toString());
+    view.setAll(VolumeProperties.write(volume.spec()));
+    view.put("allocatedBytes", total.allocatedBytes())
+        .put("created", volume.created().toString())
+        .put("target", volume.name().targetName())
+        .put("lun", 0)
+        .put("online", served.online())
+        .put("sessions", total.sessions())
+        .put("localShare", served.localShare());
+    if (!total.missing().isEmpty()) {
+      view.put("missing", total.missing());
+    }
+    served.urls().forEach(view.putArray("urls")::add);
+    return view;
+  }
+
+  /** Adds a volume's snapshots, origin and relatives. */
+  public static ObjectNode withFamily(ObjectNode view, Volume volume, Family family) {
+    view.put("lineage", volume.lineage().toString())
+        .put("snapshots", family.snapshotsOf(volume).size());
+    family.lineage().branchOf(volume.id()).ifPresent(branch -> view.put("branch", branch.number()));
+    family
+        .originOf(volume)
+        .ifPresent(
+            point -> {
+              ObjectNode origin = view.putObject("origin").put("number", point.number());
+              family.nameOf(point).ifPresent(name -> origin.put("name", name.toString()));
+            });
+    VolumeName countedAt = family.countedAt();
+    if (!countedAt.equals(volume.name())) {
+      view.put("allocatedBytes", 0).put("dataBytes", 0).put("countedAt", countedAt.value());
+    }
+    return withRelatives(view, volume, family);
+  }
+
+  public static ObjectNode withRelatives(ObjectNode view, Volume volume, Family family) {
+    List<VolumeName> relatives = family.relativesOf(volume);
+    if (!relatives.isEmpty()) {
+      view.putObject("relatives")
+          .put("count", relatives.size())
+          .set("names", names(relatives.stream().limit(MOST_RELATIVES).toList()));
+    }
+    return view;
+  }
+
+  public static ObjectNode redundancy(Redundancy volume, Optional<String> advice) {
+    ObjectNode view =
+        JSON.objectNode()
+            .put("state", volume.state().toString())
+            .put("copies", volume.copies())
+            .put("wanted", volume.wanted())
+            .put("summary", RedundancyWords.summary(volume));
+    advice.ifPresent(words -> view.put("advice", words));
+    view.putObject("partitions")
+        .put("lacking", volume.lacking().size())
+        .put("unreachable", volume.unreachable().size())
+        .put("surplus", volume.surplus())
+        .put("sharingAZone", volume.sharingAZone());
+    view.set("away", names(volume.away()));
+    view.putObject("nextLoss")
+        .put("effect", volume.nextLoss().toString())
+        .put("summary", RedundancyWords.nextLoss(volume));
+    volume.rebuild().ifPresent(rebuild -> view.set("rebuild", rebuild(rebuild)));
+    return view;
+  }
+
+  /** How many partitions each server leads. */
+  public static ObjectNode primaries(Redundancy volume) {
+    Map<ServerId, Integer> counts = new TreeMap<>();
+    volume.partitions().forEach(each -> counts.merge(each.entry().primary(), 1, Integer::sum));
+    ObjectNode view = JSON.objectNode();
+    counts.forEach((server, count) -> view.put(server.value(), count));
+    return view;
+  }
+
+  private static ObjectNode rebuild(Redundancy.Rebuild rebuild) {
+    ObjectNode view =
+        JSON.objectNode()
+            .put("bytesLeft", rebuild.bytesLeft())
+            .put("bytesPerSecond", rebuild.bytesPerSecond());
+    rebuild.timeLeft().ifPresent(time -> view.put("secondsLeft", time.toSeconds()));
+    return view.set("servers", names(rebuild.servers()));
+  }
+
+  public static ArrayNode names(List<?> named, int most) {
+    return names(named.subList(0, Math.min(most, named.size())));
+  }
+
+  public static ArrayNode names(Collection<?> named) {
+    ArrayNode names = JSON.arrayNode();
+    named.forEach(each -> names.add(each.toString()));
+    return names;
+  }
+
+  public static ObjectNode server(ServerStatus status) {
+    ObjectNode view = member(status.self());
+    ServerStatus.StoreSpace store = status.store();
+    view.putObject("store")
+        .put("capacityBytes", store.capacityBytes())
+        .put("allocatedBytes", store.allocatedBytes());
+    List<Member> members = status.members();
+    var list = view.putArray("members");
+    members.forEach(member -> list.add(member(member)));
+    return view;
+  }
+
+  public static ObjectNode member(Member member) {
+    ObjectNode view = JSON.objectNode().put("id", member.id().value());
+    member.portals().forEach(view.putArray("portals")::add);
+    if (!member.zone().isEmpty()) {
+      view.put("zone", member.zone());
+    }
+    return view.put("peer", member.peer())
+        .put("admin", member.admin())
+        .put("version", member.version())
+        .put("started", member.started().toString());
+  }
+}

@@ -1,0 +1,60 @@
+package io.sandrift.server.admin.sessions;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.distribution.SessionInfo;
+import java.time.Duration;
+import java.util.List;
+
+/** {@code /v1/sessions/{id}/disconnect}: ends a session, at whichever server has it. */
+public final class DisconnectResource implements AdminResource {
+
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
+
+  private final Distribution distribution;
+
+  public DisconnectResource(Distribution distribution) {
+    this.distribution = distribution;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.post("/v1/sessions/{id}/disconnect", Role.OPERATOR, this::disconnect);
+  }
+
+  private void disconnect(Exchange exchange) {
+    String id = exchange.path("id");
+    SessionInfo session =
+        Settled.within(distribution.session(id), QUESTION_LIMIT)
+            .orElseThrow(
+                () ->
+                    new Problem(
+                        404,
+                        "there is no session '"
+                            + Exchange.shortened(id)
+                            + "'; 'sandrift session list' shows the ids"));
+    String reason = "disconnected by " + exchange.caller().name();
+    if (Settled.within(distribution.end(List.of(session), reason), QUESTION_LIMIT).isEmpty()) {
+      throw new Problem(
+          409,
+          "not-disconnected",
+          session.server()
+              + " did not end the session: it has just left, or that server doesn't answer or"
+              + " needs an upgrade; see 'sandrift session list', and repeat");
+    }
+    exchange.answer(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("id", session.id())
+            .put("client", session.client())
+            .put("address", session.address())
+            .put("volume", session.volume())
+            .put("server", session.server()));
+  }
+}

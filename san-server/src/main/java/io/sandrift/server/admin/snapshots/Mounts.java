@@ -1,0 +1,86 @@
+package io.sandrift.server.admin.snapshots;
+
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.server.distribution.SessionLists;
+import io.sandrift.server.distribution.SessionQuery;
+import io.sandrift.server.distribution.SessionSurvey;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Who has a target mounted, at any server. Safe for all threads that may wait. */
+public final class Mounts {
+
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
+
+  private final Function<SessionQuery, CompletableFuture<SessionSurvey>> surveys;
+
+  public Mounts(SessionLists lists) {
+    this.surveys = lists::survey;
+  }
+
+  public Mounts(Supplier<CompletableFuture<SessionSurvey>> surveys) {
+    this.surveys = query -> surveys.get();
+  }
+
+  /** As far as servers answer. */
+  int count(String target) {
+    return clients(survey(target), target).size();
+  }
+
+  /**
+   * @throws Problem 409 unless all servers say that nobody has it mounted
+   */
+  void requireNone(VolumeName volume) {
+    requireNone(volume.targetName(), "volume '" + volume + "'", "volume-in-use");
+  }
+
+  /** The same for a published snapshot. */
+  void requireNone(SnapshotName snapshot) {
+    requireNone(snapshot.targetName(), "snapshot '" + snapshot + "'", "snapshot-in-use");
+  }
+
+  private void requireNone(String target, String what, String type) {
+    SessionSurvey survey = survey(target);
+    List<String> clients = clients(survey, target);
+    String force = "repeat with --force (force=true in a request)";
+    if (!clients.isEmpty()) {
+      throw new Problem(
+          409,
+          type,
+          "%s is mounted by %s (%s); unmount it and log out there first, or %s to cut them off"
+              .formatted(
+                  what,
+                  Words.counted(clients.size(), "session"),
+                  Words.listed(Set.copyOf(clients)),
+                  force));
+    }
+    if (!survey.silent().isEmpty()) {
+      throw new Problem(
+          409,
+          "server-silent",
+          "who has %s mounted isn't known: no answer from %s; wait, or %s"
+              .formatted(what, Words.listed(survey.silent()), force));
+    }
+  }
+
+  private SessionSurvey survey(String target) {
+    String name = target.substring(VolumeName.TARGET_PREFIX.length());
+    return Settled.within(surveys.apply(SessionQuery.ofVolume(name)), QUESTION_LIMIT);
+  }
+
+  private static List<String> clients(SessionSurvey survey, String target) {
+    return survey.sessions().stream()
+        .filter(session -> session.target().equals(target))
+        .map(SessionInfo::client)
+        .toList();
+  }
+}

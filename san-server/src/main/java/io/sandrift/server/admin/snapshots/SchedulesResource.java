@@ -1,0 +1,150 @@
+package io.sandrift.server.admin.snapshots;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.volumes.VolumesResource;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.schedule.Schedule;
+import io.sandrift.volume.schedule.Schedules;
+import io.sandrift.volume.schedule.Timetable;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * {@code /v1/volumes/{name}/schedules}: snapshots by the clock. Changes are for admins, since a
+ * schedule deletes snapshots.
+ */
+public final class SchedulesResource implements AdminResource {
+
+  private static final String OF_VOLUME = "/v1/volumes/{name}/schedules";
+
+  /** Those of an answer are passed over, so that it can be changed and sent back. */
+  private static final Set<String> FIELDS =
+      Set.of("every", "keep", "volume", "everySeconds", "next", "lastError");
+
+  private final VolumeCatalog catalog;
+  private final Schedules schedules;
+  private final Coordination coordination;
+  private final InstantSource clock;
+
+  public SchedulesResource(
+      VolumeCatalog catalog, Schedules schedules, Coordination coordination, InstantSource clock) {
+    this.catalog = catalog;
+    this.schedules = schedules;
+    this.coordination = coordination;
+    this.clock = clock;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("schedules", "/v1/schedules")
+        .get("/v1/schedules", Role.VIEWER, this::listAll)
+        .get(OF_VOLUME, Role.VIEWER, this::list)
+        .put(OF_VOLUME, Role.ADMIN, this::replace)
+        .delete(OF_VOLUME, Role.ADMIN, this::removeAll)
+        .delete(OF_VOLUME + "/{every}", Role.ADMIN, this::remove);
+  }
+
+  private void listAll(Exchange exchange) {
+    coordination.require();
+    exchange.answer(view(schedules.all()));
+  }
+
+  private void list(Exchange exchange) {
+    exchange.answer(view(List.of(schedules.of(volume(exchange)))));
+  }
+
+  private void replace(Exchange exchange) {
+    Volume volume = volume(exchange);
+    JsonNode listed = exchange.body("schedules").raw("schedules");
+    if (!listed.isArray()) {
+      throw new Problem(422, "field 'schedules' is missing or no list");
+    }
+    try {
+      List<Schedule> wanted = new ArrayList<>();
+      listed.forEach(element -> wanted.add(schedule(element)));
+      change(exchange, volume, timetable -> timetable.replaced(wanted));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void removeAll(Exchange exchange) {
+    change(exchange, volume(exchange), timetable -> timetable.replaced(List.of()));
+  }
+
+  private void remove(Exchange exchange) {
+    Volume volume = volume(exchange);
+    Interval every;
+    try {
+      every = Interval.parse(exchange.path("every"));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(404, String.valueOf(e.getMessage()));
+    }
+    if (schedules.of(volume).find(every).isEmpty()) {
+      throw new Problem(404, "volume '" + volume.name() + "' has no schedule for every " + every);
+    }
+    change(exchange, volume, timetable -> timetable.without(every));
+  }
+
+  private void change(Exchange exchange, Volume volume, UnaryOperator<Timetable> change) {
+    Timetable before = schedules.of(volume);
+    Timetable after = schedules.change(volume, change);
+    exchange.changed(audited(before), audited(after));
+    exchange.answer(view(List.of(after)));
+  }
+
+  private static ObjectNode audited(Timetable timetable) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    timetable.schedules().forEach(each -> view.put(each.every() + ".keep", each.keep()));
+    return view;
+  }
+
+  private Volume volume(Exchange exchange) {
+    coordination.require();
+    return VolumesResource.find(exchange, catalog);
+  }
+
+  private Schedule schedule(JsonNode element) {
+    if (!(element instanceof ObjectNode object) || !object.has("keep")) {
+      throw new Problem(422, "a schedule is an object such as {\"every\":\"1h\",\"keep\":24}");
+    }
+    object.fieldNames().forEachRemaining(field -> RequestBody.requireKnown(field, FIELDS));
+    RequestBody fields = RequestBody.of(object);
+    return Schedule.starting(
+        Interval.parse(fields.text("every")), fields.int32("keep", 0), clock.instant());
+  }
+
+  private ObjectNode view(List<Timetable> timetables) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    ArrayNode list = view.putArray("schedules");
+    for (Timetable timetable : timetables) {
+      for (Schedule schedule : timetable.schedules()) {
+        ObjectNode one =
+            list.addObject()
+                .put("volume", timetable.name().value())
+                .put("every", schedule.every().toString())
+                .put("everySeconds", schedule.every().length().toSeconds())
+                .put("keep", schedule.keep())
+                .put("next", schedule.next().toString());
+        schedule.trouble(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
+      }
+    }
+    return view;
+  }
+}

@@ -1,0 +1,55 @@
+package io.sandrift.server.admin.snapshots;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.LineageException;
+import java.util.Map;
+
+/**
+ * Refuses snapshots of a volume at a server that is nearly full: after a snapshot even writing over
+ * old data takes space. A server that doesn't answer is no obstacle. Safe for all threads that may
+ * wait.
+ */
+public final class SnapshotRoom {
+
+  private static final int LEAST_FREE_PERCENT = 5;
+
+  private final HostedVolumes volumes;
+  private final Shares shares;
+
+  public SnapshotRoom(HostedVolumes volumes, Shares shares) {
+    this.volumes = volumes;
+    this.shares = shares;
+  }
+
+  /**
+   * @throws LineageException if there is too little
+   */
+  public void require(Volume volume) {
+    volumes
+        .mapOf(volume.lineage())
+        .map(map -> shares.spaceAt(map.servers()))
+        .orElse(Map.of())
+        .forEach((server, space) -> require(volume, server, space));
+  }
+
+  private static void require(Volume volume, ServerId server, ServerStatus.StoreSpace space) {
+    long free = Math.max(0, space.capacityBytes() - space.allocatedBytes());
+    if (100 * free < LEAST_FREE_PERCENT * space.capacityBytes()) {
+      throw new LineageException(
+          LineageException.Reason.REFUSED,
+          ("a snapshot of '%s' needs %d %% free space at each of its servers, and %s has %s of %s;"
+                  + " delete snapshots or volumes, or add a server")
+              .formatted(
+                  volume.name(),
+                  LEAST_FREE_PERCENT,
+                  server,
+                  new ByteSize(free),
+                  new ByteSize(space.capacityBytes())));
+    }
+  }
+}

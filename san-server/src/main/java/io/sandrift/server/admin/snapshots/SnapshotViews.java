@@ -1,0 +1,79 @@
+package io.sandrift.server.admin.snapshots;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.Point;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The snapshots of one answer as JSON. Used by one thread. */
+final class SnapshotViews {
+
+  private final ServedVolumes served;
+  private final @Nullable Function<Volume, SnapshotSizes.Counted> sizes;
+  private final Map<VolumeId, Map<Long, List<VolumeName>>> clones = new HashMap<>();
+
+  /**
+   * @param sizes null to leave them out
+   */
+  SnapshotViews(ServedVolumes served, @Nullable Function<Volume, SnapshotSizes.Counted> sizes) {
+    this.served = served;
+    this.sizes = sizes;
+  }
+
+  ObjectNode of(Snapshot snapshot) {
+    Volume volume = snapshot.volume();
+    Point point = snapshot.point();
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("name", snapshot.name().toString())
+            .put("volume", volume.name().value())
+            .put("lineage", volume.lineage().toString())
+            .put("number", point.number())
+            .put("taken", point.taken().toString())
+            .put("sizeBytes", point.sizeBytes())
+            .put("blockBytes", volume.fixed().blockBytes());
+    if (sizes != null) {
+      addSizes(view, point, sizes.apply(volume));
+    }
+    if (!point.schedule().isEmpty()) {
+      view.put("schedule", point.schedule());
+    }
+    view.set(
+        "clones",
+        Views.names(
+            clones
+                .computeIfAbsent(volume.lineage(), id -> snapshot.family().clones())
+                .getOrDefault(point.number(), List.of())));
+    view.put("published", point.isPublished());
+    ArrayNode urls = view.putArray("urls");
+    if (point.isPublished()) {
+      view.put("target", snapshot.name().targetName());
+      served.served(snapshot.name()).urls().forEach(urls::add);
+    }
+    return view;
+  }
+
+  private static void addSizes(ObjectNode view, Point point, SnapshotSizes.Counted counted) {
+    ViewUsage usage = counted.byNumber().get(point.number());
+    if (usage == null) {
+      view.put("missing", counted.missing());
+    } else {
+      view.put("readBytes", usage.readBytes())
+          .put("ownBytes", usage.ownBytes())
+          .put("sharedBytes", Math.max(0, usage.readBytes() - usage.ownBytes()));
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package io.sandrift.server.admin.snapshots;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.volumes.Families;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.hosting.snapshot.Changes;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/snapshots}: take, list, compare, publish and delete snapshots, and roll back. */
+public final class SnapshotsResource implements AdminResource {
+
+  private static final String ALL = "/v1/snapshots";
+  private static final String ONE = ALL + "/{snapshot}";
+
+  /** How long a request waits for this server to present a target, or take it away. */
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+
+  private final Snapshots snapshots;
+  private final Families families;
+  private final SnapshotSizes sizes;
+  private final ServedVolumes served;
+  private final Mounts mounts;
+  private final Coordination coordination;
+
+  public SnapshotsResource(
+      Snapshots snapshots,
+      Families families,
+      SnapshotSizes sizes,
+      ServedVolumes served,
+      Mounts mounts,
+      Coordination coordination) {
+    this.snapshots = snapshots;
+    this.families = families;
+    this.sizes = sizes;
+    this.served = served;
+    this.mounts = mounts;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("snapshots", ALL)
+        .get(ALL, Role.VIEWER, this::list)
+        .post(ALL, Role.OPERATOR, this::take)
+        .get(ONE, Role.VIEWER, this::show)
+        .delete(ONE, Role.ADMIN, this::delete)
+        .get(ONE + "/changes", Role.VIEWER, this::changes)
+        .get("/v1/volumes/{name}/changes", Role.VIEWER, this::changesUntilNow)
+        .put(ONE + "/target", Role.OPERATOR, this::publish)
+        .delete(ONE + "/target", Role.OPERATOR, this::unpublish)
+        .post(ONE + "/rollback", Role.ADMIN, this::rollBack);
+  }
+
+  private void list(Exchange exchange) {
+    coordination.require();
+    List<Snapshot> found =
+        exchange.parameter("volume").map(families::snapshotsOf).orElseGet(families::snapshots);
+    exchange.answer(exchange.page().of("snapshots", found, Snapshot::key, views(exchange)::of));
+  }
+
+  private void take(Exchange exchange) {
+    coordination.require();
+    List<SnapshotName> names = names(exchange.body("names"));
+    snapshots.take(names, "");
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
+    exchange.created(ALL + "/" + names.get(0), answer);
+  }
+
+  private void show(Exchange exchange) {
+    Snapshot snapshot = find(exchange);
+    ObjectNode view = views(exchange).of(snapshot);
+    if (snapshot.point().isPublished()) {
+      view.put("sessions", mounts.count(snapshot.name().targetName()));
+    }
+    exchange.answer(view);
+  }
+
+  private void delete(Exchange exchange) {
+    Snapshot snapshot = findUnmounted(exchange);
+    if (exchange.flag("dryRun")) {
+      exchange.answer(views(exchange).of(snapshot));
+      return;
+    }
+    if (snapshot.point().isPublished()) {
+      setPublished(snapshot, false);
+    }
+    snapshots.delete(snapshot.name());
+    exchange.done();
+  }
+
+  private void changes(Exchange exchange) {
+    Snapshot to = find(exchange);
+    answer(exchange, snapshots.changes(since(exchange, to.volume()), to.name(), offset(exchange)));
+  }
+
+  private void changesUntilNow(Exchange exchange) {
+    coordination.require();
+    Volume volume = families.volume(exchange.path("name"));
+    answer(exchange, snapshots.changesUntilNow(since(exchange, volume), volume, offset(exchange)));
+  }
+
+  private @Nullable SnapshotName since(Exchange exchange, Volume to) {
+    Optional<Snapshot> since = exchange.parameter("since").map(families::snapshot);
+    if (since.isPresent() && !since.get().volume().lineage().equals(to.lineage())) {
+      throw new Problem(
+          422,
+          "'%s' and '%s' share no past; name snapshots of one volume, or of its clones"
+              .formatted(since.get().name(), to.name()));
+    }
+    return since.map(Snapshot::name).orElse(null);
+  }
+
+  private static void answer(Exchange exchange, Changes changes) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    ArrayNode ranges = answer.putArray("ranges");
+    for (var range : changes.ranges()) {
+      ranges
+          .addObject()
+          .put("offset", range.offset())
+          .put("length", range.length())
+          .put("zero", range.isZero());
+    }
+    exchange.answer(changes.next() < 0 ? answer : answer.put("nextOffset", changes.next()));
+  }
+
+  private void publish(Exchange exchange) {
+    Snapshot snapshot = find(exchange);
+    exchange.expectNoFields();
+    setPublished(snapshot, true);
+    exchange.answer(brief(snapshot.name()));
+  }
+
+  private void unpublish(Exchange exchange) {
+    Snapshot snapshot = findUnmounted(exchange);
+    setPublished(snapshot, false);
+    exchange.answer(brief(snapshot.name()));
+  }
+
+  private void rollBack(Exchange exchange) {
+    SnapshotName to = find(exchange).name();
+    exchange.expectNoFields();
+    if (!exchange.flag("force")) {
+      mounts.requireNone(to.volume());
+    }
+    Point before = snapshots.rollBack(to);
+    exchange.answer(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("volume", to.volume().value())
+            .put("to", to.toString())
+            .set("before", brief(new SnapshotName(to.volume(), before.name()))));
+  }
+
+  private void setPublished(Snapshot snapshot, boolean isPublished) {
+    snapshots.publish(snapshot.name(), isPublished);
+    served.awaitPublished(snapshot.name(), isPublished, SETTLE_LIMIT);
+  }
+
+  private Snapshot find(Exchange exchange) {
+    coordination.require();
+    return families.snapshot(exchange.path("snapshot"));
+  }
+
+  /** The snapshot that the path names, if its target may go. */
+  private Snapshot findUnmounted(Exchange exchange) {
+    Snapshot snapshot = find(exchange);
+    if (!exchange.flag("force") && snapshot.point().isPublished()) {
+      mounts.requireNone(snapshot.name());
+    }
+    return snapshot;
+  }
+
+  private SnapshotViews views(Exchange exchange) {
+    boolean hasSizes = exchange.parameter("sizes").isEmpty() || exchange.flag("sizes");
+    return new SnapshotViews(served, hasSizes ? sizes.round() : null);
+  }
+
+  /** As it is now, without sizes. */
+  private ObjectNode brief(SnapshotName name) {
+    return new SnapshotViews(served, null).of(families.snapshot(name.toString()));
+  }
+
+  private static List<SnapshotName> names(RequestBody body) {
+    List<String> names = body.texts("names");
+    if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
+      throw new Problem(422, "name at least one snapshot, such as db:monday, and each once");
+    }
+    try {
+      return names.stream().map(SnapshotName::parse).toList();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static long offset(Exchange exchange) {
+    String text = exchange.parameter("offset").orElse("0");
+    if (!text.matches("[0-9]{1,18}")) {
+      throw new Problem(
+          400,
+          "parameter offset is '" + Exchange.shortened(text) + "'; expected 0, or a nextOffset");
+    }
+    return Long.parseLong(text);
+  }
+}

@@ -1,0 +1,292 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.iscsi.text.InitiatorPattern;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.sessions.SessionsResource;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.distribution.SessionInfo;
+import io.sandrift.server.distribution.SessionQuery;
+import io.sandrift.server.distribution.SessionSurvey;
+import io.sandrift.server.iscsi.access.AccessList;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.AccessRule;
+import io.sandrift.server.iscsi.access.CopyPass;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** {@code /v1/volumes/{name}/access}: who may log in to a volume. Secrets go in and never out. */
+public final class AccessResource implements AdminResource, VolumeAccess {
+
+  private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
+
+  private final VolumeCatalog catalog;
+  private final AccessLists lists;
+  private final Coordination coordination;
+  private final Distribution distribution;
+
+  public AccessResource(
+      VolumeCatalog catalog,
+      AccessLists lists,
+      Coordination coordination,
+      Distribution distribution) {
+    this.catalog = Objects.requireNonNull(catalog);
+    this.lists = Objects.requireNonNull(lists);
+    this.coordination = Objects.requireNonNull(coordination);
+    this.distribution = Objects.requireNonNull(distribution);
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    String access = "/v1/volumes/{name}/access";
+    routes
+        .get(access, Role.VIEWER, this::show)
+        .put(access + "/open", Role.ADMIN, this::open)
+        .post(access + "/pass", Role.ADMIN, this::pass)
+        .put(access + "/rules", Role.ADMIN, this::put)
+        .delete(access + "/rules", Role.ADMIN, this::remove)
+        .put(access + "/chap", Role.ADMIN, exchange -> chap(exchange, false))
+        .delete(access + "/chap", Role.ADMIN, exchange -> endChap(exchange, false))
+        .put(access + "/mutual-chap", Role.ADMIN, exchange -> chap(exchange, true))
+        .delete(access + "/mutual-chap", Role.ADMIN, exchange -> endChap(exchange, true));
+  }
+
+  @Override
+  public void open(VolumeId volume, boolean isOpen) {
+    lists.change(volume, list -> list.opened(isOpen));
+  }
+
+  @Override
+  public void forget(VolumeId volume) {
+    lists.remove(volume);
+  }
+
+  @Override
+  public boolean isGuarded(VolumeId volume) {
+    AccessList list = lists.of(volume);
+    return !list.isOpen()
+        || !list.chapUsers().isEmpty()
+        || !list.rules().stream().allMatch(AccessRule::isAllowed);
+  }
+
+  private void show(Exchange exchange) {
+    Volume volume = volume(exchange);
+    exchange.answer(view(volume, lists.of(volume.id())));
+  }
+
+  private void open(Exchange exchange) {
+    Volume volume = volume(exchange);
+    RequestBody body = exchange.body("open", "disconnect");
+    boolean open = body.bool("open", true);
+    answer(
+        exchange,
+        volume,
+        body.bool("disconnect", false),
+        () -> lists.change(volume.id(), list -> list.opened(open)));
+  }
+
+  /** Nothing is kept of a pass but its line in the audit log: it ends by itself. */
+  private void pass(Exchange exchange) {
+    Volume volume = volume(exchange);
+    String initiator = exchange.body("initiator").text("initiator", "");
+    CopyPass pass;
+    try {
+      pass = lists.pass(volume.id(), initiator);
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+    exchange.secret();
+    exchange.answer(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("initiator", pass.initiator())
+            .put("user", pass.user())
+            .put("secret", pass.secret())
+            .put("expires", pass.expires().toString()));
+  }
+
+  private void put(Exchange exchange) {
+    Volume volume = volume(exchange);
+    RequestBody body = exchange.body("allow", "initiator", "network", "disconnect");
+    answer(
+        exchange,
+        volume,
+        body.bool("disconnect", false),
+        () -> {
+          AccessRule rule =
+              new AccessRule(
+                  body.bool("allow", true), body.text("initiator", ""), body.text("network", ""));
+          return lists.change(volume.id(), list -> list.with(rule));
+        });
+  }
+
+  private void remove(Exchange exchange) {
+    Volume volume = volume(exchange);
+    answer(
+        exchange,
+        volume,
+        exchange.flag("disconnect"),
+        () -> {
+          AccessRule rule =
+              new AccessRule(
+                  true,
+                  exchange.parameter("initiator").orElse(""),
+                  exchange.parameter("network").orElse(""));
+          return lists.change(volume.id(), list -> list.without(rule));
+        });
+  }
+
+  private void chap(Exchange exchange, boolean isTarget) {
+    Volume volume = volume(exchange);
+    RequestBody body =
+        isTarget ? exchange.body("user", "secret") : exchange.body("user", "secret", "initiators");
+    boolean isTied = body.has("initiators");
+    if (!(isTied && !body.has("secret")) && body.text("secret").matches("(?s).*[\r\n]")) {
+      throw new Problem(
+          422, "the secret ends in a line break, which no initiator can be told; send it without");
+    }
+    answer(
+        exchange,
+        volume,
+        () ->
+            isTied
+                ? lists.chap(
+                    volume.id(),
+                    body.text("user"),
+                    body.has("secret") ? body.text("secret") : null,
+                    body.texts("initiators").stream().map(InitiatorPattern::new).toList())
+                : lists.chap(volume.id(), body.text("user"), body.text("secret"), isTarget));
+  }
+
+  private void endChap(Exchange exchange, boolean isTarget) {
+    Volume volume = volume(exchange);
+    String user = exchange.parameter("user").orElse("");
+    answer(exchange, volume, () -> lists.chap(volume.id(), user, null, isTarget));
+  }
+
+  private void answer(Exchange exchange, Volume volume, Supplier<AccessList> change) {
+    exchange.answer(view(volume, apply(exchange, volume, change)));
+  }
+
+  private AccessList apply(Exchange exchange, Volume volume, Supplier<AccessList> change) {
+    AccessList before = lists.of(volume.id());
+    try {
+      AccessList after = change.get();
+      exchange.changed(audited(volume, before), audited(volume, after));
+      return after;
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * With the sealed secrets, so that a new one shows as a change. The audit log hides their values.
+   */
+  private static ObjectNode audited(Volume volume, AccessList list) {
+    ObjectNode view = view(volume, list);
+    list.chapUsers().forEach(view.putObject("secret")::put);
+    AccessList.Mutual mutual = list.mutual();
+    return mutual == null ? view : view.put("mutualSecret", mutual.sealed());
+  }
+
+  /**
+   * Answers an access list change with the sessions that it no longer admits but that remain, since
+   * the list is checked only at login. Ends them on request.
+   */
+  private void answer(
+      Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {
+    AccessList list = apply(exchange, volume, change);
+    SessionSurvey survey =
+        Settled.within(
+            distribution.lists().survey(SessionQuery.ofVolume(volume.name().value())),
+            QUESTION_LIMIT);
+    List<SessionInfo> remaining =
+        new ArrayList<>(
+            survey.sessions().stream().filter(session -> !isAdmitted(volume, session)).toList());
+
+    ObjectNode view = view(volume, list);
+    if (disconnects) {
+      List<SessionInfo> ended =
+          Settled.within(
+              distribution.end(remaining, "the volume's access list keeps the initiator out"),
+              QUESTION_LIMIT);
+      remaining.removeAll(ended);
+      view.set("disconnected", sessions(ended));
+    }
+    view.set("sessions", sessions(remaining));
+    SessionsResource.tellSilent(view, survey.silent());
+    exchange.answer(view);
+  }
+
+  private boolean isAdmitted(Volume volume, SessionInfo session) {
+    // One without an address is just ending.
+    return session
+        .initiatorAddress()
+        .map(from -> lists.admits(volume.id(), session.client(), from))
+        .orElse(true);
+  }
+
+  private static ArrayNode sessions(List<SessionInfo> sessions) {
+    ArrayNode views = JsonNodeFactory.instance.arrayNode();
+    for (SessionInfo session : sessions) {
+      views
+          .addObject()
+          .put("id", session.id())
+          .put("client", session.client())
+          .put("address", session.address())
+          .put("server", session.server());
+    }
+    return views;
+  }
+
+  private Volume volume(Exchange exchange) {
+    coordination.require();
+    return VolumesResource.find(exchange, catalog);
+  }
+
+  private static ObjectNode view(Volume volume, AccessList list) {
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("volume", volume.name().value())
+            .put("open", list.isOpen());
+    ArrayNode rules = view.putArray("rules");
+    for (AccessRule rule : list.rules()) {
+      rules
+          .addObject()
+          .put("allow", rule.isAllowed())
+          .put("initiator", rule.initiator())
+          .put("network", rule.network());
+    }
+    list.chapUsers().keySet().forEach(view.putArray("chapUsers")::add);
+    if (!list.tied().isEmpty()) {
+      ObjectNode tied = view.putObject("chapInitiators");
+      list.tied()
+          .forEach(
+              (user, patterns) -> {
+                ArrayNode names = tied.putArray(user);
+                patterns.forEach(pattern -> names.add(pattern.value()));
+              });
+    }
+    AccessList.Mutual mutual = list.mutual();
+    if (mutual != null) {
+      view.put("mutualUser", mutual.name());
+    }
+    return view;
+  }
+}

@@ -1,0 +1,122 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.iscsi.qos.ClassLimits;
+import io.sandrift.volume.catalog.Limits;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeProperty;
+import java.util.function.Supplier;
+
+/** {@code /v1/volumes/{name}/limits}, and {@code /v1/limits} for service classes. */
+public final class LimitsResource implements AdminResource {
+
+  private static final String OF_VOLUME = "/v1/volumes/{name}/limits";
+  private static final String CLASSES = "/v1/limits";
+  private static final String OF_CLASS = CLASSES + "/{service}";
+
+  private final VolumeCatalog catalog;
+  private final ClassLimits classes;
+  private final VolumeUse use;
+  private final Coordination coordination;
+
+  public LimitsResource(
+      VolumeCatalog catalog, ClassLimits classes, VolumeUse use, Coordination coordination) {
+    this.catalog = catalog;
+    this.classes = classes;
+    this.use = use;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("limits", CLASSES)
+        .get(OF_VOLUME, Role.VIEWER, exchange -> exchange.answer(view(volume(exchange))))
+        .put(OF_VOLUME, Role.OPERATOR, exchange -> changeVolume(exchange, changes(exchange)))
+        .delete(OF_VOLUME, Role.OPERATOR, exchange -> changeVolume(exchange, Limits.NONE.json()))
+        .get(CLASSES, Role.VIEWER, this::listClasses)
+        .get(OF_CLASS, Role.VIEWER, exchange -> exchange.answer(view(serviceClass(exchange))))
+        .put(OF_CLASS, Role.OPERATOR, exchange -> changeClass(exchange, changes(exchange)))
+        .delete(OF_CLASS, Role.OPERATOR, exchange -> changeClass(exchange, Limits.NONE.json()));
+  }
+
+  private void changeVolume(Exchange exchange, ObjectNode changes) {
+    Volume before = volume(exchange);
+    Volume after =
+        checked(() -> catalog.change(before.name(), changes))
+            .orElseThrow(() -> new Problem(404, "volume '" + before.name() + "' was deleted"));
+    exchange.changed(before.live().limits().json(), after.live().limits().json());
+    exchange.answer(view(after));
+  }
+
+  private void changeClass(Exchange exchange, ObjectNode changes) {
+    coordination.require();
+    String name = serviceClass(exchange);
+    Limits before = classes.of(name);
+    Limits after = checked(() -> classes.change(name, changes));
+    exchange.changed(before.json(), after.json());
+    exchange.answer(view(name));
+  }
+
+  private void listClasses(Exchange exchange) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    view.putArray("classes").addAll(classes.names().stream().map(this::view).toList());
+    exchange.answer(view);
+  }
+
+  private ObjectNode view(Volume volume) {
+    String serviceClass = volume.fixed().serviceClass();
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("volume", volume.name().value())
+            .put("serviceClass", serviceClass);
+    view.set("own", volume.live().limits().json());
+    view.set("ofClass", classes.of(serviceClass).json());
+    return view.setAll(use.of(volume));
+  }
+
+  private ObjectNode view(String serviceClass) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("serviceClass", serviceClass)
+        .set("limits", classes.of(serviceClass).json());
+  }
+
+  private Volume volume(Exchange exchange) {
+    coordination.require();
+    return VolumesResource.find(exchange, catalog);
+  }
+
+  private static String serviceClass(Exchange exchange) {
+    return checked(() -> VolumeProperties.serviceClass(exchange.path("service")));
+  }
+
+  private static ObjectNode changes(Exchange exchange) {
+    String[] fields =
+        VolumeProperties.LIMITS.stream().map(VolumeProperty::field).toArray(String[]::new);
+    JsonNode body = exchange.body(fields).object();
+    if (body.isEmpty()) {
+      throw new Problem(422, "say what to change: " + String.join(", ", fields));
+    }
+    return (ObjectNode) body;
+  }
+
+  private static <T> T checked(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+}

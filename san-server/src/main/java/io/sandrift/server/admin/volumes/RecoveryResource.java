@@ -1,0 +1,187 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.redundancy.PartitionCopies;
+import io.sandrift.volume.redundancy.Recovery;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code /v1/volumes/{name}/recovery}: what a {@link Recovery} would lose, and making it. */
+public final class RecoveryResource implements AdminResource {
+
+  private static final Logger log = LoggerFactory.getLogger(RecoveryResource.class);
+  private static final String PATH = "/v1/volumes/{name}/recovery";
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+
+  /** How often the map is read again when other partitions change meanwhile. */
+  private static final int ATTEMPTS = 20;
+
+  private final VolumeCatalog catalog;
+  private final PartitionMaps maps;
+  private final Redundancies redundancies;
+  private final ServerStatus status;
+  private final Coordination coordination;
+  private final Families families;
+
+  public RecoveryResource(
+      VolumeCatalog catalog,
+      PartitionMaps maps,
+      Redundancies redundancies,
+      ServerStatus status,
+      Coordination coordination,
+      Families families) {
+    this.catalog = catalog;
+    this.maps = maps;
+    this.redundancies = redundancies;
+    this.status = status;
+    this.coordination = coordination;
+    this.families = families;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.get(PATH, Role.VIEWER, this::preview).post(PATH, Role.ADMIN, this::recover);
+  }
+
+  private void preview(Exchange exchange) {
+    coordination.require();
+    Volume volume = VolumesResource.find(exchange, catalog);
+    String from =
+        exchange
+            .parameter("from")
+            .orElseThrow(() -> new Problem(400, "say whose copies to keep: ?from=SERVER"));
+    Recovery recovery = plan(volume, server(from));
+    ObjectNode view = view(volume, recovery);
+    obstacle(
+            recovery,
+            exchange.parameter("isOff").map(list -> List.of(list.split(",", -1))).orElse(List.of()))
+        .ifPresent(why -> view.put("obstacle", why));
+    exchange.answer(view);
+  }
+
+  private void recover(Exchange exchange) {
+    coordination.require();
+    RequestBody body = exchange.body("from", "isOff", "acceptLoss", "fingerprint");
+    Volume volume = VolumesResource.find(exchange, catalog);
+    if (!body.bool("acceptLoss", false)) {
+      throw new Problem(422, "a recovery loses data: GET shows which; then send acceptLoss: true");
+    }
+    Recovery recovery = plan(volume, server(body.text("from")));
+    Optional<String> obstacle = obstacle(recovery, body.texts("isOff"));
+    if (obstacle.isPresent()) {
+      throw refused(obstacle.get());
+    }
+    if (body.has("fingerprint") && !body.text("fingerprint").equals(recovery.fingerprint())) {
+      throw changed();
+    }
+    write(volume, recovery);
+    List<Integer> taken = recovery.taken().stream().map(PartitionCopies::number).toList();
+    log.warn(
+        "Volume '{}': {} has accepted the loss of data; partitions {} go on with what {} has",
+        volume.name(),
+        exchange.caller().name(),
+        taken,
+        recovery.from());
+    redundancies.await(
+        volume,
+        now -> taken.stream().allMatch(number -> now.partitions().get(number).isLed()),
+        SETTLE_LIMIT);
+    exchange.answer(view(volume, recovery));
+  }
+
+  private Recovery plan(Volume volume, ServerId from) {
+    redundancies.open(volume);
+    PartitionMap map = VolumeMapResource.find(volume, maps);
+    Redundancies.Survey survey = redundancies.survey(List.of(volume));
+    if (!survey.answering().contains(from)) {
+      throw refused(
+          "no server '"
+              + from
+              + "' answers; recover from one of "
+              + Words.listed(survey.answering()));
+    }
+    return Recovery.of(survey.of(volume, map), from);
+  }
+
+  private Optional<String> obstacle(Recovery recovery, List<String> saidOff) {
+    return recovery.obstacle(
+        saidOff.stream().map(RecoveryResource::server).collect(Collectors.toSet()),
+        status.members().stream().map(Member::id).collect(Collectors.toSet()));
+  }
+
+  private void write(Volume volume, Recovery recovery) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      PartitionMap after =
+          recovery
+              .appliedTo(VolumeMapResource.find(volume, maps))
+              .orElseThrow(RecoveryResource::changed);
+      if (maps.replace(volume.name(), after).isPresent()) {
+        return;
+      }
+    }
+    throw changed();
+  }
+
+  private ObjectNode view(Volume volume, Recovery recovery) {
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("volume", volume.name().value())
+            .put("from", recovery.from().value())
+            .put("fingerprint", recovery.fingerprint())
+            .put("taken", recovery.taken().size())
+            .put("of", volume.fixed().partitions());
+    view.set("mustBeOff", Views.names(recovery.mustBeOff()));
+    view.set("givenUp", Views.names(recovery.givenUp()));
+    ArrayNode partitions = view.putArray("partitions");
+    for (Recovery.Step step : recovery.steps()) {
+      ObjectNode element =
+          partitions
+              .addObject()
+              .put("partition", step.partition().number())
+              .put("copy", step.copy().toString())
+              .put("outcome", step.outcome());
+      step.better().ifPresent(server -> element.put("leftFor", server.value()));
+    }
+    return Views.withRelatives(view, volume, families.of(volume));
+  }
+
+  private static ServerId server(String name) {
+    try {
+      return new ServerId(name);
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, "'" + Exchange.shortened(name) + "' is no server's id");
+    }
+  }
+
+  private static Problem changed() {
+    return refused("the volume's copies have changed meanwhile; look again, and repeat");
+  }
+
+  private static Problem refused(String why) {
+    return new Problem(409, "recovery-refused", why);
+  }
+}

@@ -1,0 +1,144 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.redundancy.ReplicaLimits;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Decides how many replicas a new volume gets, and refuses what the cluster can't give. */
+public final class ReplicaAdmission {
+
+  private final ServerStatus status;
+  private final Supplier<Set<ServerId>> holders;
+  private final Predicate<ServerId> isDraining;
+  private final Supplier<List<ServerId>> absentAndOlder;
+  private final String setting;
+
+  /**
+   * @param setting the value of {@code volume.replicas}
+   */
+  public ReplicaAdmission(
+      ServerStatus status,
+      HostedVolumes volumes,
+      Predicate<ServerId> isDraining,
+      Supplier<List<ServerId>> absentAndOlder,
+      String setting) {
+    this(
+        status,
+        () ->
+            volumes.allHosted().stream()
+                .flatMap(volume -> volume.map().servers().stream())
+                .collect(Collectors.toSet()),
+        isDraining,
+        absentAndOlder,
+        setting);
+  }
+
+  /**
+   * @param holders the servers that hold any partition
+   */
+  public ReplicaAdmission(
+      ServerStatus status,
+      Supplier<Set<ServerId>> holders,
+      Predicate<ServerId> isDraining,
+      Supplier<List<ServerId>> absentAndOlder,
+      String setting) {
+    this.absentAndOlder = absentAndOlder;
+    this.status = status;
+    this.holders = holders;
+    this.isDraining = isDraining;
+    this.setting = setting;
+  }
+
+  /**
+   * What a new volume is to be.
+   *
+   * @param saysReplicas whether the request named a number
+   * @throws Problem 422
+   */
+  VolumeSpec admit(VolumeSpec asked, boolean saysReplicas) {
+    ReplicaLimits limits = limits();
+    int replicas = saysReplicas ? asked.live().replicas() : limits.byDefault(setting);
+    require(limits, replicas, saysReplicas ? "" : "volume.replicas is " + setting + ": ");
+    VolumeSpec spec =
+        VolumeProperties.change(
+            asked, JsonNodeFactory.instance.objectNode().put("replicas", replicas));
+    try {
+      spec.live().requireWritable();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+    return spec;
+  }
+
+  /**
+   * Fewer replicas can always be had.
+   *
+   * @throws Problem 422
+   */
+  void admitChange(Volume before, Volume after) {
+    if (after.live().replicas() > before.live().replicas()) {
+      require(limits(), after.live().replicas(), "");
+    }
+  }
+
+  /** How many replicas a volume gets now if its request names no number. */
+  int byDefault() {
+    return limits().byDefault(setting);
+  }
+
+  private void require(ReplicaLimits limits, int replicas, String origin) {
+    Optional<String> obstacle = limits.obstacle(replicas);
+    if (obstacle.isPresent()) {
+      throw new Problem(
+          422,
+          "replicas-refused",
+          origin + obstacle.get() + (replicas > limits.servers() ? drainedOnes() : ""));
+    }
+  }
+
+  private String drainedOnes() {
+    List<ServerId> drained =
+        status.members().stream()
+            .map(Member::id)
+            .filter(isDraining.and(id -> !holders.get().contains(id)))
+            .toList();
+    return drained.isEmpty()
+        ? ""
+        : "; 'sandrift server undrain' would let " + Words.listed(drained) + " count again";
+  }
+
+  /**
+   * Every server that holds data counts: a volume created during a server's restart gets its copy
+   * later.
+   */
+  private ReplicaLimits limits() {
+    List<Member> members = status.members();
+    Set<ServerId> servers = new HashSet<>();
+    members.stream().map(Member::id).filter(isDraining.negate()).forEach(servers::add);
+    servers.addAll(holders.get());
+    List<ServerId> older = new ArrayList<>(absentAndOlder.get());
+    members.stream()
+        .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))
+        .map(Member::id)
+        .forEach(older::add);
+    return new ReplicaLimits(servers.size(), older);
+  }
+}

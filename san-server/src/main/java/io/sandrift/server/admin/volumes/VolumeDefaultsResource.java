@@ -1,0 +1,26 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Role;
+
+/** {@code /v1/volume-defaults}: the defaults that depend on the settings and the cluster. */
+public final class VolumeDefaultsResource implements AdminResource {
+
+  private final ReplicaAdmission admission;
+
+  public VolumeDefaultsResource(ReplicaAdmission admission) {
+    this.admission = admission;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.get("/v1/volume-defaults", Role.VIEWER, this::show);
+  }
+
+  private void show(Exchange exchange) {
+    exchange.answer(JsonNodeFactory.instance.objectNode().put("replicas", admission.byDefault()));
+  }
+}

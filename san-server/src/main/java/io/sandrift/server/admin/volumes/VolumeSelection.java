@@ -1,0 +1,162 @@
+package io.sandrift.server.admin.volumes;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.query.Family;
+import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.listing.Choice;
+import io.sandrift.volume.listing.Order;
+import io.sandrift.volume.listing.Search;
+import io.sandrift.volume.listing.Slice;
+import io.sandrift.volume.listing.Sort;
+import io.sandrift.volume.redundancy.Redundancy;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Picks the volumes that one request for the list asks for. Other servers are asked about all
+ * volumes only if the filter or the order needs that. Used by one thread.
+ */
+final class VolumeSelection {
+  private enum Column {
+    NAME,
+    SIZE,
+    USED,
+    SESSIONS,
+    CREATED,
+    CLASS,
+    REPLICAS,
+    HEALTH
+  }
+
+  private static final int ID_CHARACTERS = 36;
+
+  private final ListRequest request;
+  private final Sort<Column> sort;
+  private final String serviceClass;
+  private final Optional<ServerId> server;
+  private final List<Redundancy.State> states;
+  private final Shares shares;
+  private final Redundancies redundancies;
+
+  /** Made when first needed. */
+  private @Nullable Map<VolumeId, Redundancy> health;
+
+  /**
+   * @throws IllegalArgumentException if a parameter is invalid
+   */
+  VolumeSelection(Exchange exchange, Shares shares, Redundancies redundancies) {
+    this.shares = shares;
+    this.redundancies = redundancies;
+    request = ListRequest.of(exchange);
+    sort = Sort.parse(request.sort(), Column.values());
+    serviceClass = word(exchange, "class").orElse("");
+    server = word(exchange, "server").map(ServerId::new);
+    states =
+        word(exchange, "state").stream()
+            .flatMap(words -> Arrays.stream(words.split(",", -1)))
+            .map(word -> Choice.of("state", word, Redundancy.State.values()))
+            .toList();
+  }
+
+  List<Volume> matching(List<Volume> volumes) {
+    String typed = request.search().toLowerCase(Locale.ROOT).replace(VolumeName.TARGET_PREFIX, "");
+    Stream<Volume> matching = volumes.stream();
+    if (!typed.isEmpty()) {
+      Search search = new Search(typed);
+      matching =
+          matching.filter(
+              each ->
+                  search.matches(each.name().value(), each.fixed().serviceClass())
+                      || (typed.length() == ID_CHARACTERS && typed.equals(each.id().toString())));
+    }
+    if (!serviceClass.isEmpty()) {
+      matching = matching.filter(each -> serviceClass.equals(each.fixed().serviceClass()));
+    }
+    if (!states.isEmpty()) {
+      matching = matching.filter(withHealth(now -> states.contains(now.state())));
+    }
+    if (server.isPresent()) {
+      matching = matching.filter(withHealth(now -> now.isAt(server.get())));
+    }
+    return matching.toList();
+  }
+
+  private Predicate<Volume> withHealth(Predicate<Redundancy> wanted) {
+    return volume -> health(volume).filter(wanted).isPresent();
+  }
+
+  Slice<Volume> page(List<Volume> matching, Function<Volume, Family> families) {
+    Order<Volume> order = order(families);
+    return ListRequest.checked(
+        () -> order.slice(matching, request.after(), request.offset(), request.limit()));
+  }
+
+  private Order<Volume> order(Function<Volume, Family> families) {
+    Order<Volume> order = Order.byKey(volume -> volume.name().value(), sort.reversed());
+    return switch (sort.column()) {
+      case NAME -> order;
+      case SIZE -> order.byNumber(Volume::sizeBytes);
+      case USED -> order.byNumber(dataBytes(families));
+      case SESSIONS -> order.byNumber(figure(Shares.Figure.SESSIONS));
+      case CREATED -> order.byNumber(volume -> volume.created().toEpochMilli());
+      case CLASS -> order.byText(volume -> volume.fixed().serviceClass());
+      case REPLICAS -> order.byNumber(volume -> volume.live().replicas());
+      case HEALTH -> order.byNumber(this::rank);
+    };
+  }
+
+  /** A volume without a map comes before the worst. */
+  @SuppressWarnings("EnumOrdinal") // States are declared worst first.
+  private long rank(Volume volume) {
+    return health(volume).map(now -> now.state().ordinal()).orElse(-1);
+  }
+
+  /** As the list shows it: one copy, counted with the oldest volume of a family. */
+  private ToLongFunction<Volume> dataBytes(Function<Volume, Family> families) {
+    ToLongFunction<Volume> allocated = figure(Shares.Figure.ALLOCATED_BYTES);
+    Map<VolumeId, VolumeName> countedAt = new HashMap<>();
+    return volume -> {
+      long bytes = allocated.applyAsLong(volume);
+      boolean counts =
+          !volume.isClone()
+              || countedAt
+                  .computeIfAbsent(volume.lineage(), id -> families.apply(volume).countedAt())
+                  .equals(volume.name());
+      return counts ? health(volume).map(now -> now.dataBytes(bytes)).orElse(bytes) : 0;
+    };
+  }
+
+  private ToLongFunction<Volume> figure(Shares.Figure figure) {
+    Map<VolumeId, Long> values = shares.ofAll(figure);
+    return volume -> values.getOrDefault(volume.id(), 0L);
+  }
+
+  private Optional<Redundancy> health(Volume volume) {
+    if (health == null) {
+      health = redundancies.survey().byVolume();
+    }
+    return Optional.ofNullable(health.get(volume.id()));
+  }
+
+  private static Optional<String> word(Exchange exchange, String parameter) {
+    return exchange
+        .parameter(parameter)
+        .map(text -> text.strip().toLowerCase(Locale.ROOT))
+        .filter(text -> !text.isEmpty());
+  }
+}

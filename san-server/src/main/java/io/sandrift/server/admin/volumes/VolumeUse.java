@@ -1,0 +1,83 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.query.Gathered;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.volume.catalog.Volume;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What volumes used in the last second, asked of all servers. Blocks for a second at most. */
+public final class VolumeUse {
+
+  private static final String TOPIC = "admin.traffic";
+
+  /** Short, since lists of volumes wait for it. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  private final Qos qos;
+  private final Supplier<Set<ServerId>> servers;
+  private final PeerQuestions peers;
+
+  /** Answers the other servers from now on. */
+  public VolumeUse(Qos qos, Supplier<Set<ServerId>> servers, PeerQuestions peers) {
+    this.qos = qos;
+    this.servers = servers;
+    this.peers = peers;
+    peers.serve(TOPIC, (from, names) -> here(names));
+  }
+
+  /** Asks once, and gives the fields {@code limits} and {@code use} of each of these volumes. */
+  public Function<Volume, ObjectNode> fieldsOf(List<Volume> volumes) {
+    Gathered answers = ask(volumes);
+    return volume -> fields(volume, answers);
+  }
+
+  /** The same for one volume, with the servers that are {@code missing}. */
+  ObjectNode of(Volume volume) {
+    Gathered answers = ask(List.of(volume));
+    return fields(volume, answers).set("missing", answers.missing());
+  }
+
+  private Gathered ask(List<Volume> volumes) {
+    ArrayNode names = JSON.createArrayNode();
+    volumes.forEach(volume -> names.add(volume.name().value()));
+    return Gathered.from(peers.askAll(servers.get(), TOPIC, names, PATIENCE));
+  }
+
+  private ObjectNode fields(Volume volume, Gathered answers) {
+    Traffic sum =
+        answers.views().stream()
+            .map(answer -> answer.path(volume.name().value()))
+            .filter(JsonNode::isObject)
+            .map(use -> JSON.convertValue(use, Traffic.class))
+            .reduce(Traffic.NONE, Traffic::plus);
+    ObjectNode fields = JSON.createObjectNode();
+    fields.set("limits", qos.classes().inForce(volume).json());
+    return fields.set("use", sum.json());
+  }
+
+  private JsonNode here(JsonNode names) {
+    ObjectNode answer = JSON.createObjectNode();
+    for (JsonNode name : names) {
+      Traffic use = qos.useOf(name.asText());
+      if (!use.equals(Traffic.NONE)) {
+        answer.set(name.asText(), JSON.valueToTree(use));
+      }
+    }
+    return answer;
+  }
+}

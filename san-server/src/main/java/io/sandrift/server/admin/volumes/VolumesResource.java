@@ -1,0 +1,372 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.ListRequest;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Family;
+import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.LiveProperties;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeProperty;
+import io.sandrift.volume.listing.Slice;
+import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** {@code /v1/volumes}: create, list, show, grow and delete volumes. */
+public final class VolumesResource implements AdminResource {
+
+  /** How long a request waits for this server to serve, or forget, what it changed. */
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+
+  /** How long a creation waits for the further copies; they are made all the same. */
+  private static final Duration COPIES_LIMIT = Duration.ofSeconds(15);
+
+  /** After so long a new volume is opened, so that it doesn't wait behind a rebuild of others. */
+  private static final Duration TURN_LIMIT = Duration.ofSeconds(2);
+
+  /** Of the relatives in a refusal. */
+  private static final int MOST_NAMED = 10;
+
+  private final VolumeCatalog catalog;
+  private final ServedVolumes served;
+  private final Shares shares;
+  private final Coordination coordination;
+  private final VolumeAccess access;
+  private final ReplicaAdmission admission;
+  private final Redundancies redundancies;
+  private final Families families;
+  private final VolumeCreation creations;
+  private MoreFields more = volumes -> volume -> JsonNodeFactory.instance.objectNode();
+
+  /** Fields that another feature adds to the views of volumes. */
+  @FunctionalInterface
+  public interface MoreFields {
+    /** Called once for all volumes of an answer; may ask other servers. */
+    Function<Volume, ObjectNode> of(List<Volume> volumes);
+  }
+
+  private Supplier<List<String>> warnings = List::of;
+
+  public VolumesResource(
+      VolumeCatalog catalog,
+      ServedVolumes served,
+      Shares shares,
+      Coordination coordination,
+      VolumeAccess access,
+      ReplicaAdmission admission,
+      Redundancies redundancies,
+      Families families,
+      VolumeCreation.Clones clones) {
+    this.families = Objects.requireNonNull(families);
+    this.creations = new VolumeCreation(catalog, admission, access, families, clones);
+    this.redundancies = Objects.requireNonNull(redundancies);
+    this.admission = Objects.requireNonNull(admission);
+    this.access = Objects.requireNonNull(access);
+    this.catalog = Objects.requireNonNull(catalog);
+    this.served = Objects.requireNonNull(served);
+    this.shares = Objects.requireNonNull(shares);
+    this.coordination = Objects.requireNonNull(coordination);
+  }
+
+  /** Adds these warnings to each answer that promises more space. */
+  public VolumesResource warningOf(Supplier<List<String>> source) {
+    warnings = source;
+    return this;
+  }
+
+  /** Has each volume shown with these fields too; to be called before the server starts. */
+  public VolumesResource showing(MoreFields fields) {
+    more = fields;
+    return this;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    String[] live = fields(VolumeProperties.LIVE).toArray(String[]::new);
+    routes
+        .link("volumes", "/v1/volumes")
+        .get("/v1/volumes", Role.VIEWER, this::list)
+        .post("/v1/volumes", Role.OPERATOR, this::create)
+        .get("/v1/volumes/{name}", Role.VIEWER, this::show)
+        .patch("/v1/volumes/{name}", Role.OPERATOR, exchange -> change(exchange, live))
+        .put("/v1/volumes/{name}/properties", Role.OPERATOR, exchange -> change(exchange, live))
+        .put("/v1/volumes/{name}/size", Role.OPERATOR, exchange -> change(exchange, "sizeBytes"))
+        .put(
+            "/v1/volumes/{name}/multipath",
+            Role.OPERATOR,
+            exchange -> change(exchange, "multipath"))
+        .delete("/v1/volumes/{name}", Role.ADMIN, this::delete);
+  }
+
+  /** What a volume can be asked to be is described in the catalog, for the commands as well. */
+  @Override
+  public void describe(ObjectNode part) {
+    ObjectNode schemas = part.withObject("/components/schemas");
+    for (VolumeProperty property : VolumeProperties.ALL) {
+      schemas.withObject("/VolumeSpec/properties").set(property.field(), property.schema());
+      schemas.withObject("/Volume/properties").set(property.field(), property.schema());
+    }
+    for (VolumeProperty property : VolumeProperties.LIMITS) {
+      schemas.withObject("/Limits/properties").set(property.field(), property.schema());
+    }
+    for (VolumeProperty property : VolumeProperties.LIVE) {
+      schemas.withObject("/LiveProperties/properties").set(property.field(), property.schema());
+    }
+  }
+
+  private void list(Exchange exchange) {
+    coordination.require();
+    VolumeSelection selection =
+        ListRequest.checked(() -> new VolumeSelection(exchange, shares, redundancies));
+    List<Volume> volumes = catalog.list();
+    Function<Volume, Family> familyOf = families.ofAll(volumes);
+    List<Volume> matching = selection.matching(volumes);
+    Slice<Volume> page = selection.page(matching, familyOf);
+    Redundancies.Survey survey = redundancies.survey(page.elements());
+    Function<Volume, ObjectNode> moreOf = more.of(page.elements());
+    Map<VolumeId, Shares.Share> totals =
+        shares.totals(page.elements().stream().map(Volume::id).toList());
+    exchange.answer(
+        ListRequest.answer(
+            "volumes",
+            page,
+            matching.size(),
+            volume ->
+                view(
+                        volume,
+                        familyOf.apply(volume),
+                        survey,
+                        Objects.requireNonNull(totals.get(volume.id())))
+                    .setAll(moreOf.apply(volume))));
+  }
+
+  private void create(Exchange exchange) {
+    coordination.require();
+    RequestBody body =
+        exchange.body(
+            Stream.concat(Stream.of("name", "open", "from"), fields(VolumeProperties.ALL))
+                .toArray(String[]::new));
+    VolumeCatalog.Creation creation = creations.create(body, exchange.caller());
+    Volume volume = creation.volume();
+    served.awaitOnline(volume, SETTLE_LIMIT);
+    if (creation.created()
+        && !volume.isClone()
+        && volume.live().replicas() > 1
+        && !exchange.isInAHurry()) {
+      awaitCopies(volume);
+    }
+    exchange.context().header("Location", "/v1/volumes/" + volume.name());
+    exchange.answer(creation.created() ? 201 : 200, warned(view(volume)));
+  }
+
+  private void awaitCopies(Volume volume) {
+    Predicate<Redundancy> areMade = now -> now.isComplete() || !now.hasEnoughServers();
+    if (!redundancies.await(volume, areMade, TURN_LIMIT)) {
+      redundancies.open(volume);
+      redundancies.await(volume, areMade, COPIES_LIMIT.minus(TURN_LIMIT));
+    }
+  }
+
+  private void show(Exchange exchange) {
+    coordination.require();
+    exchange.answer(view(find(exchange, catalog)));
+  }
+
+  /**
+   * Changes some of these properties.
+   *
+   * @param fields those that the route takes
+   */
+  private void change(Exchange exchange, String... fields) {
+    coordination.require();
+    VolumeName name = name(exchange);
+    RequestBody body = exchange.body(fields);
+    if (Stream.of(fields).noneMatch(body::has)) {
+      throw new Problem(422, "say what to change: " + String.join(", ", fields));
+    }
+    boolean promisesMore = body.has("sizeBytes") || body.has("replicas");
+    Volume volume;
+    try {
+      Volume before = find(exchange, catalog);
+      Volume after = before.changed(body.object());
+      admission.admitChange(before, after);
+      requireOldestToLower(before, after.live());
+      volume = catalog.change(name, body.object()).orElseThrow(() -> missing(name));
+      exchange.changed(
+          VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+    served.awaitOnline(volume, SETTLE_LIMIT);
+    exchange.answer(promisesMore ? warned(view(volume)) : view(volume));
+  }
+
+  private ObjectNode warned(ObjectNode view) {
+    warnings.get().forEach(warning -> view.withArray("warnings").add(warning));
+    return view;
+  }
+
+  /** Relatives share their copies, so a change to a scratch clone would weaken its origin. */
+  private void requireOldestToLower(Volume volume, LiveProperties to) {
+    LiveProperties from = volume.live();
+    if (to.replicas() >= from.replicas() && to.minInSync() >= from.minInSync()) {
+      return;
+    }
+    Family family = families.of(volume);
+    VolumeName oldest = family.oldest();
+    if (oldest.equals(volume.name())) {
+      return;
+    }
+    List<String> relatives = family.relativesOf(volume).stream().map(VolumeName::value).toList();
+    int named = Math.min(relatives.size(), MOST_NAMED);
+    throw new Problem(
+        409,
+        "volume-has-relatives",
+        "volume '"
+            + volume.name()
+            + "' shares its replicas with "
+            + String.join(", ", relatives.subList(0, named))
+            + (named < relatives.size() ? " and " + (relatives.size() - named) + " more" : "")
+            + "; 'sandrift volume set %s --replicas %d --min-in-sync %d' lowers them for all"
+                .formatted(oldest, to.replicas(), to.minInSync()));
+  }
+
+  private void delete(Exchange exchange) {
+    coordination.require();
+    VolumeName name = name(exchange);
+    boolean force = exchange.flag("force");
+    Volume volume = catalog.find(name).orElseThrow(() -> missing(name));
+    Shares.Share total = Shares.total(shares.of(volume.id()).values());
+    int sessions = total.sessions();
+    if (!total.missing().isEmpty() && !force) {
+      throw new Problem(
+          409,
+          "server-silent",
+          "who has volume '"
+              + name
+              + "' mounted isn't known everywhere: "
+              + total.missing()
+              + "; or repeat with --force (force=true in a request)");
+    }
+    if (sessions > 0 && !force) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "volume '"
+              + name
+              + "' is mounted by "
+              + sessions
+              + (sessions == 1 ? " session" : " sessions")
+              + "; unmount it there first, or repeat with --force (force=true in a request) to cut"
+              + " them off");
+    }
+    if (!force) {
+      requireNoSnapshots(volume);
+    }
+    catalog.delete(name);
+    exchange.changed(
+        VolumeProperties.write(volume.spec()).retain("sizeBytes"),
+        JsonNodeFactory.instance.objectNode());
+    access.forget(volume.id());
+    served.awaitGone(volume.id(), SETTLE_LIMIT);
+    exchange.done();
+  }
+
+  private void requireNoSnapshots(Volume volume) {
+    int snapshots = families.of(volume).snapshotsOf(volume).size();
+    if (snapshots > 0) {
+      throw new Problem(
+          409,
+          "volume-has-snapshots",
+          "volume '"
+              + volume.name()
+              + "' has "
+              + Words.counted(snapshots, "snapshot")
+              + ", which would go with it; repeat with --force (force=true in a request)");
+    }
+  }
+
+  private ObjectNode view(Volume volume) {
+    return view(
+            volume,
+            families.of(volume),
+            redundancies.survey(List.of(volume)),
+            Shares.total(shares.of(volume.id()).values()))
+        .setAll(more.of(List.of(volume)).apply(volume));
+  }
+
+  private ObjectNode view(
+      Volume volume, Family family, Redundancies.Survey survey, Shares.Share total) {
+    ServedVolumes.Served here = served.served(volume.id());
+    ObjectNode view = Views.volume(volume, here, total);
+    long most = family.lineage().points().isEmpty() ? volume.sizeBytes() : Long.MAX_VALUE;
+    survey
+        .of(volume)
+        .ifPresent(
+            redundancy ->
+                view.put("online", here.online() && redundancy.isServed())
+                    .put("dataBytes", Math.min(most, redundancy.dataBytes(total.allocatedBytes())))
+                    .<ObjectNode>set("servers", Views.primaries(redundancy))
+                    .set(
+                        "redundancy",
+                        Views.redundancy(redundancy, redundancies.advice(redundancy))));
+    return Views.withFamily(view, volume, family);
+  }
+
+  private static Stream<String> fields(List<VolumeProperty> properties) {
+    return properties.stream().map(VolumeProperty::field);
+  }
+
+  /**
+   * The volume that the path names.
+   *
+   * @throws Problem 404
+   */
+  public static Volume find(Exchange exchange, VolumeCatalog catalog) {
+    return find(exchange.path("name"), catalog);
+  }
+
+  static Volume find(String text, VolumeCatalog catalog) {
+    VolumeName name = name(text);
+    return catalog.find(name).orElseThrow(() -> missing(name));
+  }
+
+  private static VolumeName name(Exchange exchange) {
+    return name(exchange.path("name"));
+  }
+
+  private static VolumeName name(String text) {
+    try {
+      return new VolumeName(text);
+    } catch (IllegalArgumentException e) {
+      // No such volume can exist, so "not found" is true, and the detail says why.
+      throw new Problem(404, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Problem missing(VolumeName name) {
+    return new Problem(404, "there is no volume '" + name + "'");
+  }
+}

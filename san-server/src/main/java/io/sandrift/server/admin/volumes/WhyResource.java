@@ -1,0 +1,114 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.iscsi.qos.ClassLimits;
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.monitoring.diagnosis.Diagnosis;
+import io.sandrift.server.monitoring.diagnosis.Finding;
+import io.sandrift.server.monitoring.diagnosis.Watches;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/** {@code /v1/volumes/{name}/why}: watches a volume, and says where its time goes. */
+public final class WhyResource implements AdminResource {
+
+  private static final int USUAL_SECONDS = 3;
+
+  /** Each holds one of the admin API's threads for seconds. */
+  private static final int MOST_AT_ONCE = 2;
+
+  private final VolumeCatalog catalog;
+  private final ClassLimits classes;
+  private final Watches watches;
+  private final Supplier<Set<ServerId>> servers;
+  private final Coordination coordination;
+  private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+
+  public WhyResource(
+      VolumeCatalog catalog,
+      ClassLimits classes,
+      Watches watches,
+      Supplier<Set<ServerId>> servers,
+      Coordination coordination) {
+    this.catalog = catalog;
+    this.classes = classes;
+    this.watches = watches;
+    this.servers = servers;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.get("/v1/volumes/{name}/why", Role.VIEWER, this::diagnose);
+  }
+
+  private void diagnose(Exchange exchange) {
+    coordination.require();
+    Volume volume = VolumesResource.find(exchange, catalog);
+    int seconds = exchange.number("seconds", 1, Watches.MOST_SECONDS, USUAL_SECONDS);
+    if (!places.tryAcquire()) {
+      throw new Problem(
+          429, MOST_AT_ONCE + " diagnoses are running here; try again in a few seconds");
+    }
+    try {
+      exchange.answer(view(volume, seconds, watches.watch(servers.get(), volume.name(), seconds)));
+    } finally {
+      places.release();
+    }
+  }
+
+  private ObjectNode view(Volume volume, int seconds, Watches.Result seen) {
+    String name = volume.name().value();
+    Traffic traffic = Diagnosis.traffic(seen.observations());
+    if (traffic.equals(Traffic.NONE)
+        && !seen.missing().isEmpty()
+        && seen.observations().stream().allMatch(server -> server.underWay() == 0)) {
+      throw new Problem(
+          504,
+          "server-silent",
+          "volume '%s' is idle at the servers that answer; its hosts may be at %s (%s); see 'sandrift cluster status'"
+              .formatted(
+                  name,
+                  Words.listed(seen.missing().keySet()),
+                  seen.missing().values().iterator().next()));
+    }
+    List<Finding> findings = Diagnosis.of(name, classes.inForce(volume), seen.observations());
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("volume", name)
+            .put("seconds", seconds)
+            .put("cause", findings.get(0).cause().toString())
+            .put("queueDepth", Math.round(10 * traffic.queueDepth()) / 10.0)
+            .set("use", traffic.json());
+    ArrayNode list = view.putArray("findings");
+    for (Finding finding : findings) {
+      list.addObject()
+          .put("cause", finding.cause().toString())
+          .put("share", Math.round(100 * finding.share()) / 100.0)
+          .put("subject", finding.subject())
+          .put("summary", finding.summary())
+          .put("advice", finding.advice());
+    }
+    ArrayNode missing = view.putArray("missing");
+    seen.missing()
+        .forEach(
+            (server, reason) ->
+                missing.addObject().put("server", server.value()).put("reason", reason));
+    return view;
+  }
+}

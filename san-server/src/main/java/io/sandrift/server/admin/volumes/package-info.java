@@ -1,0 +1,10 @@
+/**
+ * The admin API's resources for volumes: creation, size, properties, replicas, recovery, access
+ * lists, limits and diagnosis.
+ *
+ * <p>Listed by the node; runs on the admin API's threads.
+ */
+@NullMarked
+package io.sandrift.server.admin.volumes;
+
+import org.jspecify.annotations.NullMarked;

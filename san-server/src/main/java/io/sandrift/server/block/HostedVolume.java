@@ -1,0 +1,31 @@
+package io.sandrift.server.block;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A volume that is open at this server, whether it owns some of it or not. Safe for all threads.
+ */
+public interface HostedVolume {
+
+  /** As it is now. */
+  Volume volume();
+
+  /** Its gates. */
+  OwnedVolume owned();
+
+  /** What this server's store has of it, whether the map places that here or not. */
+  Extents extents();
+
+  /** The newest map that this server has heard of. */
+  PartitionMap map();
+
+  /** Looks for a newer map in ZooKeeper, and takes it up. */
+  CompletableFuture<PartitionMap> refresh();
+
+  default StripeLayout layout() {
+    return new StripeLayout(volume().fixed().stripeUnitBytes(), volume().fixed().partitions());
+  }
+}

@@ -1,0 +1,26 @@
+package io.sandrift.server.block;
+
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.Optional;
+
+/**
+ * What this server knows of a lineage without opening it.
+ *
+ * @param volume its carrier
+ * @param extents empty if the store has nothing of it
+ */
+public record KnownVolume(
+    Volume volume, PackedMap map, Lineage lineage, Optional<Extents> extents) {
+
+  public VolumeId id() {
+    return volume.id();
+  }
+
+  public StripeLayout layout() {
+    return new StripeLayout(volume.fixed().stripeUnitBytes(), volume.fixed().partitions());
+  }
+}

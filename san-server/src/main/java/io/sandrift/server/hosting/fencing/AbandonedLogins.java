@@ -1,0 +1,239 @@
+package io.sandrift.server.hosting.fencing;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * QEMU draws a new ISID at each login, so its login fences nothing of the session that it has
+ * abandoned. A write that waits at a paused or cut-off server would land when that returns, over
+ * newer ones. So before a new nexus begins, the volume's logins at silent servers are revoked and
+ * shut out. Whoever still used one logs in again.
+ *
+ * <p>That reads every login of the volume. Where there are many, they are read only if the
+ * cluster's members have changed, a server is silent, or the last reading is a minute old;
+ * otherwise it is enough that all servers answer.
+ *
+ * <p>Safe for all threads; nothing here blocks.
+ */
+public final class AbandonedLogins {
+
+  private static final String TOPIC = "logins.shut-out";
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(7);
+
+  /** Up to this number of logins, all are read for each new login. */
+  static final int FEW = 16;
+
+  private static final Duration READING_VALID = Duration.ofMinutes(1);
+
+  private record TargetId(VolumeId lineage, NexusScope scope) {}
+
+  /**
+   * What is kept of a reading of all logins.
+   *
+   * @param membersChange ZooKeeper's number of the last change of members before it
+   * @param places where the target can have logins as long as the members stay the same
+   */
+  private record Reading(long membersChange, Set<LoginPlace> places) {}
+
+  /** A target with many logins. */
+  private static final class Crowd {
+    private final SharedLoginCheck check = new SharedLoginCheck();
+    private volatile @Nullable Reading reading;
+  }
+
+  private final Map<TargetId, Crowd> crowds = new ConcurrentHashMap<>();
+  private final CuratorFramework zookeeper;
+  private final PeerCalls peers;
+  private final LostLogins lost;
+
+  public AbandonedLogins(CuratorFramework zookeeper, PeerCalls peers, LostLogins lost) {
+    this.zookeeper = zookeeper;
+    this.peers = peers;
+    this.lost = lost;
+  }
+
+  /** Shuts out for other servers from now on, in the lineage that they name. */
+  public void start(Function<VolumeId, Optional<HostedVolume>> volumes) {
+    peers.serve(
+        TOPIC,
+        (from, lineage) ->
+            volumes
+                .apply(VolumeId.parse(new String(lineage, StandardCharsets.UTF_8)))
+                .map(lost::shutOutRevoked)
+                .orElse(completedFuture(null))
+                .thenApply(shut -> new byte[0]));
+  }
+
+  /** To be called just before the nexus's epoch is taken; fails without ZooKeeper. */
+  public CompletableFuture<Void> endBefore(HostedVolume volume, String nexus) {
+    if (volume.map().entries().stream().noneMatch(PartitionEntry::isReplicated)) {
+      return completedFuture(null);
+    }
+    VolumeId lineage = volume.volume().id();
+    CompletableFuture<CuratorEvent> own =
+        LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage, nexus));
+    return LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage))
+        .thenCompose(
+            parent ->
+                own.thenCompose(
+                    known ->
+                        parent.getStat() == null || known.getStat() != null
+                            ? completedFuture(null)
+                            : end(
+                                volume,
+                                NexusScope.ofName(nexus),
+                                parent.getStat().getNumChildren())))
+        .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletableFuture<Void> end(HostedVolume volume, NexusScope scope, int logins) {
+    if (logins <= FEW) {
+      return readAndEnd(volume, scope, new ConcurrentHashMap<>());
+    }
+    Crowd crowd = crowds.computeIfAbsent(new TargetId(volume.volume().id(), scope), this::newCrowd);
+    return crowd.check.join(
+        () ->
+            LoginZnodes.ask(zookeeper.getChildren(), Membership.SERVERS)
+                .thenCompose(members -> endInCrowd(volume, scope, crowd, members))
+                .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  private Crowd newCrowd(TargetId target) {
+    CompletableFuture.delayedExecutor(
+            READING_VALID.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> crowds.remove(target));
+    return new Crowd();
+  }
+
+  private CompletableFuture<Void> endInCrowd(
+      HostedVolume volume, NexusScope scope, Crowd crowd, CuratorEvent members) {
+    Map<LoginPlace, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
+    if (members.getStat() == null) {
+      return readAndEnd(volume, scope, areLost);
+    }
+    long membersChange = members.getStat().getPzxid();
+    return holds(crowd.reading, membersChange, areLost)
+        .thenCompose(
+            holds -> {
+              if (holds) {
+                return completedFuture(null);
+              }
+              crowd.reading = null;
+              return readAndEnd(volume, scope, areLost)
+                  .thenRun(
+                      () -> {
+                        Set<LoginPlace> places = new HashSet<>(places(areLost, false));
+                        members
+                            .getChildren()
+                            .forEach(id -> places.add(new LoginPlace(new ServerId(id), false)));
+                        crowd.reading = new Reading(membersChange, places);
+                      });
+            });
+  }
+
+  /** Whether no login can be at a silent server. */
+  private CompletableFuture<Boolean> holds(
+      @Nullable Reading reading,
+      long membersChange,
+      Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+    if (reading == null || reading.membersChange() != membersChange) {
+      return completedFuture(false);
+    }
+    return CompletableFuture.allOf(
+            reading.places().stream()
+                .map(place -> isLost(place, areLost))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(answered -> places(areLost, true).isEmpty());
+  }
+
+  /**
+   * @param areLost the answers so far, so that each server is asked once
+   */
+  private CompletableFuture<Void> readAndEnd(
+      HostedVolume volume, NexusScope scope, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+    return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope::contains)
+        .thenCompose(
+            logins ->
+                CompletableFuture.allOf(
+                    logins.stream()
+                        .map(login -> revokeIfSilent(login, areLost))
+                        .toArray(CompletableFuture<?>[]::new)))
+        .thenCompose(revoked -> shutOut(volume, places(areLost, true)));
+  }
+
+  private CompletableFuture<Boolean> isLost(
+      LoginPlace place, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+    return areLost.computeIfAbsent(
+        place, asked -> lost.isLost(asked).exceptionally(silent -> true));
+  }
+
+  /** Those that are lost, or those that aren't; all answers are in. */
+  private static List<LoginPlace> places(
+      Map<LoginPlace, CompletableFuture<Boolean>> areLost, boolean isLost) {
+    return areLost.entrySet().stream()
+        .filter(answer -> answer.getValue().join() == isLost)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private CompletableFuture<Void> revokeIfSilent(
+      ChildData login, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+
+    LoginPlace place = LoginPlace.decode(login.getData());
+    if (NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
+      return completedFuture(null);
+    }
+    if (place.isLost() && NexusEpochZnodes.isOverdue(login, Instant.now())) {
+      // Nobody came back for it; each later login would pay for it.
+      return LoginZnodes.delete(zookeeper, login);
+    }
+    return isLost(place, areLost)
+        .thenCompose(
+            isLost ->
+                isLost && !place.isLost()
+                    ? LoginZnodes.markLost(zookeeper, login)
+                    : completedFuture(null));
+  }
+
+  /** An unresponsive server loses leadership, and its successor reads the logins. */
+  private CompletableFuture<Void> shutOut(HostedVolume volume, List<LoginPlace> ended) {
+    if (ended.isEmpty()) {
+      return completedFuture(null);
+    }
+    byte[] lineage = volume.volume().id().toString().getBytes(StandardCharsets.UTF_8);
+    List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
+    for (ServerId server : volume.map().servers()) {
+      CompletableFuture<byte[]> answer = peers.call(server, TOPIC, lineage, ANSWER_LIMIT);
+      boolean wasSilentJustNow = ended.contains(new LoginPlace(server, false));
+      if (!wasSilentJustNow) {
+        awaited.add(answer);
+      }
+    }
+    return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
+        .exceptionally(silent -> null);
+  }
+}

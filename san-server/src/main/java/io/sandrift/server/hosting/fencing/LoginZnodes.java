@@ -1,0 +1,213 @@
+package io.sandrift.server.hosting.fencing;
+
+import io.sandrift.server.block.Logins;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.Backgroundable;
+import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.api.Pathable;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.curator.utils.ZKPaths;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
+
+/**
+ * The znodes of a volume's nexuses, as they were read.
+ *
+ * @param epochs by the znode's name
+ * @param lastListChange when one was last made or deleted: a login that isn't listed has ended by
+ *     then, or begins later
+ */
+public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Logins {
+
+  private static final int READS_IN_ONE = 1000;
+
+  /**
+   * Reads them, avoiding stale data from a lagging ensemble member.
+   *
+   * @param path of their parent
+   */
+  static CompletableFuture<Logins> read(CuratorFramework zookeeper, String path) {
+    return ask(zookeeper.sync(), path)
+        .thenCompose(synced -> ask(zookeeper.getChildren(), path))
+        .thenCompose(list -> epochs(zookeeper, path, list));
+  }
+
+  private static CompletableFuture<Logins> epochs(
+      CuratorFramework zookeeper, String path, CuratorEvent list) {
+    if (list.getStat() == null) {
+      return CompletableFuture.completedFuture(new LoginZnodes(Map.of(), 0));
+    }
+    return readAll(zookeeper, path, list.getChildren())
+        .thenCompose(
+            found -> {
+              if (found.size() < list.getChildren().size()) {
+                // A logout in between leaves no trace of its epoch: read again.
+                return read(zookeeper, path);
+              }
+              Map<String, Long> epochs = new HashMap<>();
+              found.forEach(
+                  login ->
+                      epochs.put(
+                          ZKPaths.getNodeFromPath(login.getPath()), login.getStat().getMzxid()));
+              return CompletableFuture.completedFuture(
+                  new LoginZnodes(epochs, list.getStat().getPzxid()));
+            });
+  }
+
+  /** Reads the znodes of the wanted names, many in one request. */
+  static CompletableFuture<List<ChildData>> all(
+      CuratorFramework zookeeper, String parent, Predicate<String> isWanted) {
+    return ask(zookeeper.getChildren(), parent)
+        .thenCompose(
+            list ->
+                readAll(
+                    zookeeper,
+                    parent,
+                    list.getStat() == null
+                        ? List.of()
+                        : list.getChildren().stream().filter(isWanted).toList()));
+  }
+
+  /** Ends a login's epoch. A login or a logout that came first has ended it as well. */
+  static CompletableFuture<Void> markLost(CuratorFramework zookeeper, ChildData login) {
+    CompletableFuture<Void> marked = new CompletableFuture<>();
+    try {
+      zookeeper
+          .setData()
+          .withVersion(login.getStat().getVersion())
+          .inBackground(
+              (client, event) -> {
+                KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
+                switch (code) {
+                  case OK, BADVERSION, NONODE -> marked.complete(null);
+                  default ->
+                      marked.completeExceptionally(KeeperException.create(code, login.getPath()));
+                }
+              })
+          .forPath(login.getPath(), LoginPlace.decode(login.getData()).encodeAsLost());
+    } catch (Exception e) {
+      marked.completeExceptionally(e);
+    }
+    return marked;
+  }
+
+  /** Deletes a znode unless it has changed; never fails. */
+  static CompletableFuture<Void> delete(CuratorFramework zookeeper, ChildData login) {
+    return ask(zookeeper.delete().withVersion(login.getStat().getVersion()), login.getPath())
+        .handle((deleted, failure) -> null);
+  }
+
+  /**
+   * Deletes all of them in one request, or none if one has changed; completes with which it was.
+   */
+  static CompletableFuture<Boolean> deleteAll(CuratorFramework zookeeper, List<ChildData> logins) {
+    if (logins.isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    List<Op> deletions =
+        logins.stream()
+            .map(login -> Op.delete(login.getPath(), login.getStat().getVersion()))
+            .toList();
+    return multi(zookeeper, deletions)
+        .thenApply(results -> results.get(0) instanceof OpResult.DeleteResult);
+  }
+
+  /** Leaves out those that are gone. */
+  private static CompletableFuture<List<ChildData>> readAll(
+      CuratorFramework zookeeper, String parent, List<String> names) {
+    List<String> paths = names.stream().map(name -> parent + "/" + name).toList();
+    List<CompletableFuture<List<ChildData>>> batches = new ArrayList<>();
+    for (int from = 0; from < paths.size(); from += READS_IN_ONE) {
+      batches.add(
+          readBatch(zookeeper, paths.subList(from, Math.min(paths.size(), from + READS_IN_ONE))));
+    }
+    return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> batches.stream().flatMap(batch -> batch.join().stream()).toList());
+  }
+
+  /** One request; not repeated if the connection is lost. */
+  static CompletableFuture<List<ChildData>> readBatch(
+      CuratorFramework zookeeper, List<String> paths) {
+    return multi(zookeeper, paths.stream().map(Op::getData).toList())
+        .thenApply(results -> found(paths, results));
+  }
+
+  private static CompletableFuture<List<OpResult>> multi(
+      CuratorFramework zookeeper, List<Op> operations) {
+    CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
+    try {
+      zookeeper
+          .getZookeeperClient()
+          .getZooKeeper()
+          .multi(
+              operations,
+              (code, path, context, results) -> {
+                if (results == null) {
+                  answer.completeExceptionally(
+                      KeeperException.create(
+                          KeeperException.Code.get(code), operations.get(0).getPath()));
+                } else {
+                  answer.complete(results);
+                }
+              },
+              null);
+    } catch (Exception e) {
+      answer.completeExceptionally(e);
+    }
+    return answer;
+  }
+
+  private static List<ChildData> found(List<String> paths, List<OpResult> results) {
+    List<ChildData> found = new ArrayList<>();
+    for (int i = 0; i < paths.size(); i++) {
+      if (results.get(i) instanceof OpResult.GetDataResult read) {
+        found.add(new ChildData(paths.get(i), read.getStat(), read.getData()));
+      } else if (results.get(i) instanceof OpResult.ErrorResult error
+          && error.getErr() != KeeperException.Code.NONODE.intValue()) {
+        throw new CompletionException(
+            KeeperException.create(KeeperException.Code.get(error.getErr()), paths.get(i)));
+      }
+    }
+    return found;
+  }
+
+  /** Sends a request; the answer has no stat if there is no such znode. */
+  public static CompletableFuture<CuratorEvent> ask(
+      Backgroundable<? extends Pathable<?>> request, String path) {
+    CompletableFuture<CuratorEvent> answer = new CompletableFuture<>();
+    try {
+      request
+          .inBackground(
+              (client, event) -> {
+                KeeperException.Code code = KeeperException.Code.get(event.getResultCode());
+                if (code == KeeperException.Code.OK || code == KeeperException.Code.NONODE) {
+                  answer.complete(event);
+                } else {
+                  answer.completeExceptionally(KeeperException.create(code, path));
+                }
+              })
+          .forPath(path);
+    } catch (Exception e) {
+      answer.completeExceptionally(e);
+    }
+    return answer;
+  }
+
+  @Override
+  public long asOf() {
+    return epochs.values().stream().reduce(lastListChange, Math::max);
+  }
+
+  @Override
+  public boolean allows(String nexus, long epoch) {
+    return epoch >= epochs.getOrDefault(NexusEpochZnodes.name(nexus), lastListChange + 1);
+  }
+}

@@ -1,0 +1,157 @@
+package io.sandrift.server.hosting.fencing;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.hosting.lun.LoginFence;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+
+/**
+ * Logins whose server can't end them, because it is dead, hangs or is cut off: others revoke them,
+ * and tell the nexus when it logs in again. Safe for all threads; nothing here blocks.
+ */
+public final class LostLogins {
+
+  private static final String TOPIC = "logins.alive";
+  private static final byte[] NOTHING = {};
+
+  /** Maximum wait for a login: a spurious unit attention costs only one retried command. */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+
+  private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
+
+  private final ServerId self;
+  private final CuratorFramework zookeeper;
+  private final PeerCalls peers;
+  private volatile BooleanSupplier isDiskHung = () -> false;
+
+  public LostLogins(ServerId self, CuratorFramework zookeeper, PeerCalls peers) {
+    this.self = self;
+    this.zookeeper = zookeeper;
+    this.peers = peers;
+  }
+
+  /**
+   * Answers for this server's logins; to be called once its volumes are open, which marks those of
+   * an earlier process as lost.
+   */
+  public void start() {
+    peers.serve(
+        TOPIC,
+        (from, request) ->
+            isDiskHung.getAsBoolean()
+                ? CompletableFuture.failedFuture(
+                    new PeerException(PeerException.Reason.REFUSED, "its disk hangs"))
+                : completedFuture(NOTHING));
+  }
+
+  /**
+   * A server whose disk hangs can't end its logins: their threads may be waiting for it.
+   *
+   * @param isHung doesn't block
+   */
+  public void watchDisk(BooleanSupplier isHung) {
+    isDiskHung = isHung;
+  }
+
+  /**
+   * Whether the nexus's last login was lost, and with it what the nexus was to be told. To be asked
+   * just before the next epoch is taken: ZooKeeper answers in order.
+   *
+   * @return never fails
+   */
+  public CompletableFuture<Boolean> wasLost(VolumeId volume, String nexus) {
+    return LoginZnodes.ask(zookeeper.getData(), NexusEpochZnodes.path(volume, nexus))
+        .thenCompose(
+            found ->
+                found.getStat() == null
+                    ? completedFuture(false)
+                    : isLost(LoginPlace.decode(found.getData())))
+        .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(unknown -> true);
+  }
+
+  CompletableFuture<Boolean> isLost(LoginPlace last) {
+    if (last.isLost() || last.server().equals(self)) {
+      return completedFuture(last.isLost());
+    }
+    return peers
+        .call(last.server(), TOPIC, NOTHING, ANSWER_LIMIT)
+        .thenApply(alive -> false)
+        .completeOnTimeout(true, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** The fence of one target's logical unit. */
+  public LoginFence fence(HostedVolume volume, NexusScope scope) {
+    String parent = NexusEpochZnodes.path(volume.volume().id());
+    return new LoginFence() {
+      @Override
+      public Set<ServerId> primaries() {
+        return volume.map().entries().stream()
+            .map(PartitionEntry::primary)
+            .collect(Collectors.toSet());
+      }
+
+      @Override
+      public CompletableFuture<Void> revokeExceptAt(Set<ServerId> servers) {
+        return LoginZnodes.ask(zookeeper.sync(), parent)
+            .thenCompose(synced -> LoginZnodes.all(zookeeper, parent, scope::contains))
+            .thenCompose(logins -> revokeAll(logins, servers));
+      }
+
+      @Override
+      public CompletableFuture<Void> shutOutRevoked() {
+        return LostLogins.this.shutOutRevoked(volume);
+      }
+    };
+  }
+
+  /** See {@link LoginFence#shutOutRevoked}. */
+  public CompletableFuture<Void> shutOutRevoked(HostedVolume volume) {
+    return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.volume().id()))
+        .thenCompose(
+            valid -> {
+              CompletableFuture<Void> quiet = volume.owned().admitOnly(valid);
+              return isOutOf(volume.map()) ? completedFuture(null) : quiet;
+            });
+  }
+
+  /**
+   * Whether the volume needn't wait for this server: its disk hangs, and it is in no set. What it
+   * has under way then changes no copy that counts, and it reads the logins before it leads again.
+   */
+  public boolean isOutOf(PartitionMap map) {
+    return isDiskHung.getAsBoolean()
+        && map.entries().stream().noneMatch(entry -> entry.inSync().contains(self));
+  }
+
+  private CompletableFuture<Void> revokeAll(List<ChildData> logins, Set<ServerId> spared) {
+    return CompletableFuture.allOf(
+        logins.stream()
+            .filter(login -> !stays(login, spared))
+            .map(login -> LoginZnodes.markLost(zookeeper, login))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** A server's own nexus to the volume is kept too, as nothing would log it in again. */
+  private static boolean stays(ChildData login, Set<ServerId> spared) {
+    LoginPlace place = LoginPlace.decode(login.getData());
+    return place.isLost()
+        || spared.contains(place.server())
+        || NexusEpochZnodes.isOwnWay(login.getPath(), place.server());
+  }
+}

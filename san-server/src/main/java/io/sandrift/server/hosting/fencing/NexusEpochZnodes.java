@@ -1,0 +1,301 @@
+package io.sandrift.server.hosting.fencing;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.Logins;
+import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.api.CuratorEventType;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.data.Stat;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The epochs of nexuses in ZooKeeper: a znode for each nexus of a lineage, written by each login.
+ * Its epoch is the number of that write in ZooKeeper's own order (the znode's mzxid), so that it
+ * grows whatever becomes of the znode in between.
+ *
+ * <p>The znode goes when the nexus leaves in order, some time after its login was lost, and with
+ * its volume.
+ */
+public final class NexusEpochZnodes implements NexusEpochs {
+
+  private static final Logger log = LoggerFactory.getLogger(NexusEpochZnodes.class);
+  private static final String NEXUSES = "/sandrift/nexuses";
+
+  /** How long the nexus of a lost login is expected back, at least. */
+  static final Duration LOST_KEPT = Duration.ofHours(1);
+
+  private static final Duration FORGETTING_LIMIT = Duration.ofMinutes(1);
+
+  private final CuratorFramework zookeeper;
+  private final byte[] server;
+  private final NexusReleases releases;
+
+  /**
+   * Whether the last login found its znode. In a storm all do, or none; a wrong guess costs a
+   * request.
+   */
+  private volatile boolean wasLastThere;
+
+  /**
+   * @param server this server's name, see {@link LoginPlace}
+   */
+  public NexusEpochZnodes(CuratorFramework zookeeper, String server) {
+    this.zookeeper = zookeeper;
+    this.releases = new NexusReleases(zookeeper);
+    this.server = server.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public CompletableFuture<Long> take(Volume volume, String nexus) {
+    CompletableFuture<Long> taken = new CompletableFuture<>();
+    String path = path(volume.id(), nexus);
+    if (wasLastThere) {
+      set(path, taken);
+    } else {
+      create(path, taken);
+    }
+    return taken;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isCurrent(Volume volume, String nexus, long epoch) {
+    String path = path(volume.id(), nexus);
+    CompletableFuture<Boolean> known = new CompletableFuture<>();
+    try {
+      // A member of the ensemble that is behind must not say that nothing has happened.
+      zookeeper
+          .sync()
+          .inBackground(
+              (client, synced) -> {
+                Code code = Code.get(synced.getResultCode());
+                if (code == Code.OK) {
+                  compare(path, epoch, known);
+                } else {
+                  known.completeExceptionally(failure(path, code));
+                }
+              })
+          .forPath(path);
+    } catch (Exception e) {
+      known.completeExceptionally(e);
+    }
+    return known;
+  }
+
+  @Override
+  public CompletableFuture<Logins> logins(Volume volume) {
+    return LoginZnodes.read(zookeeper, NEXUSES + "/" + volume.id());
+  }
+
+  private void compare(String path, long epoch, CompletableFuture<Boolean> known) {
+    try {
+      zookeeper
+          .checkExists()
+          .inBackground(
+              (client, event) -> {
+                Code code = Code.get(event.getResultCode());
+                if (code == Code.NONODE) {
+                  known.complete(false);
+                } else if (code == Code.OK) {
+                  known.complete(event.getStat().getMzxid() == epoch);
+                } else {
+                  known.completeExceptionally(failure(path, code));
+                }
+              })
+          .forPath(path);
+    } catch (Exception e) {
+      known.completeExceptionally(e);
+    }
+  }
+
+  @Override
+  public void release(Volume volume, String nexus, long epoch) {
+    releases.release(path(volume.id(), nexus), epoch);
+  }
+
+  /**
+   * Marks the logins as lost that an earlier process of this server left behind: killed, it
+   * released none. Forgets those that were lost long ago, as initiators that begin each time under
+   * another name would add to them for good. Called before anybody can log in to the volume here.
+   * Blocks.
+   */
+  public void forgetEarlier(VolumeId volume, Instant now) {
+    try {
+      LoginZnodes.all(zookeeper, path(volume), name -> true)
+          .thenCompose(
+              logins ->
+                  CompletableFuture.allOf(
+                      logins.stream()
+                          .map(login -> forgetOurs(login, now))
+                          .toArray(CompletableFuture<?>[]::new)))
+          .get(FORGETTING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      log.debug("earlier nexuses of volume {} stay in ZooKeeper: {}", volume, e.toString());
+    }
+  }
+
+  private CompletableFuture<Void> forgetOurs(ChildData login, Instant now) {
+    LoginPlace place = LoginPlace.decode(login.getData());
+    if (Arrays.equals(place.server().value().getBytes(StandardCharsets.UTF_8), server)) {
+      if (!place.isLost()) {
+        return LoginZnodes.markLost(zookeeper, login);
+      }
+      if (isOverdue(login, now)) {
+        return LoginZnodes.delete(zookeeper, login);
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Whether the nexus of a lost login is no longer expected back. */
+  static boolean isOverdue(ChildData lost, Instant now) {
+    return Instant.ofEpochMilli(lost.getStat().getMtime()).plus(LOST_KEPT).isBefore(now);
+  }
+
+  /** Forgets the nexuses of a deleted volume whose lineage lives on. Blocks. */
+  public void forget(VolumeId lineage, NexusScope scope) {
+    try {
+      for (String nexus : zookeeper.getChildren().forPath(path(lineage))) {
+        if (scope.contains(nexus)) {
+          zookeeper.delete().quietly().forPath(path(lineage) + "/" + nexus);
+        }
+      }
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      log.debug(
+          "nexuses of a deleted volume stay until lineage {} ends: {}", lineage, e.toString());
+    }
+  }
+
+  /** Forgets all nexuses of a lineage whose last volume was deleted. Blocks. */
+  public void forget(VolumeId volume) {
+    try {
+      zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(NEXUSES + "/" + volume);
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      log.debug("the nexuses of volume {} stay in ZooKeeper: {}", volume, e.toString());
+    }
+  }
+
+  private void set(String path, CompletableFuture<Long> taken) {
+    try {
+      zookeeper
+          .setData()
+          .inBackground(
+              (client, event) -> {
+                if (Code.get(event.getResultCode()) == Code.NONODE) {
+                  create(path, taken);
+                } else {
+                  finish(path, event, taken);
+                }
+              })
+          .forPath(path, server);
+    } catch (Exception e) {
+      taken.completeExceptionally(e);
+    }
+  }
+
+  private void create(String path, CompletableFuture<Long> taken) {
+    try {
+      zookeeper
+          .create()
+          .storingStatIn(new Stat())
+          .inBackground(
+              (client, event) -> {
+                if (Code.get(event.getResultCode()) == Code.NODEEXISTS) {
+                  set(path, taken);
+                } else if (Code.get(event.getResultCode()) == Code.NONODE) {
+                  createWithParent(path, taken);
+                } else {
+                  finish(path, event, taken);
+                }
+              })
+          .forPath(path, server);
+    } catch (Exception e) {
+      taken.completeExceptionally(e);
+    }
+  }
+
+  /** Curator would make parents one after the other, on one thread for all volumes. */
+  private void createWithParent(String path, CompletableFuture<Long> taken) {
+    String parent = path.substring(0, path.lastIndexOf('/'));
+    try {
+      zookeeper
+          .create()
+          .creatingParentsIfNeeded()
+          .inBackground(
+              (client, event) -> {
+                Code code = Code.get(event.getResultCode());
+                if (code == Code.OK || code == Code.NODEEXISTS) {
+                  create(path, taken);
+                } else {
+                  taken.completeExceptionally(failure(parent, code));
+                }
+              })
+          .forPath(parent, new byte[0]);
+    } catch (Exception e) {
+      taken.completeExceptionally(e);
+    }
+  }
+
+  private void finish(String path, CuratorEvent event, CompletableFuture<Long> taken) {
+    Code code = Code.get(event.getResultCode());
+    if (code == Code.OK) {
+      wasLastThere = event.getType() == CuratorEventType.SET_DATA;
+      taken.complete(event.getStat().getMzxid());
+    } else {
+      taken.completeExceptionally(failure(path, code));
+    }
+  }
+
+  private static CatalogException failure(String path, Code code) {
+    return new CatalogException(
+        "ZooKeeper doesn't answer for " + path + " (" + code + "); check that it runs");
+  }
+
+  public static String path(VolumeId volume) {
+    return NEXUSES + "/" + volume;
+  }
+
+  static String path(VolumeId volume, String nexus) {
+    return path(volume) + "/" + name(nexus);
+  }
+
+  /** Whether the znode at a path is that of a server's own way. */
+  static boolean isOwnWay(String path, ServerId server) {
+    return path.endsWith(name(NexusScope.ofName(path).ownWay(server)));
+  }
+
+  /** The name of a nexus's znode. */
+  static String name(String nexus) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(nexus.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest, 0, 16) + NexusScope.ofName(nexus).suffix();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

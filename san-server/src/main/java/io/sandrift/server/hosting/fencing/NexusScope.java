@@ -1,0 +1,52 @@
+package io.sandrift.server.hosting.fencing;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One target's nexuses among those of its lineage. An initiator port may be logged in to a volume,
+ * its clone and its snapshot at once, and none of these logins fences another.
+ *
+ * @param suffix of the nexuses' names, and of their znodes' names
+ */
+public record NexusScope(String suffix) {
+
+  /** Of a lineage's first volume, whose nexuses earlier versions know by their bare names. */
+  static final NexusScope FIRST = new NexusScope("");
+
+  /** No bare name ends so: an initiator port's ends with its ISID, or with a portal group. */
+  private static final Pattern SUFFIX = Pattern.compile("@[0-9a-f-]{36}$");
+
+  /**
+   * @param disk the id of a volume, or of a snapshot's disk
+   */
+  public static NexusScope of(VolumeId lineage, VolumeId disk) {
+    return disk.equals(lineage) ? FIRST : new NexusScope("@" + disk);
+  }
+
+  /** The scope of a nexus, or of its znode. */
+  static NexusScope ofName(String name) {
+    if (name.indexOf('@') < 0) {
+      return FIRST;
+    }
+    Matcher found = SUFFIX.matcher(name);
+    return found.find() ? new NexusScope(found.group()) : FIRST;
+  }
+
+  /** What the lineage calls a nexus of this target. */
+  public String name(String nexus) {
+    return nexus + suffix;
+  }
+
+  /** What it calls a server's own way to this target. */
+  public String ownWay(ServerId server) {
+    return name("server/" + server);
+  }
+
+  /** Whether a nexus, or its znode, is of this target. */
+  boolean contains(String name) {
+    return equals(ofName(name));
+  }
+}

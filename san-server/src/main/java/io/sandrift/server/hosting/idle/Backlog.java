@@ -1,0 +1,122 @@
+package io.sandrift.server.hosting.idle;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PackedMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The volumes that need work at this server, in the order of their turns. A volume is looked at
+ * only when something has changed. Used by one thread.
+ */
+final class Backlog {
+
+  private final ServerId self;
+  private final OnlineVolumes volumes;
+  private final LocalCopies copies;
+  private final Set<VolumeId> due = new LinkedHashSet<>();
+  private final Set<VolumeId> withLeftovers = new HashSet<>();
+  private Outlook outlook = Outlook.NONE;
+  private PlacementNeeds placement = new PlacementNeeds(outlook);
+  private boolean hasDiskFailed;
+
+  Backlog(ServerId self, OnlineVolumes volumes, LocalCopies copies) {
+    this.self = self;
+    this.volumes = volumes;
+    this.copies = copies;
+  }
+
+  /**
+   * Looks at the volumes that have changed or are being worked on, or at all if the servers, the
+   * plans or the disk have.
+   */
+  void follow(Set<VolumeId> changed, Outlook current, boolean isDiskFailed) {
+    Set<VolumeId> concerned = new LinkedHashSet<>();
+    if (!current.equals(outlook) || isDiskFailed != hasDiskFailed) {
+      outlook = current;
+      placement = new PlacementNeeds(current);
+      hasDiskFailed = isDiskFailed;
+      // After a server's loss, volumes with data must not wait behind empty ones.
+      volumes.known().ids().stream().filter(this::hasData).forEach(concerned::add);
+      concerned.addAll(volumes.known().ids());
+    }
+    concerned.addAll(changed);
+    volumes.allHosted().stream()
+        .map(open -> open.volume().id())
+        .filter(due::contains)
+        .forEach(concerned::add);
+    concerned.forEach(id -> review(id, changed.contains(id)));
+  }
+
+  /** Looks at a volume again. */
+  boolean needsWork(VolumeId id) {
+    review(id, true);
+    return due.contains(id) || volumes.known().find(id).filter(copies::hasLeftovers).isPresent();
+  }
+
+  /**
+   * So many closed volumes whose turn it is. They go to the end of the line, until their work is
+   * done.
+   */
+  List<VolumeId> next(int most) {
+    List<VolumeId> next =
+        due.stream().filter(id -> volumes.hosted(id).isEmpty()).limit(most).toList();
+    next.forEach(due::remove);
+    due.addAll(next);
+    return next;
+  }
+
+  int size() {
+    return due.size();
+  }
+
+  private boolean hasData(VolumeId id) {
+    return volumes
+        .known()
+        .find(id)
+        .flatMap(KnownVolume::extents)
+        .filter(some -> some.unitLimit() > 0)
+        .isPresent();
+  }
+
+  private void review(VolumeId id, boolean mayHaveLeftovers) {
+    KnownVolume volume = volumes.known().find(id).orElse(null);
+    boolean isOpen = volumes.hosted(id).isPresent();
+    if (mayHaveLeftovers || isOpen) {
+      // The reconciler sweeps open volumes by itself.
+      keep(withLeftovers, id, !isOpen && volume != null && copies.hasLeftovers(volume));
+    }
+    if (volume == null) {
+      due.remove(id);
+      volumes.setUsable(id, true);
+      return;
+    }
+    PackedMap map = volume.map();
+    boolean isHolder = map.replicasAt(self) > 0;
+    LocalCopies.Finding found =
+        copies.examine(map, isOpen, outlook.servers()::isPresent, hasDiskFailed);
+    volumes.setUsable(id, found.isUsable());
+    keep(
+        due,
+        id,
+        found.needsWork()
+            || withLeftovers.contains(id)
+            || (isHolder
+                && (!volume.lineage().beingTaken().isEmpty()
+                    || placement.needsWork(map, volume.volume().live().replicas()))));
+  }
+
+  private static void keep(Set<VolumeId> set, VolumeId id, boolean isIn) {
+    if (isIn) {
+      set.add(id);
+    } else {
+      set.remove(id);
+    }
+  }
+}

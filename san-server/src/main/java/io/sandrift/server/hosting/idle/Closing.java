@@ -1,0 +1,133 @@
+package io.sandrift.server.hosting.idle;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.ClosableVolume;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.replication.protocol.Readiness;
+import io.sandrift.server.replication.protocol.Replica;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Closes a volume at all servers that hold its replicas. A secondary that closed alone would be
+ * taken out of its sets.
+ *
+ * <pre>
+ * ASK ──all ready──▶ PAUSE ──all ready──▶ CLOSE
+ *  └─marks─▶ CLEAR     └─in use again─▶ RESUME
+ * </pre>
+ *
+ * <p>If the steps break off, paused primaries lead again after 1.5 s, and their links open the
+ * others. A server of an earlier version doesn't answer, so its volumes stay open. On the mesh's
+ * thread.
+ */
+final class Closing {
+
+  private static final String TOPIC = "volume.close";
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  enum Step {
+    ASK,
+    CLEAR,
+    PAUSE,
+    RESUME,
+    CLOSE
+  }
+
+  /**
+   * @param mapVersion all must know the same map
+   */
+  record Order(UUID lineage, int mapVersion, Step step) {}
+
+  private final Hosting hosting;
+  private final OnlineVolumes volumes;
+  private final Mesh mesh;
+  private final Predicate<ClosableVolume> isIdle;
+
+  Closing(Hosting hosting, OnlineVolumes volumes, Mesh mesh, Predicate<ClosableVolume> isIdle) {
+    this.hosting = hosting;
+    this.volumes = volumes;
+    this.mesh = mesh;
+    this.isIdle = isIdle;
+  }
+
+  void serve() {
+    mesh.serve(
+        TOPIC,
+        Order.class,
+        (from, order) ->
+            volumes
+                .closable(new VolumeId(order.lineage()))
+                .map(volume -> carryOut(order, volume))
+                .orElse(completedFuture(Readiness.READY)));
+  }
+
+  /** Makes one attempt; never fails. */
+  CompletableFuture<?> attempt(PartitionMap map, Set<ServerId> servers) {
+    Function<Step, CompletableFuture<Readiness>> all =
+        step -> tell(servers, new Order(map.volume().value(), map.version(), step));
+    return all.apply(Step.ASK)
+        .thenCompose(
+            asked ->
+                switch (asked) {
+                  case BUSY -> completedFuture(asked);
+                  case MARKED -> all.apply(Step.CLEAR);
+                  case READY ->
+                      all.apply(Step.PAUSE)
+                          .thenCompose(
+                              paused ->
+                                  all.apply(paused == Readiness.READY ? Step.CLOSE : Step.RESUME));
+                });
+  }
+
+  private CompletableFuture<Readiness> tell(Set<ServerId> servers, Order order) {
+    return mesh.askAll(servers, TOPIC, order, Readiness.class, ANSWER_LIMIT)
+        .thenApply(
+            answers ->
+                answers.size() < servers.size()
+                    ? Readiness.BUSY
+                    : answers.values().stream().reduce(Readiness.READY, Readiness::worse));
+  }
+
+  private CompletableFuture<Readiness> carryOut(Order order, ClosableVolume volume) {
+    return switch (order.step()) {
+      case ASK -> readiness(order, volume);
+      case CLEAR -> each(volume, Replica::clearMarks);
+      case PAUSE ->
+          readiness(order, volume)
+              .thenCompose(
+                  found ->
+                      found == Readiness.READY
+                          ? each(volume, Replica::pause)
+                          : completedFuture(found));
+      case RESUME -> each(volume, Replica::resume);
+      case CLOSE ->
+          hosting
+              .closeLineage(volume.volume().id())
+              .thenCompose(
+                  isClosed ->
+                      isClosed ? completedFuture(Readiness.READY) : each(volume, Replica::resume));
+    };
+  }
+
+  private CompletableFuture<Readiness> readiness(Order order, ClosableVolume volume) {
+    return volume.map().version() == order.mapVersion() && isIdle.test(volume)
+        ? volume.replicas().readiness()
+        : completedFuture(Readiness.BUSY);
+  }
+
+  private static CompletableFuture<Readiness> each(ClosableVolume volume, Consumer<Replica> step) {
+    return volume.replicas().forEachReplica(step).thenApply(done -> Readiness.READY);
+  }
+}

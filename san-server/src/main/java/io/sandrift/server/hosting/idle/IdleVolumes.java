@@ -1,0 +1,306 @@
+package io.sandrift.server.hosting.idle;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.hosting.ClosableVolume;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rounds that close unused volumes, and open a few at a time of those that need work. Public
+ * methods are safe for all threads.
+ */
+public final class IdleVolumes implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(IdleVolumes.class);
+  private static final String OPEN = "volume.open";
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+
+  /** Volumes that this server has open only for background work; and that it closes at a time. */
+  private static final int AT_ONCE = 16;
+
+  private static final Duration AFTER_CHANGE = Duration.ofMillis(50);
+  private static final Duration WHILE_WORKING = Duration.ofMillis(300);
+
+  /** Work that changes no map and copies nothing for so long makes way for other volumes. */
+  private static final Duration STUCK = Duration.ofMinutes(2);
+
+  /**
+   * The first holder closes a volume. The others try after so long, since it may be closed there.
+   */
+  private static final Duration HEAD_START = Duration.ofSeconds(10);
+
+  /** What is remembered of an open volume; times are nanoseconds. */
+  private static final class Watch {
+    int mapVersion = -1;
+    long changedAt;
+    long busyAt;
+    long triedAt;
+  }
+
+  /**
+   * @param millis for how long it is to stay open
+   */
+  record Open(UUID lineage, long millis) {}
+
+  private final ServerId self;
+  private final Hosting hosting;
+  private final OnlineVolumes volumes;
+  private final Supplier<Set<ServerId>> members;
+  private final BooleanSupplier hasDiskFailed;
+  private final Duration closeAfter;
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(
+          1,
+          new DefaultThreadFactory("idle-volumes", true),
+          new ThreadPoolExecutor.DiscardPolicy());
+  private final Mesh opening;
+  private final Closing closing;
+  private final Backlog backlog;
+  private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isRoundDue = new AtomicBoolean();
+  private volatile Outlook outlook = Outlook.NONE;
+  private volatile int waiting;
+
+  // Owned by the thread.
+  private final Map<ClosableVolume, Watch> watches = new HashMap<>();
+  private final Map<VolumeId, CompletableFuture<?>> openedForWork = new HashMap<>();
+  private final Map<VolumeId, CompletableFuture<?>> beingClosed = new HashMap<>();
+
+  /**
+   * @param members the servers that are registered now
+   * @param closeAfter how long a volume stays open after its last use
+   */
+  public IdleVolumes(
+      ServerId self,
+      Hosting hosting,
+      OnlineVolumes volumes,
+      Ledger ledger,
+      PeerCalls calls,
+      Supplier<Set<ServerId>> members,
+      BooleanSupplier hasDiskFailed,
+      Duration closeAfter) {
+    this.self = self;
+    this.hosting = hosting;
+    this.volumes = volumes;
+    this.members = members;
+    this.hasDiskFailed = hasDiskFailed;
+    this.closeAfter = closeAfter;
+    this.opening = new Mesh(calls, Runnable::run);
+    this.closing = new Closing(hosting, volumes, new Mesh(calls, thread), this::isIdle);
+    this.backlog = new Backlog(self, volumes, new LocalCopies(self, ledger));
+  }
+
+  /** Answers other servers from now on. Background work begins with the first outlook. */
+  public void start() {
+    closing.serve();
+    opening.serve(
+        OPEN,
+        Open.class,
+        (from, open) ->
+            openHere(new VolumeId(open.lineage()), Duration.ofMillis(open.millis()))
+                .thenApply(opened -> true));
+    volumes.openBy(id -> openEverywhere(id, closeAfter));
+    volumes
+        .known()
+        .watch(
+            id -> {
+              changed.add(id);
+              roundAfter(AFTER_CHANGE);
+            });
+  }
+
+  /**
+   * To be told every few seconds; each time is followed by a round, if one may have anything to do.
+   */
+  public void follow(Outlook current) {
+    boolean isNews = !current.equals(outlook);
+    outlook = current;
+    if (isNews
+        || hasDiskFailed.getAsBoolean()
+        || (!hosting.keepsAllOpen() && !volumes.allHosted().isEmpty())) {
+      roundAfter(isNews ? AFTER_CHANGE : WHILE_WORKING);
+    }
+  }
+
+  /** How many volumes need background work at this server. */
+  public int backlog() {
+    return waiting;
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+    thread.getQueue().clear();
+  }
+
+  private void roundAfter(Duration pause) {
+    if (!isRoundDue.getAndSet(true)) {
+      thread.schedule(this::round, pause.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void round() {
+    isRoundDue.set(false);
+    try {
+      Set<VolumeId> ids = outlook.equals(Outlook.NONE) ? Set.of() : new HashSet<>(changed);
+      ids.forEach(changed::remove);
+      backlog.follow(ids, outlook, hasDiskFailed.getAsBoolean());
+      closeUnused();
+      openForWork();
+    } catch (CatalogException e) {
+      LOG.debug("Closed volumes wait for ZooKeeper: {}", e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("Opening and closing volumes has failed; trying again", e);
+    }
+    waiting = backlog.size();
+    if (waiting > 0 || !openedForWork.isEmpty() || !beingClosed.isEmpty()) {
+      roundAfter(WHILE_WORKING);
+    }
+  }
+
+  private void openForWork() {
+    openedForWork
+        .entrySet()
+        .removeIf(opened -> opened.getValue().isDone() && !takesATurn(opened.getKey()));
+    List<VolumeId> next = backlog.next(AT_ONCE - openedForWork.size());
+    if (!next.isEmpty()) {
+      // An old map may show work that is done.
+      volumes.known().catchUp();
+      next.stream()
+          .filter(backlog::needsWork)
+          .forEach(
+              id -> openedForWork.computeIfAbsent(id, due -> openEverywhere(due, Duration.ZERO)));
+    }
+  }
+
+  /** Until it is closed again, unless it stays open for another reason. */
+  private boolean takesATurn(VolumeId id) {
+    ClosableVolume volume = volumes.closable(id).orElse(null);
+    return volume != null
+        && !hosting.keepsAllOpen()
+        && !volume.owned().hasNexuses()
+        && (!hasPassed(watch(volume).changedAt, STUCK) || backlog.needsWork(id));
+  }
+
+  private CompletableFuture<HostedVolume> openEverywhere(VolumeId id, Duration time) {
+    if (hosting.keepsAllOpen() && volumes.hosted(id).isPresent()) {
+      return hosting.open(id, time).thenApply(HostedVolume.class::cast);
+    }
+    Set<ServerId> others = new HashSet<>(volumes.mapOf(id).map(this::holders).orElse(Set.of()));
+    others.remove(self);
+    CompletableFuture<?>[] asked =
+        others.stream()
+            .map(
+                server ->
+                    opening.ask(
+                        server,
+                        OPEN,
+                        new Open(id.value(), time.toMillis()),
+                        Boolean.class,
+                        ANSWER_LIMIT))
+            .toArray(CompletableFuture<?>[]::new);
+    return openHere(id, time)
+        .thenCombine(
+            CompletableFuture.allOf(asked).exceptionally(silent -> null), (opened, told) -> opened);
+  }
+
+  /** Completes when its replicas are there, and tell their standings. */
+  private CompletableFuture<HostedVolume> openHere(VolumeId id, Duration time) {
+    return hosting
+        .open(id, time)
+        .thenCompose(opened -> opened.replicas().tellStandings().thenApply(told -> opened));
+  }
+
+  private void closeUnused() {
+    beingClosed.values().removeIf(CompletableFuture::isDone);
+    Set<ClosableVolume> open = Set.copyOf(volumes.allClosable());
+    for (ClosableVolume known : List.copyOf(watches.keySet())) {
+      if (!open.contains(known)) {
+        watches.remove(known);
+        changed.add(known.volume().id());
+        roundAfter(WHILE_WORKING);
+      }
+    }
+    if (!hosting.keepsAllOpen() && !open.isEmpty()) {
+      hosting.closeUnusedDisks(closeAfter);
+      open.forEach(this::closeIfUnused);
+    }
+  }
+
+  private void closeIfUnused(ClosableVolume volume) {
+    Watch watch = watch(volume);
+    long now = System.nanoTime();
+    VolumeId id = volume.volume().id();
+    // The longer others refuse, the less often they are asked.
+    boolean isTooSoon = now - watch.triedAt < Math.min((now - watch.busyAt) / 4, STUCK.toNanos());
+    if (isTooSoon || beingClosed.size() >= AT_ONCE || beingClosed.containsKey(id)) {
+      return;
+    }
+    if (!isIdle(volume)) {
+      watch.busyAt = now;
+      return;
+    }
+    PartitionMap map = volume.map();
+    Set<ServerId> together = new HashSet<>(Set.of(self));
+    if (map.isReplicated() && map.servers().contains(self)) {
+      together.addAll(holders(map));
+    }
+    if (Collections.min(together).equals(self) || hasPassed(watch.busyAt, HEAD_START)) {
+      watch.triedAt = now;
+      beingClosed.put(id, closing.attempt(map, together));
+    }
+  }
+
+  private boolean isIdle(ClosableVolume volume) {
+    return !hosting.keepsAllOpen()
+        && !volume.isInUse()
+        && (hasPassed(watch(volume).changedAt, STUCK) || !backlog.needsWork(volume.volume().id()));
+  }
+
+  private Watch watch(ClosableVolume volume) {
+    Watch watch = watches.computeIfAbsent(volume, first -> new Watch());
+    if (watch.mapVersion != volume.map().version()) {
+      watch.mapVersion = volume.map().version();
+      watch.changedAt = System.nanoTime();
+      watch.busyAt = watch.changedAt;
+      watch.triedAt = watch.changedAt;
+    }
+    return watch;
+  }
+
+  private Set<ServerId> holders(PartitionMap map) {
+    return map.servers().stream().filter(members.get()::contains).collect(Collectors.toSet());
+  }
+
+  private static boolean hasPassed(long sinceNanos, Duration time) {
+    return System.nanoTime() - sinceNanos >= time.toNanos();
+  }
+}

@@ -1,0 +1,79 @@
+package io.sandrift.server.hosting.idle;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.Extents;
+import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.VolumeLedger;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * What this server's disk has of a closed volume, held against its map. Never waits for the disk.
+ */
+final class LocalCopies {
+
+  /**
+   * @param isUsable false if the map counts on a copy that is empty, or can't lead
+   * @param needsWork whether opening the volume would put something right
+   */
+  record Finding(boolean isUsable, boolean needsWork) {}
+
+  private final ServerId self;
+  private final Ledger ledger;
+
+  LocalCopies(ServerId self, Ledger ledger) {
+    this.self = self;
+    this.ledger = ledger;
+  }
+
+  /**
+   * @param isOpen an open volume's marks are cleared when it is closed, so they don't count
+   */
+  Finding examine(
+      PackedMap packed, boolean isOpen, Predicate<ServerId> isPresent, boolean hasDiskFailed) {
+    VolumeLedger records = ledger.find(packed.volume()).orElse(null);
+    if (records == null && !packed.isReplicated()) {
+      return new Finding(true, false);
+    }
+    boolean isUsable = true;
+    boolean needsWork = false;
+    PartitionMap map = packed.unpack();
+    for (int partition = 0; partition < map.size(); partition++) {
+      PartitionEntry entry = map.entry(partition);
+      ReplicaRecord record = records == null ? ReplicaRecord.NONE : records.record(partition);
+      boolean isDoubtful = record.isNone() || record.isUnsure() || hasDiskFailed;
+      boolean isMarked = !isOpen && records != null && records.isMarked(partition);
+      if (!entry.isReplicated() || !entry.replicas().contains(self)) {
+        needsWork |= !record.isNone() && record.member() <= entry.epoch();
+      } else if ((isDoubtful || isMarked) && entry.inSync().contains(self)) {
+        boolean areAllPresent = entry.inSync().stream().allMatch(isPresent);
+        isUsable &= !record.isNone() && (areAllPresent || !record.isUnsure());
+        boolean canBeMended =
+            isDoubtful
+                ? entry.inSync().size() > 1
+                : entry.inSync().size() == entry.replicas().size();
+        needsWork |= areAllPresent && canBeMended;
+      }
+    }
+    return new Finding(isUsable, needsWork);
+  }
+
+  /**
+   * Whether the store has extents of partitions that aren't placed here. Takes time for each unit.
+   */
+  boolean hasLeftovers(KnownVolume volume) {
+    Extents extents = volume.extents().filter(some -> some.unitLimit() > 0).orElse(null);
+    if (extents == null) {
+      return false;
+    }
+    PartitionMap map = volume.map().unpack();
+    return IntStream.range(0, map.size())
+        .filter(partition -> !map.entry(partition).replicas().contains(self))
+        .anyMatch(partition -> extents.unitsOf(volume.layout(), partition).findAny().isPresent());
+  }
+}

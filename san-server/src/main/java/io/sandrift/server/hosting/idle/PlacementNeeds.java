@@ -1,0 +1,87 @@
+package io.sandrift.server.hosting.idle;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.ReplicaPolicy;
+import io.sandrift.volume.placement.Shares;
+import io.sandrift.volume.placement.Situation;
+import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.Move;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Whether anything would happen to a volume's replicas if it were open. A server that is away stays
+ * in the sets of closed volumes until they can be rebuilt: it misses no write. Pure; for one
+ * outlook and one thread.
+ */
+final class PlacementNeeds {
+
+  /** Most partitions of most volumes ask the same. */
+  private record Question(List<ServerId> replicas, List<ServerId> inSync, int wanted) {}
+
+  private static final int MOST_ANSWERS = 20_000;
+
+  private final Outlook outlook;
+  private final Topology servers;
+  private final Map<Question, Boolean> answers = new HashMap<>();
+
+  PlacementNeeds(Outlook outlook) {
+    this.outlook = outlook;
+    this.servers = outlook.servers();
+  }
+
+  boolean needsWork(PackedMap map, int wanted) {
+    if (answers.size() > MOST_ANSWERS) {
+      answers.clear();
+    }
+    return hasPendingMove(map)
+        || ((wanted > 1 || map.isReplicated())
+            && map.distinctEntries().stream()
+                .anyMatch(
+                    entry ->
+                        answers.computeIfAbsent(
+                            new Question(entry.replicas(), entry.inSync(), wanted),
+                            first -> hasStep(map.volume(), entry, wanted))));
+  }
+
+  private boolean hasPendingMove(PackedMap packed) {
+    List<Move> moves = outlook.moves().get(packed.volume());
+    if (moves == null) {
+      return false;
+    }
+    PartitionMap map = packed.unpack();
+    return moves.stream().anyMatch(move -> move.isPending(map.entry(move.partition())));
+  }
+
+  private boolean hasStep(VolumeId volume, PartitionEntry entry, int wanted) {
+    List<ServerId> members = entry.inSync().stream().filter(servers::isPresent).toList();
+    if (members.isEmpty()) {
+      return false; // nobody could lead
+    }
+    if (entry.replicas().stream().filter(servers::isPresent).count() > members.size()) {
+      return true; // a join
+    }
+    // Who leads a closed volume doesn't matter, so a drain opens none. A hand-over must not hide
+    // the next step either.
+    PartitionEntry led =
+        entry.next(
+            entry.replicas().stream()
+                .filter(members::contains)
+                .sorted(Comparator.comparing(server -> !servers.isAvailable(server)))
+                .toList());
+    PlacementStep step =
+        ReplicaPolicy.next(
+            new Situation(0, led, wanted, outlook.overdue(), true, List.of()),
+            servers,
+            new Shares(new PartitionMap(volume, 0, List.of(led)), wanted, servers));
+    return !(step instanceof PlacementStep.Rest || step instanceof PlacementStep.Wait);
+  }
+}

@@ -1,0 +1,106 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Tells a server that is cut off from one whose peers have died. Neither hears from anybody, but
+ * the first loses its partitions, and the second gets them for itself. A server whose disk hangs is
+ * judged in the same way.
+ *
+ * <p>Time is counted in rounds of questions, so a pause of this server, however long, is one round.
+ * Pure; for one thread.
+ */
+final class Isolation {
+
+  static final Duration ROUND = Duration.ofMillis(400);
+
+  /** Together longer than a takeover. */
+  static final int SILENT_ROUNDS = 5;
+
+  /** A disk that only stalls for a moment is not to cost sessions. */
+  static final int HUNG_ROUNDS = 3;
+
+  /** The best answer of a round. */
+  enum Heard {
+    A_SERVER,
+    ONLY_ZOOKEEPER,
+    NOBODY
+  }
+
+  enum Verdict {
+    SERVES,
+    /** Other servers run, and have taken this one out of their sets. */
+    LEFT_BEHIND,
+    /** It reaches neither the other members of its sets, nor ZooKeeper to take them out. */
+    REACHES_NOBODY,
+    /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
+    DISK_HANGS
+  }
+
+  private final ServerId self;
+  private long roundsWithoutServers;
+  private long roundsWithoutAnybody;
+  private long roundsWithoutDisk;
+
+  Isolation(ServerId self) {
+    this.self = self;
+  }
+
+  void endRound(Heard heard, boolean isDiskHung) {
+    roundsWithoutDisk = isDiskHung ? roundsWithoutDisk + 1 : 0;
+    roundsWithoutServers = heard == Heard.A_SERVER ? 0 : roundsWithoutServers + 1;
+    roundsWithoutAnybody = heard == Heard.NOBODY ? roundsWithoutAnybody + 1 : 0;
+  }
+
+  /** Whether the disk has stood still for more than a moment. */
+  boolean isHung() {
+    return roundsWithoutDisk >= HUNG_ROUNDS;
+  }
+
+  /**
+   * Steps aside only if it has lost more partitions than it leads alone. So a survivor stays though
+   * it was still joining a few, and of two servers that take each other out at least one stays.
+   *
+   * @param partitions of all volumes; read only after a silence or a hang
+   * @param registered the servers that ZooKeeper takes to be running
+   */
+  Verdict judge(Stream<PartitionEntry> partitions, Set<ServerId> registered) {
+    if (roundsWithoutServers < SILENT_ROUNDS && !isHung()) {
+      return Verdict.SERVES;
+    }
+    List<PartitionEntry> own = deciding(partitions.filter(PartitionEntry::isReplicated).toList());
+    long kept = own.stream().filter(this::leadsAlone).count();
+    if (roundsWithoutAnybody >= SILENT_ROUNDS) {
+      return own.size() - kept > kept ? Verdict.REACHES_NOBODY : Verdict.SERVES;
+    }
+    Predicate<PartitionEntry> goesOnElsewhere =
+        entry -> !entry.inSync().contains(self) && registered.contains(entry.primary());
+    if (own.stream().filter(goesOnElsewhere).count() <= kept) {
+      return Verdict.SERVES;
+    }
+    return isHung() ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
+  }
+
+  /** Whether it gives up a volume with these partitions when it steps aside. */
+  boolean givesUp(List<PartitionEntry> volume) {
+    return volume.stream().anyMatch(PartitionEntry::isReplicated)
+        && !volume.stream().allMatch(this::leadsAlone);
+  }
+
+  /** Those with a replica here; all of them for a server that only forwards. */
+  private List<PartitionEntry> deciding(List<PartitionEntry> replicated) {
+    List<PartitionEntry> own =
+        replicated.stream().filter(entry -> entry.replicas().contains(self)).toList();
+    return own.isEmpty() ? replicated : own;
+  }
+
+  private boolean leadsAlone(PartitionEntry entry) {
+    return entry.inSync().equals(List.of(self));
+  }
+}

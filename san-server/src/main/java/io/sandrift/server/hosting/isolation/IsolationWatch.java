@@ -1,0 +1,181 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.isolation.Isolation.Heard;
+import io.sandrift.server.hosting.isolation.Isolation.Verdict;
+import io.sandrift.server.iscsi.TargetServer;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns initiators away for as long as {@link Isolation} says so. Any thread may ask it. */
+public final class IsolationWatch implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
+  private static final String CUT_OFF = "this server is cut off from the others";
+  private static final String HUNG = "this server's disk doesn't answer";
+
+  private final Isolation rule;
+  private final Probes probes;
+  private final Supplier<Set<ServerId>> servers;
+  private final OnlineVolumes volumes;
+  private final TargetServer targets;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("isolation", true));
+  private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round);
+  private volatile BooleanSupplier isAlone = () -> false;
+  private volatile BooleanSupplier isDiskHung = () -> false;
+  private volatile boolean hasHungForLong;
+  private volatile boolean isStarted;
+  private volatile Verdict verdict = Verdict.SERVES;
+
+  /** They are listed until their I/O has ended. */
+  private Set<Session> dropped = Set.of();
+
+  /**
+   * @param servers that are registered, or were when ZooKeeper went away
+   */
+  public IsolationWatch(
+      ServerId self,
+      Supplier<Set<ServerId>> servers,
+      PeerCalls peers,
+      CuratorFramework zookeeper,
+      OnlineVolumes volumes,
+      TargetServer targets) {
+    this.rule = new Isolation(self);
+    this.probes = new Probes(self, peers, zookeeper);
+    this.servers = servers;
+    this.volumes = volumes;
+    this.targets = targets;
+  }
+
+  public void start() {
+    probes.answer();
+    isStarted = true;
+    wake();
+  }
+
+  /**
+   * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
+   *     change
+   */
+  public void sleepWhile(BooleanSupplier isAlone) {
+    this.isAlone = isAlone;
+  }
+
+  /**
+   * @param isHung doesn't block
+   */
+  public void watchDisk(BooleanSupplier isHung) {
+    isDiskHung = isHung;
+  }
+
+  public void wake() {
+    if (isStarted) {
+      rounds.wake();
+    }
+  }
+
+  /** Whether the disk has stood still for more than a moment; true before sessions are dropped. */
+  public boolean hasHungForLong() {
+    return hasHungForLong;
+  }
+
+  public boolean standsAside() {
+    return verdict != Verdict.SERVES;
+  }
+
+  /** Why this server stands aside, and what to do; empty while it serves. */
+  public Optional<String> obstacle() {
+    return switch (verdict) {
+      case SERVES -> Optional.empty();
+      case LEFT_BEHIND ->
+          Optional.of(advice("no other server answers, and they go on without this one"));
+      case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
+      case DISK_HANGS ->
+          Optional.of("its disk doesn't answer: replicated volumes aren't served here; check it");
+    };
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+
+  private static String advice(String cause) {
+    return cause + ": replicated volumes aren't served here; check the network at peer.address";
+  }
+
+  private boolean round() {
+    Set<ServerId> registered = servers.get();
+    boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
+    rule.endRound(
+        needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, isDiskHung.getAsBoolean());
+    hasHungForLong = rule.isHung();
+    transition(rule.judge(partitions(), registered));
+    if (standsAside()) {
+      turnAway();
+    }
+    return needsOthers || hasHungForLong || !isAlone.getAsBoolean();
+  }
+
+  private Stream<PartitionEntry> partitions() {
+    return volumes.allHosted().stream().map(IsolationWatch::entries).flatMap(List::stream);
+  }
+
+  /** None of a volume with one copy: a second one is only on its way, and replaces no server. */
+  private static List<PartitionEntry> entries(HostedVolume volume) {
+    return volume.volume().live().replicas() > 1 ? volume.map().entries() : List.of();
+  }
+
+  private void transition(Verdict to) {
+    if (to != verdict) {
+      verdict = to;
+      obstacle()
+          .ifPresentOrElse(why -> LOG.warn("This server steps aside, as {}", why), this::comeBack);
+    }
+  }
+
+  private void comeBack() {
+    targets.refuseLogins(Set.of(), CUT_OFF);
+    dropped = Set.of();
+    LOG.info("This server serves replicated volumes again");
+  }
+
+  /** In every round, since a login may have been under way in the last. */
+  private void turnAway() {
+    Set<VolumeId> lineages =
+        volumes.allHosted().stream()
+            .filter(hosted -> rule.givesUp(entries(hosted)))
+            .map(hosted -> hosted.volume().id())
+            .collect(Collectors.toSet());
+    Set<String> names = volumes.targetsOf(lineages);
+    String reason = verdict == Verdict.DISK_HANGS ? HUNG : CUT_OFF;
+    targets.refuseLogins(names, reason);
+    Set<Session> sessions =
+        targets.listSessions().stream()
+            .filter(session -> names.contains(session.identity().targetName()))
+            .collect(Collectors.toSet());
+    sessions.stream()
+        .filter(session -> !dropped.contains(session))
+        .forEach(session -> session.dropWithNotice(reason));
+    dropped = sessions;
+  }
+}

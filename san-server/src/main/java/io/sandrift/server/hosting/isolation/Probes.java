@@ -1,0 +1,82 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.isolation.Isolation.Heard;
+import io.sandrift.server.net.peer.PeerCalls;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException.Code;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether anybody answers. It asks the server that answered last; only if there is none,
+ * all of them and ZooKeeper. Leases wouldn't tell: they also end when the disk hangs, or when the
+ * few servers die that share partitions with this one. Safe for all threads; never blocks.
+ */
+final class Probes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
+  static final String PING = "isolation.ping";
+  private static final byte[] NOTHING = {};
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  private final ServerId self;
+  private final PeerCalls peers;
+  private final CuratorFramework zookeeper;
+  private final AtomicReference<@Nullable ServerId> answered = new AtomicReference<>();
+  private final AtomicBoolean hasZooKeeperAnswered = new AtomicBoolean();
+
+  Probes(ServerId self, PeerCalls peers, CuratorFramework zookeeper) {
+    this.self = self;
+    this.peers = peers;
+    this.zookeeper = zookeeper;
+  }
+
+  /** Answers the others from now on. */
+  void answer() {
+    peers.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
+  }
+
+  /** Asks again; returns who has answered since the last time. */
+  Heard nextRound(Set<ServerId> servers) {
+    ServerId last = answered.getAndSet(null);
+    boolean hasZooKeeper = hasZooKeeperAnswered.getAndSet(false);
+    if (last != null) {
+      ask(last);
+      return Heard.A_SERVER;
+    }
+    servers.stream().filter(server -> !server.equals(self)).forEach(this::ask);
+    askZooKeeper();
+    return hasZooKeeper ? Heard.ONLY_ZOOKEEPER : Heard.NOBODY;
+  }
+
+  private void ask(ServerId server) {
+    peers.call(server, PING, NOTHING, ANSWER_LIMIT).thenRun(() -> answered.set(server));
+  }
+
+  /** Past Curator, which would queue the questions and repeat them. */
+  private void askZooKeeper() {
+    try {
+      zookeeper
+          .getZookeeperClient()
+          .getZooKeeper()
+          .exists(
+              "/sandrift",
+              false,
+              (code, path, context, stat) -> {
+                if (code == Code.OK.intValue() || code == Code.NONODE.intValue()) {
+                  hasZooKeeperAnswered.set(true);
+                }
+              },
+              null);
+    } catch (Exception e) {
+      LOG.debug("ZooKeeper can't be asked", e);
+    }
+  }
+}

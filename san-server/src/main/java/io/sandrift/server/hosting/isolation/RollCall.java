@@ -1,0 +1,80 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerException.Reason;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * Finds the servers that don't answer. ZooKeeper lists a dead one for 10 s more, and a partition
+ * that is placed there is lost from the start. Safe for all threads that may wait.
+ */
+public final class RollCall {
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+  /** Volumes that are created in a row share their questions. */
+  static final Duration ANSWER_HOLDS = Duration.ofMillis(250);
+
+  private record Heard(boolean hasAnswered, long until) {}
+
+  private final ServerId self;
+  private final PeerCalls peers;
+  private final LongSupplier nanoTime;
+  private final Map<ServerId, Heard> heard = new HashMap<>();
+
+  public RollCall(ServerId self, PeerCalls peers, LongSupplier nanoTime) {
+    this.self = self;
+    this.peers = peers;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Those of the servers that don't answer; waits for 2 s at most. If several are asked and none
+   * answers, it names none: more likely this server is cut off, or has stood still.
+   */
+  public synchronized Set<ServerId> silent(Set<ServerId> servers) {
+    long now = nanoTime.getAsLong();
+    heard.values().removeIf(last -> last.until() - now <= 0);
+    List<ServerId> others = servers.stream().filter(id -> !id.equals(self)).toList();
+    ask(others.stream().filter(id -> !heard.containsKey(id)).toList(), now);
+    Set<ServerId> silent = new HashSet<>(others);
+    silent.removeIf(id -> Objects.requireNonNull(heard.get(id)).hasAnswered());
+    return silent.size() > 1 && silent.size() == others.size() ? Set.of() : silent;
+  }
+
+  /** A silence holds the longer, the longer it was waited for. */
+  private void ask(List<ServerId> servers, long began) {
+    Map<ServerId, CompletableFuture<Boolean>> answers = new HashMap<>();
+    servers.forEach(server -> answers.put(server, answers(server)));
+    answers.forEach(
+        (server, answer) -> {
+          boolean hasAnswered = answer.join();
+          long now = nanoTime.getAsLong();
+          long holds = ANSWER_HOLDS.toNanos() + (hasAnswered ? 0 : 2 * (now - began));
+          heard.put(server, new Heard(hasAnswered, now + holds));
+        });
+  }
+
+  /** A server that is starting, or older, may not know the question. That is an answer too. */
+  private CompletableFuture<Boolean> answers(ServerId server) {
+    return peers
+        .call(server, Probes.PING, new byte[0], ANSWER_LIMIT)
+        .handle((answer, failure) -> failure == null || !isSilence(failure));
+  }
+
+  private static boolean isSilence(Throwable failure) {
+    return failure instanceof PeerException call
+        ? call.reason() == Reason.UNREACHABLE || call.reason() == Reason.NO_ANSWER
+        : failure.getCause() == null || isSilence(failure.getCause());
+  }
+}

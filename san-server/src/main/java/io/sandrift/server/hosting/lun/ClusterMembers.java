@@ -1,0 +1,19 @@
+package io.sandrift.server.hosting.lun;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Who is in the cluster, asked of ZooKeeper itself. Nothing here blocks. */
+interface ClusterMembers {
+
+  /**
+   * The members, each with its membership number: its start time, on the clock of {@link
+   * UnitRegister.Entry#changedAt}. A returning server starts a new membership.
+   */
+  CompletableFuture<Map<ServerId, Long>> list();
+
+  /** The number of one server's membership. */
+  CompletableFuture<Optional<Long>> find(ServerId server);
+}

@@ -1,0 +1,424 @@
+package io.sandrift.server.hosting.lun;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.lun.UnitMessage.Answer;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.scsi.unit.SharedUnit;
+import io.sandrift.server.scsi.unit.UnitChange;
+import io.sandrift.server.scsi.unit.UnitChanges;
+import io.sandrift.server.scsi.unit.UnitState;
+import io.sandrift.server.scsi.unit.UnitStateCodec;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.curator.framework.CuratorFramework;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The logical units that this server presents, and its part in the agreement on their states.
+ *
+ * <p>What a server that is cut off from ZooKeeper may do. For two thirds of the session timeout
+ * since ZooKeeper last confirmed the membership, everything: until then no other server goes on
+ * without this one. After that, a unit whose copy here grants anybody anything, a registration or
+ * RESERVE, answers BUSY to all commands that a reservation could refuse, until the membership is
+ * confirmed (or a new one has begun) and the unit's state was read again. A unit whose copy grants
+ * nobody anything goes on: it may miss the <em>first</em> registration, made while this server was
+ * cut off from ZooKeeper and from the server that made it, and admit commands, to its own
+ * partitions, that a reservation under it excludes. Changes (PERSISTENT RESERVE OUT, RESERVE,
+ * RELEASE, MODE SELECT, resets) are not made at all by a server that is cut off.
+ *
+ * <p>What power loss is. A unit has power while any server runs ({@link ClusterPower}). The first
+ * to open it after all were down forgets registrations without APTPL, RESERVE and mode parameters.
+ *
+ * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread;
+ * a unit can be opened before {@link #start}, and is BUSY until then.
+ */
+public final class ClusterUnits implements UnitChanges, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(ClusterUnits.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** A change may have to outwait a dead server's session, and I/O that is being aborted. */
+  private static final int SESSION_TIMEOUTS_PER_CHANGE = 2;
+
+  private static final Duration CHANGE_MARGIN = Duration.ofSeconds(10);
+
+  /** How long aborted tasks are waited for while the disk hangs. */
+  private static final Duration HANG_LIMIT = Duration.ofSeconds(3);
+
+  private final ServerId self;
+  private final PeerCalls peers;
+  private final UnitRegister register;
+  private final ClusterMembers members;
+  private final MembershipLease lease;
+  private final Spreading spreading;
+  private final ClusterPower power;
+  private final Duration renewal;
+  private final Duration changeLimit;
+  private final LongSupplier nanoClock;
+  private final long process = ThreadLocalRandom.current().nextLong();
+  private final Map<VolumeId, UnitAgreement> units = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService thread;
+  private volatile Function<VolumeId, CompletableFuture<Void>> fenceWithoutUnit =
+      volume -> CompletableFuture.completedFuture(null);
+  private volatile BooleanSupplier isDiskHung = () -> false;
+  private volatile boolean isStarted;
+  private volatile boolean isClosed;
+
+  // Confined to the thread.
+  private boolean isAsking;
+  private boolean maySkipRenewal;
+  private Map<ServerId, Long> lastMembers = Map.of();
+
+  /**
+   * @param sessionTimeout as ZooKeeper has agreed to
+   */
+  public ClusterUnits(
+      ServerId self, PeerCalls peers, CuratorFramework zookeeper, Duration sessionTimeout) {
+    this(self, peers, new UnitZnodes(zookeeper), sessionTimeout);
+  }
+
+  private ClusterUnits(
+      ServerId self, PeerCalls peers, UnitZnodes zookeeper, Duration sessionTimeout) {
+    this(
+        self,
+        peers,
+        zookeeper,
+        zookeeper,
+        sessionTimeout,
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread worker = new Thread(task, "units");
+              worker.setDaemon(true);
+              return worker;
+            }),
+        System::nanoTime);
+  }
+
+  ClusterUnits(
+      ServerId self,
+      PeerCalls peers,
+      UnitRegister register,
+      ClusterMembers members,
+      Duration sessionTimeout,
+      ScheduledExecutorService thread,
+      LongSupplier nanoClock) {
+    this.self = self;
+    this.thread = thread;
+    this.peers = peers;
+    this.register = register;
+    this.members = members;
+    this.nanoClock = nanoClock;
+    this.lease = new MembershipLease(sessionTimeout, nanoClock);
+    this.spreading = new Spreading(self, peers, members, thread, nanoClock);
+    this.power = new ClusterPower(self, peers, members);
+    power.serve();
+    this.renewal = sessionTimeout.dividedBy(8);
+    this.changeLimit = sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);
+  }
+
+  /** Takes part from now on; the server is a member already. */
+  public void start() {
+    isStarted = true;
+    peers.serve(UnitMessage.FENCE_TOPIC, this::handle);
+    peers.serve(UnitMessage.TOPIC, this::handle);
+    thread.scheduleWithFixedDelay(
+        repeatable(this::renewIfDue), 0, renewal.toMillis(), TimeUnit.MILLISECONDS);
+    thread.scheduleWithFixedDelay(
+        repeatable(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * @param fence shuts out the revoked logins of a volume that has partitions open here, but no
+   *     unit
+   */
+  public void fenceOthersBy(Function<VolumeId, CompletableFuture<Void>> fence) {
+    fenceWithoutUnit = fence;
+  }
+
+  /**
+   * While the disk hangs, tasks here may not end. The others are then told that the unit isn't
+   * served, so that they revoke this server's logins as they would a dead one's.
+   *
+   * @param isHung doesn't block
+   */
+  public void watchDisk(BooleanSupplier isHung) {
+    isDiskHung = isHung;
+  }
+
+  /**
+   * Completes when an open unit's state is known, or the time is over; at once before {@link
+   * #start}.
+   */
+  public CompletableFuture<Void> whenKnown(VolumeId volume, Duration limit) {
+    UnitAgreement agreement = units.get(volume);
+    return agreement == null || !isStarted
+        ? CompletableFuture.completedFuture(null)
+        : agreement
+            .whenKnown()
+            .copy()
+            .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** A server has become a member, or is one no longer. Any thread. */
+  public void membersChanged() {
+    run(
+        () -> {
+          maySkipRenewal = false;
+          listMembers();
+        });
+  }
+
+  /** A volume's unit, until it is closed. Its state becomes known a moment later. */
+  public SharedUnit open(VolumeId volume, UnitName name, LoginFence fence) {
+    UnitAgreement agreement =
+        units.computeIfAbsent(
+            volume,
+            id ->
+                new UnitAgreement(
+                    id,
+                    name,
+                    new SharedUnit(self.value(), process, this, lease::current),
+                    fence,
+                    register,
+                    spreading,
+                    power,
+                    lease,
+                    thread,
+                    nanoClock,
+                    changeLimit));
+    run(agreement::refresh);
+    return agreement.unit();
+  }
+
+  /** The volume is presented here no longer. */
+  public void close(VolumeId volume) {
+    UnitAgreement agreement = units.remove(volume);
+    if (agreement != null) {
+      run(agreement::close);
+    }
+  }
+
+  /**
+   * Waits until the states of all open units are known; not at all before {@link #start}.
+   *
+   * @return whether they are, within the limit
+   */
+  public boolean awaitKnown(Duration limit) {
+    if (!isStarted) {
+      return false;
+    }
+    try {
+      CompletableFuture.allOf(
+              units.values().stream()
+                  .map(UnitAgreement::whenKnown)
+                  .toArray(CompletableFuture[]::new))
+          .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+      return true;
+    } catch (CompletionException e) {
+      log.warn("Not all volumes' reservations are known yet; their commands are BUSY until then");
+      return false;
+    }
+  }
+
+  @Override
+  public <R> void submit(SharedUnit unit, UnitChange<R> change, Listener<R> listener) {
+    Optional<UnitAgreement> agreement =
+        units.values().stream().filter(known -> known.unit() == unit).findFirst();
+    if (agreement.isEmpty() || !run(() -> agreement.get().submit(change, listener))) {
+      listener.done(new Outcome.Busy<>());
+    }
+  }
+
+  /**
+   * Leaves the agreement: units with a registration or RESERVE answer BUSY from now on. May be
+   * called twice.
+   */
+  @Override
+  public void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    run(
+        () -> {
+          lease.end();
+          units.values().forEach(UnitAgreement::close);
+        });
+    thread.shutdown();
+  }
+
+  /** An uncaught exception would silently cancel the periodic task. */
+  private static Runnable repeatable(Runnable action) {
+    return () -> {
+      try {
+        action.run();
+      } catch (Throwable e) {
+        log.error("The agreement on reservations went wrong; it goes on", e);
+      }
+    };
+  }
+
+  private boolean run(Runnable action) {
+    try {
+      thread.execute(action);
+      return true;
+    } catch (RejectedExecutionException e) {
+      log.debug("Closed");
+      return false;
+    }
+  }
+
+  // ---- What other servers ask, on the event loop of calls.
+
+  private CompletableFuture<byte[]> handle(ServerId from, byte[] request) {
+    try {
+      UnitMessage message = UnitMessage.decode(request);
+      UnitAgreement agreement = units.get(message.volume());
+      if (agreement == null) {
+        byte[] notServed = UnitMessage.answer(Answer.NOT_SERVED);
+        return message.kind() == UnitMessage.Kind.FENCE
+            ? fenceWithoutUnit.apply(message.volume()).thenApply(quiet -> notServed)
+            : CompletableFuture.completedFuture(notServed);
+      }
+      SharedUnit unit = agreement.unit();
+      switch (message.kind()) {
+        case TAKE_OVER -> {
+          UnitState state = UnitStateCodec.decode(message.content());
+          Answer answer = unit.wasSettled() ? Answer.DONE_BY_WITNESS : Answer.DONE;
+          return unlessHung(unit.takeOver(state), answer).thenApply(UnitMessage::answer);
+        }
+        case FENCE -> {
+          return agreement
+              .fence()
+              .shutOutRevoked()
+              .thenApply(quiet -> UnitMessage.answer(Answer.DONE));
+        }
+        case SETTLE -> {
+          unit.settle(message.revision());
+          return CompletableFuture.completedFuture(UnitMessage.answer(Answer.DONE));
+        }
+      }
+      throw new AssertionError(message.kind());
+    } catch (IllegalArgumentException e) {
+      log.warn("Server {} sent of a logical unit what can't be read: {}", from, e.getMessage());
+      return CompletableFuture.failedFuture(
+          new PeerException(PeerException.Reason.REFUSED, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private CompletableFuture<Answer> unlessHung(CompletableFuture<Void> quiet, Answer answer) {
+    CompletableFuture<Answer> given = quiet.thenApply(done -> answer);
+    if (!given.isDone()) {
+      CompletableFuture.delayedExecutor(HANG_LIMIT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+          .execute(
+              () -> {
+                if (isDiskHung.getAsBoolean()) {
+                  given.complete(Answer.NOT_SERVED);
+                }
+              });
+    }
+    return given;
+  }
+
+  // ---- On the thread.
+
+  /** Half as often while no unit grants anything: no read or write depends on the lease then. */
+  private void renewIfDue() {
+    boolean skips =
+        maySkipRenewal
+            && lease.current() != 0
+            && units.values().stream().noneMatch(each -> each.unit().latest().grants());
+    maySkipRenewal = !skips;
+    if (!skips) {
+      renew();
+    }
+  }
+
+  /** Asks ZooKeeper whether the membership stands, one question at a time. */
+  private void renew() {
+    if (isAsking || isClosed) {
+      return;
+    }
+    isAsking = true;
+    long asked = nanoClock.getAsLong();
+    members
+        .find(self)
+        .whenComplete(
+            (membership, failure) ->
+                run(
+                    () -> {
+                      isAsking = false;
+                      if (failure == null) {
+                        told(membership, asked);
+                      } else {
+                        log.debug("The membership isn't confirmed", failure);
+                      }
+                    }));
+  }
+
+  private void told(Optional<Long> membership, long asked) {
+    if (isClosed) {
+      return;
+    }
+    if (membership.isEmpty()) {
+      lease.end();
+    } else if (lease.confirm(membership.get(), asked)) {
+      units.values().forEach(UnitAgreement::refresh);
+      listMembers();
+    }
+  }
+
+  private void listMembers() {
+    members
+        .list()
+        .whenComplete(
+            (listed, failure) ->
+                run(
+                    () -> {
+                      if (failure == null) {
+                        listed(listed);
+                      } else {
+                        log.debug("The members aren't listed", failure);
+                      }
+                    }));
+  }
+
+  private void listed(Map<ServerId, Long> listed) {
+    // Whoever has gone may have written a state and told nobody.
+    boolean isAnyGone = !listed.entrySet().containsAll(lastMembers.entrySet());
+    lastMembers = listed;
+    power.learn();
+    if (isAnyGone) {
+      units.values().forEach(UnitAgreement::refresh);
+    }
+  }
+
+  private void tick() {
+    if (lastMembers.isEmpty()) {
+      return;
+    }
+    Predicate<String> isMember =
+        id -> lastMembers.keySet().stream().anyMatch(member -> member.value().equals(id));
+    for (UnitAgreement agreement : List.copyOf(units.values())) {
+      agreement.tick(isMember);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.sandrift.server.hosting.lun;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.lun.UnitMessage.Answer;
+import io.sandrift.server.hosting.lun.UnitMessage.Kind;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Delivers a message to every other server, until each has applied it or no longer matters:
+ *
+ * <ul>
+ *   <li>its membership has ended: its lease ended before that, so it answers BUSY for units that
+ *       grant anybody anything;
+ *   <li>it began after the state was written: it reads the state itself before it is sure of it.
+ * </ul>
+ */
+final class Spreading {
+
+  /** How long one attempt may take: others may have to wait for I/O that they end. */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
+  /** A server that is no member is dead, as a rule. */
+  private static final Duration NON_MEMBER_LIMIT = Duration.ofSeconds(2);
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+
+  /**
+   * What came of a message.
+   *
+   * @param servers the servers that applied the message, and this one
+   * @param isWitnessed whether another server has already used an earlier state
+   */
+  record Told(Set<ServerId> servers, boolean isWitnessed) {}
+
+  private final ServerId self;
+  private final PeerCalls peers;
+  private final ClusterMembers members;
+  private final ScheduledExecutorService thread;
+  private final LongSupplier nanoClock;
+
+  Spreading(
+      ServerId self,
+      PeerCalls peers,
+      ClusterMembers members,
+      ScheduledExecutorService thread,
+      LongSupplier nanoClock) {
+    this.self = self;
+    this.peers = peers;
+    this.members = members;
+    this.thread = thread;
+    this.nanoClock = nanoClock;
+  }
+
+  /**
+   * Tells all others that a volume's state is to be taken over.
+   *
+   * @param alsoTo are notified too; non-members get one attempt with a short timeout
+   * @param changedAt when it was written
+   * @param untilNanos when to give up; then the result fails
+   */
+  CompletableFuture<Told> takeOver(
+      VolumeId volume,
+      long revision,
+      byte[] content,
+      Set<ServerId> alsoTo,
+      long changedAt,
+      long untilNanos) {
+    return all(
+        new UnitMessage(Kind.TAKE_OVER, volume, revision, content), alsoTo, changedAt, untilNanos);
+  }
+
+  /** Has all others shut their gates to a volume's logins that were revoked. */
+  CompletableFuture<Told> fence(VolumeId volume, long revision, long changedAt, long untilNanos) {
+    return all(
+        new UnitMessage(Kind.FENCE, volume, revision, new byte[0]),
+        Set.of(),
+        changedAt,
+        untilNanos);
+  }
+
+  /** Tells all others that a volume's state is settled. */
+  CompletableFuture<Told> settle(VolumeId volume, long revision, long changedAt, long untilNanos) {
+    return all(
+        new UnitMessage(Kind.SETTLE, volume, revision, new byte[0]),
+        Set.of(),
+        changedAt,
+        untilNanos);
+  }
+
+  private CompletableFuture<Told> all(
+      UnitMessage message, Set<ServerId> alsoTo, long changedAt, long untilNanos) {
+    byte[] request = message.encode();
+    return members
+        .list()
+        .thenCompose(
+            listed -> {
+              Set<ServerId> others = new TreeSet<>(listed.keySet());
+              others.addAll(alsoTo);
+              others.remove(self);
+              Map<ServerId, CompletableFuture<Answer>> answers = new HashMap<>();
+              for (ServerId other : others) {
+                Telling telling =
+                    new Telling(other, message.kind(), request, changedAt, untilNanos);
+                telling.attempt(listed.containsKey(other) ? ANSWER_LIMIT : NON_MEMBER_LIMIT);
+                answers.put(other, telling.outcome);
+              }
+              return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                  .thenApply(done -> told(answers));
+            });
+  }
+
+  private Told told(Map<ServerId, CompletableFuture<Answer>> answers) {
+    Set<ServerId> servers = new HashSet<>(Set.of(self));
+    answers.forEach(
+        (server, answer) -> {
+          if (answer.join() != Answer.NOT_SERVED) {
+            servers.add(server);
+          }
+        });
+    return new Told(
+        servers,
+        answers.values().stream().anyMatch(answer -> answer.join() == Answer.DONE_BY_WITNESS));
+  }
+
+  static boolean isUnknownTopic(Throwable failure) {
+    return failure.getCause() instanceof PeerException refusal
+        && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
+  }
+
+  /** The notification of one server, with retries. */
+  private final class Telling {
+
+    private final ServerId server;
+    private final Kind kind;
+    private final byte[] request;
+    private final long changedAt;
+    private final long untilNanos;
+    private final CompletableFuture<Answer> outcome = new CompletableFuture<>();
+
+    Telling(ServerId server, Kind kind, byte[] request, long changedAt, long untilNanos) {
+      this.server = server;
+      this.kind = kind;
+      this.request = request;
+      this.changedAt = changedAt;
+      this.untilNanos = untilNanos;
+    }
+
+    void attempt(Duration limit) {
+      peers
+          .call(server, kind.topic(), request, limit)
+          .thenApply(UnitMessage::decodeAnswer)
+          .whenComplete(
+              (answer, failure) -> {
+                if (failure == null) {
+                  outcome.complete(answer);
+                } else if (kind == Kind.FENCE && isUnknownTopic(failure)) {
+                  // An earlier version: to wait for it would hold up all resets during an upgrade.
+                  outcome.complete(Answer.NOT_SERVED);
+                } else {
+                  askWhetherItMatters(failure);
+                }
+              });
+    }
+
+    private void askWhetherItMatters(Throwable why) {
+      members
+          .find(server)
+          .whenComplete(
+              (membership, failure) -> {
+                boolean isKnown = failure == null;
+                if (isKnown && (membership.isEmpty() || membership.get() > changedAt)) {
+                  outcome.complete(Answer.NOT_SERVED);
+                } else if (nanoClock.getAsLong() - untilNanos > 0) {
+                  outcome.completeExceptionally(
+                      new UnitsException("server " + server + " has not taken it over", why));
+                } else {
+                  thread.schedule(
+                      () -> attempt(ANSWER_LIMIT), RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                }
+              });
+    }
+  }
+}

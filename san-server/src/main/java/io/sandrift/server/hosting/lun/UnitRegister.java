@@ -1,0 +1,26 @@
+package io.sandrift.server.hosting.lun;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Where the states of logical units are kept for all servers. Nothing here blocks. */
+interface UnitRegister {
+
+  /**
+   * What is kept for a volume.
+   *
+   * @param changedAt when it became that, on the clock by which memberships begin ({@link
+   *     ClusterMembers})
+   */
+  record Entry(byte[] content, long changedAt) {}
+
+  /** Reads the stored state, including all writes that completed before this call. */
+  CompletableFuture<Optional<Entry>> read(UnitName name);
+
+  /**
+   * Writes the state that follows the one with {@code revision}; nothing is kept at revision 0.
+   *
+   * @return whether it was written; fails when that isn't known
+   */
+  CompletableFuture<Boolean> compareAndSet(UnitName name, long revision, byte[] content);
+}

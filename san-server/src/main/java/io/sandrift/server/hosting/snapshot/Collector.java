@@ -1,0 +1,98 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.KnownVolume;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background pass: frees what no volume and no snapshot shows any more. One round at a time.
+ */
+final class Collector {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
+
+  private final HostedLineages lineages;
+  private final Consumer<Lineage> guard;
+  private final BooleanSupplier goOn;
+  private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
+  private Map<VolumeId, PassTimes> times = Map.of();
+
+  Collector(HostedLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
+    this.guard = guard;
+    this.lineages = lineages;
+    this.goOn = goOn;
+  }
+
+  /** Has a lineage looked at even if it is closed. On any thread. */
+  void changed(VolumeId id) {
+    changed.add(id);
+  }
+
+  /** Returns whether another round is needed. */
+  boolean round() {
+    Set<VolumeId> ids = new HashSet<>(changed);
+    ids.forEach(changed::remove);
+    ids.addAll(times.keySet());
+    lineages.volumes().allHosted().forEach(volume -> ids.add(volume.volume().id()));
+    Map<VolumeId, PassTimes> kept = new HashMap<>();
+    for (VolumeId id : ids) {
+      PassTimes its = Objects.requireNonNullElseGet(times.get(id), PassTimes::new);
+      if (goOn.getAsBoolean() && look(id, its)) {
+        kept.put(id, its);
+      }
+    }
+    times = kept;
+    return !kept.isEmpty();
+  }
+
+  /** Returns whether the next round has to look again. A closed lineage needs no routine passes. */
+  private boolean look(VolumeId id, PassTimes its) {
+    HostedVolume open = lineages.volumes().hosted(id).orElse(null);
+    if (open != null) {
+      Lineage lineage = open.owned().lineageGate().lineage();
+      if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), System.nanoTime())) {
+        its.passed(pass(open.volume(), lineage), System.nanoTime());
+      }
+      return lineage.number() > 0;
+    }
+
+    KnownVolume closed = lineages.volumes().known().find(id).orElse(null);
+    if (closed == null || closed.extents().isEmpty() || PassTimes.ended(closed.lineage()) == 0) {
+      return false;
+    }
+    if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {
+      boolean isLast = !its.needsFollowUp();
+      boolean isComplete = pass(closed.volume(), closed.lineage());
+      its.passed(isComplete, System.nanoTime());
+      return !(isLast && isComplete);
+    }
+    return true;
+  }
+
+  private boolean pass(Volume volume, Lineage lineage) {
+    try {
+      guard.accept(lineage);
+      return lineages
+          .extents(lineage.id())
+          .collect(lineage.views().values(), lineage.number(), goOn);
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "The space of deleted snapshots of volume '{}' will be freed later: {}",
+          volume.name(),
+          e.toString());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * One attempt to have all primaries of some lineages count new points from the same moment on.
+ * Blocks; throws {@link Setback}.
+ *
+ * <pre>
+ * LEARN     each reads the points
+ * HOLD      each lets no write in, and waits for those under way
+ * RELEASE   each says whether it was still holding
+ * (flush)
+ * CONFIRM   each is still the process that held: no power cut came before the flush
+ * </pre>
+ *
+ * <p>If all were, there was a moment when all held. The maps are then read again: a takeover
+ * changes its entry before it serves, so unchanged primaries prove that nobody else took writes.
+ * That needs no lease and no clock.
+ */
+final class Cut {
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  private final OpenLineages lineages;
+  private final Mesh mesh;
+  private final Map<VolumeId, Primaries> primaries = new HashMap<>();
+  private final Map<ServerId, Map<UUID, Long>> numbers = new HashMap<>();
+
+  /**
+   * To be made before the lineages are changed in ZooKeeper: whoever leads later reads the change.
+   */
+  Cut(Set<VolumeId> ids, OpenLineages lineages, Mesh mesh) {
+    this.lineages = lineages;
+    this.mesh = mesh;
+    all(ids, lineages::freshMap).forEach((id, map) -> primaries.put(id, new Primaries(map)));
+  }
+
+  /** Has all primaries know the lineages as they were written. */
+  void announce(List<Lineage> written) {
+    for (Lineage lineage : written) {
+      Primaries its = primaries.get(lineage.id());
+      if (its == null) {
+        throw new Setback("a volume was replaced meanwhile");
+      }
+      for (ServerId server : its.servers()) {
+        numbers
+            .computeIfAbsent(server, first -> new HashMap<>())
+            .put(lineage.id().value(), lineage.number());
+      }
+    }
+    require(ask(Holds.LEARN, Holds.Numbers::new), "can't read the change in ZooKeeper");
+  }
+
+  /**
+   * Makes the cut that was announced, and makes it durable.
+   *
+   * @param limit how long writes may be held
+   */
+  void make(Duration limit) {
+    var held = ask(Holds.HOLD, its -> new Holds.Hold(its, limit.toMillis()));
+    Map<ServerId, CompletableFuture<Boolean>> released;
+    try {
+      require(held, "has just taken partitions over");
+    } finally {
+      released = ask(Holds.RELEASE, Holds.Numbers::new);
+    }
+    require(released, "didn't hear within " + limit.toMillis() + " ms that all writes had ended");
+    Map<VolumeId, PartitionMap> maps = all(primaries.keySet(), lineages::freshMap);
+    primaries.forEach(
+        (id, its) -> {
+          if (!its.stayedUntil(Objects.requireNonNull(maps.get(id)))) {
+            throw new Setback("partitions are changing their servers");
+          }
+        });
+    for (IoStatus flushed : all(primaries.keySet(), lineages::flush).values()) {
+      if (flushed != IoStatus.OK) {
+        throw new Setback("the flush has ended with " + flushed);
+      }
+    }
+    require(ask(Holds.CONFIRM, Holds.Numbers::new), "was started again meanwhile");
+  }
+
+  private Map<ServerId, CompletableFuture<Boolean>> ask(
+      String topic, Function<Map<UUID, Long>, Object> question) {
+    Map<ServerId, CompletableFuture<Boolean>> answers = new HashMap<>();
+    numbers.forEach(
+        (server, its) ->
+            answers.put(
+                server, mesh.ask(server, topic, question.apply(its), Boolean.class, ANSWER_LIMIT)));
+    return answers;
+  }
+
+  private static void require(Map<ServerId, CompletableFuture<Boolean>> answers, String otherwise) {
+    answers.forEach(
+        (server, answer) -> {
+          if (!Setback.await(answer)) {
+            throw new Setback(server + " " + otherwise);
+          }
+        });
+  }
+
+  /** Side by side. */
+  private static <T> Map<VolumeId, T> all(
+      Set<VolumeId> ids, Function<VolumeId, CompletableFuture<T>> work) {
+    Map<VolumeId, CompletableFuture<T>> begun =
+        ids.stream().collect(Collectors.toMap(id -> id, work));
+    Map<VolumeId, T> results = new HashMap<>();
+    begun.forEach((id, future) -> results.put(id, Setback.await(future)));
+    return results;
+  }
+}

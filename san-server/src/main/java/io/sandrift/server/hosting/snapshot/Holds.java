@@ -1,0 +1,98 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.server.block.LineageGate;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+/** A primary's part in cuts; see {@link Cut}. Never blocks. */
+final class Holds {
+
+  /** Has a server know lineages, at least up to those numbers. */
+  static final String LEARN = "lineage.learn";
+
+  static final String HOLD = "cut.hold";
+  static final String RELEASE = "cut.release";
+  static final String CONFIRM = "cut.confirm";
+
+  /** Writes never wait longer for one attempt, whatever is asked. */
+  static final Duration LONGEST = Duration.ofSeconds(1);
+
+  /**
+   * @param numbers by lineage
+   */
+  record Numbers(Map<UUID, Long> numbers) {}
+
+  /**
+   * @param millis after which the server lets go by itself
+   */
+  record Hold(Map<UUID, Long> numbers, long millis) {}
+
+  private final OpenLineages lineages;
+  private final ScheduledExecutorService timer;
+
+  Holds(OpenLineages lineages, ScheduledExecutorService timer) {
+    this.lineages = lineages;
+    this.timer = timer;
+  }
+
+  /** Answers from now on, each time with whether it was done. */
+  void serve(Mesh mesh) {
+    mesh.serve(LEARN, Numbers.class, (from, asked) -> each(asked.numbers(), Holds::learn));
+    mesh.serve(
+        HOLD,
+        Hold.class,
+        (from, hold) -> each(hold.numbers(), (gate, number) -> hold(gate, number, hold.millis())));
+    mesh.serve(
+        RELEASE,
+        Numbers.class,
+        (from, asked) ->
+            each(
+                asked.numbers(),
+                (gate, number) -> CompletableFuture.completedFuture(gate.release(number))));
+    mesh.serve(
+        CONFIRM,
+        Numbers.class,
+        (from, asked) ->
+            each(
+                asked.numbers(),
+                (gate, number) -> CompletableFuture.completedFuture(gate.hasHeld(number))));
+  }
+
+  private static CompletableFuture<Boolean> learn(LineageGate gate, long number) {
+    Lineage known = gate.lineage();
+    return (known.number() < number ? gate.refresh() : gate.follow(known))
+        .thenApply(learnt -> gate.lineage().number() >= number);
+  }
+
+  private CompletableFuture<Boolean> hold(LineageGate gate, long number, long millis) {
+    CompletableFuture<Boolean> held = gate.hold(number);
+    try {
+      timer.schedule(
+          () -> gate.release(number), Math.min(millis, LONGEST.toMillis()), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException stopping) {
+      gate.release(number);
+    }
+    return held;
+  }
+
+  private CompletableFuture<Boolean> each(
+      Map<UUID, Long> numbers, BiFunction<LineageGate, Long, CompletableFuture<Boolean>> step) {
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    for (Map.Entry<UUID, Long> one : numbers.entrySet()) {
+      all =
+          all.thenCombine(
+              step.apply(lineages.gate(new VolumeId(one.getKey())), one.getValue()),
+              Boolean::logicalAnd);
+    }
+    return all;
+  }
+}

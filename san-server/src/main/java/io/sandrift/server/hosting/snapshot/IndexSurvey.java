@@ -1,0 +1,136 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.server.block.LineageGate;
+import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Tells what this server's index says of the partitions that it leads. Blocks on the disk. */
+final class IndexSurvey {
+
+  static final String CHANGES = "lineage.changes";
+  static final String USAGE = "lineage.usage";
+
+  /** So much of a volume is looked at in one step; its ranges fit into one answer. */
+  private static final long STEP_BYTES = 256L << 20;
+
+  private static final Duration PAGE_TIME = Duration.ofSeconds(2);
+  static final int PAGE_RANGES = 40_000;
+
+  /**
+   * @param version of the lineage that the asker knows
+   */
+  record Share(UUID lineage, int version, List<Integer> partitions) {}
+
+  /**
+   * @param since a point's number; null for all that {@code to} holds
+   * @param enough so many ranges end the page
+   */
+  record AskChanges(Share share, @Nullable Long since, long to, long offset, int enough) {}
+
+  record Usage(Map<Long, ViewUsage> byView) {}
+
+  private final HostedLineages lineages;
+
+  IndexSurvey(HostedLineages lineages) {
+    this.lineages = lineages;
+  }
+
+  /**
+   * @param mesh whose threads may block
+   */
+  void serve(Mesh mesh) {
+    mesh.serve(
+        CHANGES, AskChanges.class, (from, ask) -> CompletableFuture.completedFuture(changes(ask)));
+    mesh.serve(
+        USAGE, Share.class, (from, share) -> CompletableFuture.completedFuture(usage(share)));
+  }
+
+  private Usage usage(Share share) {
+    VolumeId id = new VolumeId(share.lineage());
+    return new Usage(lineages.extents(id).usage(views(share), units(share)));
+  }
+
+  private Changes changes(AskChanges ask) {
+    Map<Long, View> views = views(ask.share());
+    requireBoth(ask, views);
+    Changes page =
+        page(
+            ask,
+            ask.since() == null ? null : views.get(ask.since()),
+            Objects.requireNonNull(views.get(ask.to())));
+    // What was deleted meanwhile may have lost layers.
+    requireBoth(ask, views(ask.share()));
+    return page;
+  }
+
+  private Changes page(AskChanges ask, @Nullable View since, View to) {
+    VolumeId id = new VolumeId(ask.share().lineage());
+    LocalVolume extents = lineages.extents(id);
+    int unitBytes = lineages.get(id).layout().unitBytes();
+    LongPredicate units = units(ask.share());
+    long deadline = System.nanoTime() + PAGE_TIME.toNanos();
+    List<Changes.Range> ranges = new ArrayList<>();
+    for (long unit = ask.offset() / unitBytes; unit < extents.unitLimit(); ) {
+      long end = unit + STEP_BYTES / unitBytes;
+      extents.changes(
+          since,
+          to,
+          unit,
+          end,
+          units,
+          (offset, length, isZero) -> ranges.add(new Changes.Range(offset, length, isZero)));
+      if (ranges.size() >= Math.min(ask.enough(), PAGE_RANGES)
+          || System.nanoTime() - deadline > 0) {
+        return new Changes(ranges, end * unitBytes);
+      }
+      unit = end;
+    }
+    return new Changes(ranges, -1);
+  }
+
+  private static void requireBoth(AskChanges ask, Map<Long, View> views) {
+    if (!views.containsKey(ask.to()) || (ask.since() != null && !views.containsKey(ask.since()))) {
+      throw refusal("the snapshot was deleted");
+    }
+  }
+
+  private Map<Long, View> views(Share share) {
+    OwnedVolume owned = lineages.get(new VolumeId(share.lineage())).owned();
+    if (!share.partitions().stream().allMatch(owned::owns)) {
+      throw refusal("partitions are changing their servers");
+    }
+    LineageGate gate = owned.lineageGate();
+    if (gate.lineage().version() < share.version()) {
+      Setback.await(gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
+    }
+    return gate.lineage().views();
+  }
+
+  private LongPredicate units(Share share) {
+    StripeLayout layout = lineages.get(new VolumeId(share.lineage())).layout();
+    BitSet partitions = new BitSet();
+    share.partitions().forEach(partitions::set);
+    return unit -> partitions.get(layout.partitionOf(unit));
+  }
+
+  private static PeerException refusal(String why) {
+    return new PeerException(PeerException.Reason.REFUSED, why);
+  }
+}

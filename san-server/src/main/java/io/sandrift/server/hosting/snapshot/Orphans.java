@@ -1,0 +1,89 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.Point;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.data.Stat;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes points that nobody is taking any more; each would keep its lineage from further
+ * snapshots. One round at a time.
+ */
+final class Orphans {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Orphans.class);
+
+  private final CuratorFramework zookeeper;
+  private final Lineages lineages;
+  private final HostedVolumes volumes;
+  private final Predicate<VolumeId> isBeingCutHere;
+  private Set<Point> seenBefore = Set.of();
+
+  Orphans(
+      CuratorFramework zookeeper,
+      Lineages lineages,
+      HostedVolumes volumes,
+      Predicate<VolumeId> isBeingCutHere) {
+    this.zookeeper = zookeeper;
+    this.lineages = lineages;
+    this.volumes = volumes;
+    this.isBeingCutHere = isBeingCutHere;
+  }
+
+  /** Returns whether another round is needed. */
+  boolean round() {
+    look();
+    return volumes.allHosted().stream()
+        .anyMatch(volume -> !volume.owned().lineageGate().lineage().beingTaken().isEmpty());
+  }
+
+  private void look() {
+    Set<Point> taking =
+        volumes.allHosted().stream()
+            .map(volume -> volume.owned().lineageGate().lineage())
+            .filter(lineage -> !isBeingCutHere.test(lineage.id()))
+            .flatMap(lineage -> lineage.beingTaken().stream())
+            .collect(Collectors.toSet());
+    Set<Long> coordinators =
+        taking.stream()
+            .filter(seenBefore::contains)
+            .map(Point::coordinator)
+            .collect(Collectors.toSet());
+    seenBefore = taking;
+    if (coordinators.isEmpty() || !zookeeper.getZookeeperClient().isConnected()) {
+      return;
+    }
+    try {
+      removeIfGone(coordinators);
+    } catch (Exception e) {
+      LOG.debug("Unfinished snapshots are looked at again later", e);
+    }
+  }
+
+  /** A cut whose point is removed by mistake is tried again, so races do no harm. */
+  private void removeIfGone(Set<Long> coordinators) throws Exception {
+    Set<Long> live = new HashSet<>();
+    for (String server : zookeeper.getChildren().forPath(Membership.SERVERS)) {
+      Stat stat = zookeeper.checkExists().forPath(Membership.SERVERS + "/" + server);
+      if (stat != null) {
+        live.add(stat.getEphemeralOwner());
+      }
+    }
+    long own = zookeeper.getZookeeperClient().getZooKeeper().getSessionId();
+    if (coordinators.contains(own)) {
+      live.remove(own); // it gave a cut up while ZooKeeper was away
+    }
+    if (!live.containsAll(coordinators)) {
+      lineages.removeOrphans(live);
+    }
+  }
+}

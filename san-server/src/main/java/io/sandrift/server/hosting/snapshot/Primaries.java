@@ -1,0 +1,38 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Who leads the partitions of a lineage, by one map. Pure. */
+record Primaries(PartitionMap map) {
+
+  /** The partitions that each server leads. */
+  Map<ServerId, List<Integer>> partitions() {
+    return IntStream.range(0, map.size())
+        .boxed()
+        .collect(Collectors.groupingBy(partition -> map.entry(partition).primary()));
+  }
+
+  Set<ServerId> servers() {
+    return partitions().keySet();
+  }
+
+  /**
+   * Whether no other server can have led any of them until that map. To lose the lead and get it
+   * back takes two changes of an entry.
+   */
+  boolean stayedUntil(PartitionMap later) {
+    return IntStream.range(0, map.size())
+        .allMatch(partition -> stayed(map.entry(partition), later.entry(partition)));
+  }
+
+  private static boolean stayed(PartitionEntry before, PartitionEntry after) {
+    return after.primary().equals(before.primary()) && after.epoch() - before.epoch() < 2;
+  }
+}

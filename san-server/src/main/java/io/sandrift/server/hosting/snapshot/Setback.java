@@ -1,0 +1,68 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.volume.catalog.CatalogException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * What another attempt may not meet: a server that doesn't answer, a partition that changes hands.
+ */
+final class Setback extends RuntimeException {
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+
+  Setback(String what) {
+    super(what);
+  }
+
+  Setback(String what, Throwable cause) {
+    super(what, cause);
+  }
+
+  /** Waits for something that has a deadline of its own; its failure is a setback. */
+  static <T> T await(CompletableFuture<T> future) {
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      throw new Setback(
+          String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+    } catch (InterruptedException e) {
+      throw stopped(e);
+    }
+  }
+
+  /**
+   * Tries something until it meets no setback.
+   *
+   * @param failure begins the message if the time is over first
+   */
+  static <T> T overcome(Duration limit, String failure, Supplier<T> attempt) {
+    long deadline = System.nanoTime() + limit.toNanos();
+    for (long pause = FIRST_PAUSE.toMillis();
+        ;
+        pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {
+      try {
+        return attempt.get();
+      } catch (Setback setback) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new CatalogException(
+              failure + ": " + setback.getMessage() + "; see 'sandrift cluster status'", setback);
+        }
+      }
+      try {
+        Thread.sleep(pause);
+      } catch (InterruptedException e) {
+        throw stopped(e);
+      }
+    }
+  }
+
+  private static CatalogException stopped(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new CatalogException("this server stops; ask another one", e);
+  }
+}

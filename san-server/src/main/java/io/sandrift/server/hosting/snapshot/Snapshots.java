@@ -1,0 +1,361 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.Taking;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What users do with snapshots, at any server for the whole cluster. Safe for all threads; blocks.
+ *
+ * <p>Methods throw {@link LineageException} for what can't be so, and {@link CatalogException} when
+ * ZooKeeper or a server doesn't answer.
+ */
+public final class Snapshots implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+
+  /** The version of the peer protocol that has snapshots. */
+  private static final int PROTOCOL = 2;
+
+  /** Longer than a takeover, and than the session of a coordinator that has died. */
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** Sizes are left out rather than waited for. */
+  private static final Duration PATIENCE_WITH_SIZES = Duration.ofMillis(500);
+
+  private static final Duration HOLD = Duration.ofMillis(100);
+
+  /**
+   * After so many cuts have failed, the next may hold longer: on slow disks there would be none
+   * else.
+   */
+  private static final int SHORT_HOLDS = 5;
+
+  private static final Duration ROUND = Duration.ofSeconds(2);
+
+  /** For volumes that were opened, which changes nothing in the catalog. */
+  private static final Duration ROUND_WITHOUT_CHANGE = Duration.ofSeconds(15);
+
+  private final VolumeCatalog catalog;
+  private final Lineages lineages;
+  private final HostedLineages hosted;
+  private final PeerCalls calls;
+  private final Mesh mesh;
+  private final Surveys surveys;
+  private final Orphans orphans;
+  private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cuts", true));
+  private final ScheduledExecutorService surveying = threads("index-survey", 2);
+  private final ScheduledExecutorService housekeeping = threads("snapshots", 1);
+  private final ScheduledExecutorService collecting = threads("snapshots", 1);
+  private volatile Consumer<Volume> roomCheck = volume -> {};
+  private volatile Consumer<Lineage> guard = lineage -> {};
+
+  /**
+   * @param flush makes a lineage durable at all its servers
+   */
+  public Snapshots(
+      CuratorFramework zookeeper,
+      VolumeCatalog catalog,
+      Lineages lineages,
+      HostedVolumes volumes,
+      ExtentStore store,
+      Function<VolumeId, CompletableFuture<IoStatus>> flush,
+      PeerCalls calls) {
+    this.catalog = catalog;
+    this.lineages = lineages;
+    this.hosted = new HostedLineages(volumes, store, flush);
+    this.calls = calls.since(PROTOCOL);
+    this.mesh = new Mesh(this.calls, Runnable::run);
+    this.surveys = new Surveys(hosted, mesh);
+    this.orphans = new Orphans(zookeeper, lineages, volumes, beingCut::contains);
+  }
+
+  private static ScheduledExecutorService threads(String name, int count) {
+    ScheduledThreadPoolExecutor threads =
+        new ScheduledThreadPoolExecutor(count, new DefaultThreadFactory(name, true));
+    threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return threads;
+  }
+
+  /** Answers other servers, and frees what was deleted, from now on. */
+  public void start() {
+    new Holds(hosted, timer).serve(mesh);
+    new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
+    Collector collector = new Collector(hosted, guard, () -> !collecting.isShutdown());
+    hosted.volumes().known().watch(collector::changed);
+    for (Rounds rounds :
+        List.of(
+            new Rounds(housekeeping, ROUND, orphans::round),
+            new Rounds(collecting, ROUND, collector::round))) {
+      hosted.volumes().known().watch(id -> rounds.wake());
+      housekeeping.scheduleWithFixedDelay(
+          rounds::wake, 0, ROUND_WITHOUT_CHANGE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /**
+   * @param check throws if a volume's servers are too full for a snapshot of it
+   */
+  public void requireRoomBy(Consumer<Volume> check) {
+    roomCheck = check;
+  }
+
+  /**
+   * Called before {@link #start}.
+   *
+   * @param check throws if nothing may be freed by that state of a lineage
+   */
+  public void guardBy(Consumer<Lineage> check) {
+    guard = check;
+  }
+
+  public Lineages lineages() {
+    return lineages;
+  }
+
+  /**
+   * Takes snapshots, all of one moment; they are durable when this returns.
+   *
+   * @param schedule that asks; empty for a user
+   */
+  public List<Point> take(List<SnapshotName> names, String schedule) {
+    List<Volume> volumes = names.stream().map(this::volume).toList();
+    volumes.forEach(roomCheck);
+    return cut(names, volumes, schedule);
+  }
+
+  private List<Point> cut(List<SnapshotName> names, List<Volume> volumes, String schedule) {
+    Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
+    AtomicInteger cuts = new AtomicInteger();
+    return Setback.overcome(
+        PATIENCE, "no snapshot was taken", () -> takeOnce(names, schedule, ids, cuts));
+  }
+
+  private List<Point> takeOnce(
+      List<SnapshotName> names, String schedule, Set<VolumeId> ids, AtomicInteger cuts) {
+    Cut cut = new Cut(ids, hosted, mesh);
+    Taking taking = unlessBusy(() -> lineages.begin(names, schedule));
+    beingCut.addAll(ids);
+    try {
+      cut.announce(taking.lineages());
+      cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : Holds.LONGEST);
+      List<Lineage> finished = unlessBusy(() -> lineages.finish(taking));
+      LOG.info("Snapshots {} are taken", names);
+      return names.stream().map(name -> pointAmong(finished, name)).toList();
+    } catch (Setback setback) {
+      LOG.debug("A cut for {} has failed: {}", names, setback.getMessage());
+      lineages.abandon(taking);
+      throw setback;
+    } finally {
+      ids.forEach(beingCut::remove);
+    }
+  }
+
+  private Point pointAmong(List<Lineage> finished, SnapshotName name) {
+    Volume volume = volume(name);
+    Lineage its =
+        finished.stream()
+            .filter(lineage -> lineage.id().equals(volume.lineage()))
+            .findAny()
+            .orElseGet(() -> lineage(volume));
+    return point(its, volume, name);
+  }
+
+  /** Its space is freed in the background. */
+  public void delete(SnapshotName name) {
+    lineages.delete(name);
+  }
+
+  public void publish(SnapshotName name, boolean isPublished) {
+    lineages.publish(name, isPublished);
+  }
+
+  public VolumeCatalog.Creation clone(SnapshotName name, VolumeSpec spec, VolumeId id) {
+    return lineages.clone(name, spec, id);
+  }
+
+  /**
+   * Has a volume show what the snapshot does. Sessions that are open are dropped; nothing that they
+   * had under way reaches the restored volume.
+   *
+   * @return a new snapshot of the state before
+   */
+  public Point rollBack(SnapshotName name) {
+    Volume volume = volume(name);
+    Lineage lineage = lineage(volume);
+    point(lineage, volume, name);
+    SnapshotName kept =
+        new SnapshotName(name.volume(), nameOfStateBefore(lineage.snapshotsOf(volume.id())));
+    Point before = cut(List.of(kept), List.of(volume), "").get(0);
+    Lineage restored;
+    try {
+      restored =
+          Setback.overcome(
+              PATIENCE,
+              "the volume wasn't rolled back",
+              () -> unlessBusy(() -> lineages.rollback(name)));
+    } catch (LineageException refused) {
+      lineages.delete(kept);
+      throw refused;
+    }
+    LOG.info(
+        "Volume '{}' is rolled back to {}; {} has the state before", volume.name(), name, kept);
+    return Setback.overcome(
+        PATIENCE,
+        "the volume is rolled back, but don't mount it before all its servers answer",
+        () -> {
+          new Cut(Set.of(restored.id()), hosted, mesh).announce(List.of(restored));
+          return before;
+        });
+  }
+
+  private static String nameOfStateBefore(List<Point> snapshots) {
+    Set<String> used = snapshots.stream().map(Point::name).collect(Collectors.toSet());
+    return IntStream.iterate(1, n -> n + 1)
+        .mapToObj(n -> "before-rollback-" + n)
+        .filter(name -> !used.contains(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /**
+   * Where two snapshots of a lineage may differ, from an offset on.
+   *
+   * @param since null for all that {@code to} holds
+   */
+  public Changes changes(@Nullable SnapshotName since, SnapshotName to, long offset) {
+    return Setback.overcome(
+        PATIENCE,
+        "the changes can't be listed",
+        () -> {
+          Volume volume = volume(to);
+          Lineage lineage = lineage(volume);
+          Point point = point(lineage, volume, to);
+          return surveys.changes(
+              lineage,
+              since == null ? null : point(lineage, volume(since), since),
+              point.number(),
+              point.sizeBytes(),
+              offset);
+        });
+  }
+
+  /** As {@link #changes}, up to a volume as it is now. Writes under way may be missed. */
+  public Changes changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
+    return Setback.overcome(
+        PATIENCE,
+        "the changes can't be listed",
+        () -> {
+          Lineage lineage = lineage(volume);
+          return surveys.changes(
+              lineage,
+              since == null ? null : point(lineage, volume(since), since),
+              lineage.branchOf(volume.id()).orElseThrow(() -> noVolume(volume.name())).number(),
+              volume.sizeBytes(),
+              offset);
+        });
+  }
+
+  /** The space of all in a volume's lineage, by {@linkplain Lineage#views view}, for one copy. */
+  public Map<Long, ViewUsage> usage(Volume volume) {
+    return Setback.overcome(
+        PATIENCE_WITH_SIZES, "sizes aren't known", () -> surveys.usage(lineage(volume)));
+  }
+
+  private Volume volume(SnapshotName name) {
+    return catalog.find(name.volume()).orElseThrow(() -> noVolume(name.volume()));
+  }
+
+  private static LineageException noVolume(VolumeName name) {
+    return new LineageException(
+        LineageException.Reason.NOT_FOUND,
+        "there is no volume '" + name + "'; 'sandrift volume list' shows all");
+  }
+
+  private Lineage lineage(Volume volume) {
+    return lineages.read(volume.lineage());
+  }
+
+  private static Point point(Lineage lineage, Volume volume, SnapshotName name) {
+    if (!volume.lineage().equals(lineage.id())) {
+      throw new LineageException(
+          LineageException.Reason.REFUSED,
+          "snapshot '"
+              + name
+              + "' is of an unrelated volume; compare snapshots of one volume, or of a volume and its clones");
+    }
+    return lineage
+        .snapshot(volume.id(), name.name())
+        .orElseThrow(
+            () ->
+                new LineageException(
+                    LineageException.Reason.NOT_FOUND,
+                    "there is no snapshot '" + name + "'; 'sandrift snapshot list' shows all"));
+  }
+
+  private static <T> T unlessBusy(Supplier<T> change) {
+    try {
+      return change.get();
+    } catch (LineageException e) {
+      throw e.reason() == LineageException.Reason.BUSY
+          ? new Setback(String.valueOf(e.getMessage()), e)
+          : e;
+    }
+  }
+
+  /** Interrupts nothing: that would close the store's files. */
+  @Override
+  public void close() {
+    List<ExecutorService> all = List.of(timer, surveying, housekeeping, collecting);
+    all.forEach(ExecutorService::shutdown);
+    try {
+      for (ExecutorService threads : all) {
+        if (!threads.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+          LOG.warn("Work on snapshots is still under way as the server stops");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Point;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the {@link IndexSurvey} of each primary of a lineage. Blocks; throws {@link Setback}. */
+final class Surveys {
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+
+  private final OpenLineages lineages;
+  private final Mesh mesh;
+
+  Surveys(OpenLineages lineages, Mesh mesh) {
+    this.lineages = lineages;
+    this.mesh = mesh;
+  }
+
+  /**
+   * @param to the number of a point, or of a volume's branch
+   */
+  Changes changes(Lineage lineage, @Nullable Point since, long to, long sizeBytes, long offset) {
+    Primaries primaries = primaries(lineage);
+    int enough = 1 + IndexSurvey.PAGE_RANGES / primaries.servers().size();
+    Long sinceNumber = since == null ? null : since.number();
+    List<Changes> pages =
+        ask(
+            lineage,
+            primaries,
+            IndexSurvey.CHANGES,
+            share -> new IndexSurvey.AskChanges(share, sinceNumber, to, offset, enough),
+            Changes.class);
+    // A backup relies on the answer, and who has lost a partition may have freed it.
+    if (!primaries.stayedUntil(primaries(lineage).map())) {
+      throw new Setback("partitions are changing their servers");
+    }
+    return Changes.merge(pages, offset, sizeBytes);
+  }
+
+  Map<Long, ViewUsage> usage(Lineage lineage) {
+    Map<Long, ViewUsage> sum = new HashMap<>();
+    for (IndexSurvey.Usage part :
+        ask(
+            lineage,
+            primaries(lineage),
+            IndexSurvey.USAGE,
+            share -> share,
+            IndexSurvey.Usage.class)) {
+      part.byView().forEach((view, usage) -> sum.merge(view, usage, Surveys::add));
+    }
+    return sum;
+  }
+
+  private static ViewUsage add(ViewUsage one, ViewUsage other) {
+    return new ViewUsage(one.readBytes() + other.readBytes(), one.ownBytes() + other.ownBytes());
+  }
+
+  private Primaries primaries(Lineage lineage) {
+    return new Primaries(Setback.await(lineages.freshMap(lineage.id())));
+  }
+
+  private <A> List<A> ask(
+      Lineage lineage,
+      Primaries primaries,
+      String topic,
+      Function<IndexSurvey.Share, Object> question,
+      Class<A> answer) {
+    List<CompletableFuture<A>> asked = new ArrayList<>();
+    primaries
+        .partitions()
+        .forEach(
+            (server, partitions) -> {
+              var share =
+                  new IndexSurvey.Share(lineage.id().value(), lineage.version(), partitions);
+              asked.add(mesh.ask(server, topic, question.apply(share), answer, ANSWER_LIMIT));
+            });
+    return asked.stream().map(Setback::await).toList();
+  }
+}

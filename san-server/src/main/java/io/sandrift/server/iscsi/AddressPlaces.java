@@ -1,0 +1,54 @@
+package io.sandrift.server.iscsi;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * A limited number of slots for long-lived clients. No single address can take them all.
+ * Thread-safe.
+ *
+ * <p>An address may hold seven times the number of slots that would remain free: seven eighths if
+ * it is alone, fewer with each other heavy user. This leaves slots for new clients.
+ */
+final class AddressPlaces {
+
+  private static final int TIMES_LEFT = 7;
+
+  private final int limit;
+  private final Predicate<InetAddress> isShared;
+  private final Map<InetAddress, Integer> counts = new HashMap<>();
+  private int taken;
+
+  /**
+   * @param isShared whether many clients have that address, so that it may have any number
+   */
+  AddressPlaces(int limit, Predicate<InetAddress> isShared) {
+    this.limit = limit;
+    this.isShared = isShared;
+  }
+
+  /** Whether there is a place for a client of that address. */
+  synchronized boolean hasPlace(InetAddress address) {
+    int left = limit - taken;
+    return left > 0
+        && (isShared.test(address) || counts.getOrDefault(address, 0) < TIMES_LEFT * left);
+  }
+
+  /** Takes a place, if there is one. */
+  synchronized boolean take(InetAddress address) {
+    if (!hasPlace(address)) {
+      return false;
+    }
+    taken++;
+    counts.merge(address, 1, Integer::sum);
+    return true;
+  }
+
+  /** Gives a place back. */
+  synchronized void leave(InetAddress address) {
+    taken--;
+    counts.computeIfPresent(address, (client, count) -> count == 1 ? null : count - 1);
+  }
+}

@@ -1,0 +1,175 @@
+package io.sandrift.server.iscsi;
+
+import io.netty.channel.Channel;
+import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.login.LoginEnvironment;
+import io.sandrift.server.iscsi.login.LoginQuery;
+import io.sandrift.server.iscsi.login.TargetLookup;
+import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.net.Trace;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The environment of one connection's login. Offers every target in the directory through every
+ * portal, if the guard admits the client and client distribution places it here. Confined to the
+ * connection's event loop.
+ */
+final class PortalEnvironment implements LoginEnvironment {
+
+  private final PresentedTargets directory;
+  private final ClientDistribution distribution;
+  private final TargetGuard guard;
+  private final InetSocketAddress from;
+  private final TargetAddress reached;
+  private final boolean isGroupPortal;
+  private final int portalGroup;
+  private final Channel channel;
+  private final LoginQueue queue;
+  private volatile @Nullable String sessionId;
+  private @Nullable InetAddress client;
+  private @Nullable LoginQuery asked;
+  private volatile Trace trace = Trace.NONE;
+
+  /**
+   * @param from where the connection comes from
+   * @param reached the portal of this server that it has reached, as it knows it
+   * @param isGroupPortal whether that is one from which logins are only redirected
+   * @param portalGroup this server's own portal group
+   */
+  PortalEnvironment(
+      PresentedTargets directory,
+      ClientDistribution distribution,
+      TargetGuard guard,
+      InetSocketAddress from,
+      TargetAddress reached,
+      boolean isGroupPortal,
+      int portalGroup,
+      Channel channel,
+      LoginQueue queue) {
+    this.channel = channel;
+    this.queue = queue;
+    this.isGroupPortal = isGroupPortal;
+    this.portalGroup = portalGroup;
+    this.reached = reached;
+    this.guard = guard;
+    this.from = from;
+    this.directory = directory;
+    this.distribution = distribution;
+  }
+
+  @Override
+  public TargetLookup lookup(LoginQuery query) {
+    asked = query;
+    if (query.targetName() == null) {
+      return new TargetLookup.Found(PortalGroup.COMMON, "", guard.discovery());
+    }
+    String name = query.targetName().value();
+    if (directory.find(name) != null) {
+      return lookup(query, name);
+    }
+    return new TargetLookup.Undecided(
+        directory
+            .search(name)
+            .thenComposeAsync(searched -> decision(lookup(query, name)), channel.eventLoop()));
+  }
+
+  private static CompletableFuture<TargetLookup> decision(TargetLookup lookup) {
+    return lookup instanceof TargetLookup.Undecided undecided
+        ? undecided.decision()
+        : CompletableFuture.completedFuture(lookup);
+  }
+
+  private TargetLookup lookup(LoginQuery query, String name) {
+    @Nullable Target target = directory.find(name);
+    if (target == null) {
+      return TargetLookup.notFound();
+    }
+    if (!guard.admits(target, query.initiatorName().value(), client())) {
+      return TargetLookup.forbidden();
+    }
+    String refusal = directory.refusal(target);
+    if (refusal != null) {
+      return TargetLookup.unavailable(refusal);
+    }
+    if (query.tsih() != 0) {
+      // Refused when the login is complete: it would add a connection to a session.
+      return found(query, target);
+    }
+    CompletableFuture<LoginRoute> decision =
+        queue.submit(
+            channel,
+            LoginQueue.Step.ROUTE,
+            () ->
+                isGroupPortal
+                    ? distribution.redirect(query, target, reached)
+                    : distribution.route(query, target, reached));
+    // Also when the decision is there at once: a connection can be carried on from one point only.
+    return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
+  }
+
+  /**
+   * What the session that comes of this login is called; null when the distribution said nothing.
+   */
+  @Nullable String sessionId() {
+    return sessionId;
+  }
+
+  /** Where the client is: at the other end of the connection, unless a server carries it here. */
+  InetAddress client() {
+    if (client == null) {
+      // Not before the first request: only by then it is known.
+      client = distribution.client(from);
+    }
+    return client;
+  }
+
+  /** Reports a refused login, with the names received so far. */
+  void tellRefusal(RefusalListener listener, String reason) {
+    listener.refused(
+        client(),
+        asked == null ? "" : asked.initiatorName().value(),
+        asked == null ? "" : Objects.toString(asked.targetName(), ""),
+        reason);
+  }
+
+  /** Who wants to log in to what, for the log; empty until the connection has said so. */
+  String who() {
+    if (asked == null) {
+      return "";
+    }
+    return "of "
+        + asked.initiatorName()
+        + (asked.targetName() == null ? " for discovery " : " to " + asked.targetName() + " ");
+  }
+
+  /** What the log lines about this login have in common with other servers'. */
+  Trace trace() {
+    return trace;
+  }
+
+  private TargetLookup answer(LoginRoute route, LoginQuery query, Target target) {
+    trace = route.trace();
+    if (route instanceof LoginRoute.Here here) {
+      sessionId = here.sessionId();
+      return found(query, target);
+    } else if (route instanceof LoginRoute.Redirect redirect) {
+      return new TargetLookup.Moved(redirect.address(), false);
+    } else if (route instanceof LoginRoute.Relay relay) {
+      return new TargetLookup.Relayed(relay.address(), relay.ended());
+    }
+    return TargetLookup.unavailable(((LoginRoute.Unavailable) route).reason());
+  }
+
+  private TargetLookup found(LoginQuery query, Target target) {
+    @Nullable Authentication authentication =
+        guard.authentication(target, query.initiatorName().value());
+    return authentication == null
+        ? TargetLookup.unavailable("what initiators must prove can't be read; the log says why")
+        : new TargetLookup.Found(target.portalGroup(portalGroup), target.alias(), authentication);
+  }
+}

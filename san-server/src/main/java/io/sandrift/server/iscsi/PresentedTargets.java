@@ -1,0 +1,63 @@
+package io.sandrift.server.iscsi;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The targets that this server presents now, by name. Safe for all threads. */
+public final class PresentedTargets {
+
+  private final ConcurrentSkipListMap<String, Target> targets = new ConcurrentSkipListMap<>();
+  private volatile Map<String, String> refusals = Map.of();
+  private volatile Function<String, CompletableFuture<Void>> search =
+      name -> CompletableFuture.completedFuture(null);
+
+  /**
+   * Has logins to unknown targets wait for a search: this server may not have heard of a new one
+   * yet, and initiators take "not found" for final.
+   *
+   * @param byName doesn't block; completes soon, and never fails
+   */
+  public void searchBy(Function<String, CompletableFuture<Void>> byName) {
+    search = byName;
+  }
+
+  /** Completes when the target is presented, or isn't going to be soon. */
+  CompletableFuture<Void> search(String name) {
+    return search.apply(name);
+  }
+
+  /** Presents a target from now on; one of the same name is replaced. */
+  public void publish(Target target) {
+    targets.put(target.name(), target);
+  }
+
+  /** Presents it no longer; sessions that exist go on until they are dropped. */
+  public void withdraw(String name) {
+    targets.remove(name);
+  }
+
+  public @Nullable Target find(String name) {
+    return targets.get(name);
+  }
+
+  /** See {@link TargetServer#refuseLogins}. */
+  public void refuseLogins(Set<String> names, String reason) {
+    refusals = names.stream().collect(Collectors.toUnmodifiableMap(name -> name, name -> reason));
+  }
+
+  /** Why a target takes no logins now; null if it does. */
+  public @Nullable String refusal(Target target) {
+    return refusals.get(target.name());
+  }
+
+  /** All targets, by name. */
+  public List<Target> list() {
+    return List.copyOf(targets.values());
+  }
+}

@@ -1,0 +1,118 @@
+package io.sandrift.server.iscsi;
+
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.scsi.task.NexusId;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The server's sessions by TSIH (RFC 7143 clause 4.4.3). Safe for all threads. */
+final class SessionRegistry {
+
+  private static final int LAST_TSIH = 0xffff;
+
+  private final Map<Integer, Session> sessions = new LinkedHashMap<>();
+
+  /** All but discovery sessions, by the target's name. */
+  private final Map<String, Map<NexusId, Session>> byTarget = new HashMap<>();
+
+  /** Where the initiators are that have places. */
+  private final Map<Integer, InetAddress> clients = new HashMap<>();
+
+  private final AddressPlaces places;
+  private int lastTsih;
+
+  /**
+   * @param places for all but discovery sessions, whose number is limited elsewhere
+   */
+  SessionRegistry(AddressPlaces places) {
+    this.places = places;
+  }
+
+  /** A TSIH that no session has, 1 to 65535; 0 when there is none. */
+  synchronized int freeTsih() {
+    if (sessions.size() >= LAST_TSIH) {
+      return 0;
+    }
+    do {
+      lastTsih = lastTsih == LAST_TSIH ? 1 : lastTsih + 1;
+    } while (sessions.containsKey(lastTsih));
+    return lastTsih;
+  }
+
+  /** Whether a client of that address may have another session, discovery aside. */
+  boolean hasPlace(InetAddress client) {
+    return places.hasPlace(client);
+  }
+
+  /**
+   * Enters a session, unless one that it takes the place of is still there, or there are too many
+   * by now, or another has taken its TSIH.
+   *
+   * @param client where the initiator is
+   */
+  synchronized boolean enter(Session session, InetAddress client) {
+    int tsih = session.identity().tsih();
+    if (sessions.containsKey(tsih) || reinstatedBy(session.identity()) != null) {
+      return false;
+    }
+    if (!session.identity().isDiscovery()) {
+      if (!places.take(client)) {
+        return false;
+      }
+      clients.put(tsih, client);
+      byTarget
+          .computeIfAbsent(session.identity().targetName(), name -> new HashMap<>())
+          .put(session.identity().nexusId(), session);
+    }
+    sessions.put(tsih, session);
+    return true;
+  }
+
+  synchronized void leave(Session session) {
+    int tsih = session.identity().tsih();
+    if (sessions.remove(tsih, session)) {
+      InetAddress client = clients.remove(tsih);
+      if (client != null) {
+        places.leave(client);
+        byTarget.computeIfPresent(
+            session.identity().targetName(),
+            (name, ofTarget) -> {
+              ofTarget.remove(session.identity().nexusId());
+              return ofTarget.isEmpty() ? null : ofTarget;
+            });
+      }
+    }
+  }
+
+  /** The session that a login with this identity takes the place of (clause 6.3.5). */
+  synchronized @Nullable Session reinstatedBy(SessionIdentity identity) {
+    Session found = byTarget.getOrDefault(identity.targetName(), Map.of()).get(identity.nexusId());
+    return found != null && found.identity().isReinstatedBy(identity) ? found : null;
+  }
+
+  synchronized List<Session> ofTarget(String name) {
+    return List.copyOf(byTarget.getOrDefault(name, Map.of()).values());
+  }
+
+  synchronized @Nullable Session find(int tsih) {
+    return sessions.get(tsih);
+  }
+
+  /** All sessions, oldest first. */
+  synchronized List<Session> list() {
+    return List.copyOf(sessions.values());
+  }
+
+  synchronized int size() {
+    return sessions.size();
+  }
+
+  synchronized int sizeWithoutDiscovery() {
+    return clients.size();
+  }
+}

@@ -1,0 +1,476 @@
+package io.sandrift.server.iscsi;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.iscsi.codec.PduDecoder;
+import io.sandrift.iscsi.codec.PduReceiveAllocator;
+import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.server.iscsi.login.LoginOutcome;
+import io.sandrift.server.iscsi.login.LoginPhase;
+import io.sandrift.server.iscsi.login.LoginSettings;
+import io.sandrift.server.iscsi.login.TargetDirectory;
+import io.sandrift.server.iscsi.login.TextPhase;
+import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.iscsi.session.CommandMeter;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.iscsi.session.SessionIdentity;
+import io.sandrift.server.iscsi.session.SessionLimits;
+import io.sandrift.server.iscsi.session.SessionOwner;
+import io.sandrift.server.net.DataInFlight;
+import io.sandrift.server.net.Listening;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server's iSCSI portals and all that comes in through them. Its methods are safe for all
+ * threads.
+ */
+public final class TargetServer implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TargetServer.class);
+
+  /** The most that is received at once: the longest buffer that Netty pools. */
+  private static final int RECEIVE_BYTES = 1 << 20;
+
+  /** The longest data segment before anything else is agreed on (RFC 7143 clause 13.12). */
+  private static final int LOGIN_SEGMENT_BYTES = 8192;
+
+  /** Data-In waits while more than the upper mark is unsent, and goes on below the lower one. */
+  private static final WriteBufferWaterMark SEND_MARKS =
+      new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
+
+  /** How many unfinished logins may hold unusually long texts; bounds their memory. */
+  static final int LONG_LOGINS = 512;
+
+  private final PresentedTargets directory;
+  private final TargetLimits limits;
+  private final SessionLimits sessionLimits;
+  private final LoginSettings loginSettings;
+  private final SessionRegistry sessions;
+  private final DataInFlight dataInFlight;
+  private final EventLoopGroup eventLoops;
+  private final boolean isEpoll = Epoll.isAvailable();
+  private final List<Channel> portals = new ArrayList<>();
+
+  private final OpenPortals openPortals = new OpenPortals();
+  private volatile CommandMeter meter = CommandMeter.NONE;
+  private volatile SessionWatcher watcher = new SessionWatcher() {};
+  private final AddressPlaces connections;
+  private final Lobby logins;
+  private final Lobby longLogins = new Lobby(LONG_LOGINS, this::isShared);
+  private final Lobby discoveries;
+  private final LoginQueue loginQueue = new LoginQueue();
+
+  /** Addresses of servers that have carried clients here. */
+  private final Set<InetAddress> relays = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isClosing;
+  private volatile int portalGroup = PortalGroup.COMMON;
+  private volatile ClientDistribution distribution = ClientDistribution.NONE;
+  private volatile TargetGuard guard = TargetGuard.NONE;
+  private volatile Predicate<InetAddress> proxies = address -> false;
+  private volatile Consumer<String> onColdReset = target -> {};
+  private volatile RefusalListener refusals = (client, initiator, target, reason) -> {};
+
+  private final SessionOwner owner =
+      new SessionOwner() {
+        @Override
+        public void attached(Session session) {
+          watcher.began(session);
+        }
+
+        @Override
+        public void ended(Session session) {
+          sessions.leave(session);
+          if (!session.identity().isDiscovery()) {
+            watcher.ended(session);
+            distribution.ended(session);
+          }
+        }
+
+        @Override
+        public CommandMeter meter() {
+          return meter;
+        }
+
+        @Override
+        public void targetReset(Session cause, boolean isCold) {
+          String target = cause.identity().targetName();
+          if (isCold && target != null) {
+            dropSessions(target, "the target was reset");
+            onColdReset.accept(target);
+          }
+        }
+      };
+
+  public TargetServer(
+      PresentedTargets directory,
+      TargetLimits limits,
+      SessionLimits sessionLimits,
+      LoginSettings loginSettings) {
+    this.directory = directory;
+    this.limits = limits;
+    this.sessionLimits = sessionLimits;
+    this.loginSettings = loginSettings;
+    this.connections = new AddressPlaces(limits.connections(), this::isShared);
+    this.logins = new Lobby(this::placesForLogins, this::isShared);
+    this.discoveries = new Lobby(limits.discoveries(), this::isShared);
+    this.sessions = new SessionRegistry(new AddressPlaces(limits.sessions(), this::isShared));
+    this.dataInFlight = new DataInFlight(limits.bytesInFlight());
+    IoHandlerFactory io = isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    this.eventLoops =
+        new MultiThreadIoEventLoopGroup(0, new DefaultThreadFactory("iscsi", true), io);
+  }
+
+  /**
+   * Begins to listen.
+   *
+   * @return the address that it listens on, with the port that the system chose if {@code address}
+   *     has port 0
+   * @throws IOException when it can't, with a message that says why and what to do
+   */
+  public InetSocketAddress listen(InetSocketAddress address) throws IOException {
+    return listen(address, null);
+  }
+
+  /**
+   * As {@link #listen(InetSocketAddress)}.
+   *
+   * @param told where initiators reach this portal, from behind whatever forwards or balances
+   *     connections; null where they reach it as it is
+   */
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable TargetAddress told)
+      throws IOException {
+    Channel portal = listening().on(address, "portal", "portal");
+    synchronized (portals) {
+      portals.add(portal);
+    }
+    InetSocketAddress listening = (InetSocketAddress) portal.localAddress();
+    openPortals.opened(listening, address, told);
+    return listening;
+  }
+
+  /**
+   * Begins to listen at a group portal, where logins are only redirected.
+   *
+   * @param told as for {@link #listen(InetSocketAddress, TargetAddress)}
+   * @return ends the listening
+   */
+  public Closeable listenForGroup(InetSocketAddress address, @Nullable TargetAddress told)
+      throws IOException {
+    openPortals.openedForGroup(address, told);
+    if (told == null && openPortals.listensEverywhereAt(address.getPort())) {
+      return () -> {};
+    }
+    Channel portal = listening().on(address, "group portal", "address for it");
+    return () -> portal.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+  }
+
+  private Listening listening() {
+    Class<? extends ServerChannel> type =
+        isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    return new Listening(eventLoops, type, SEND_MARKS, this::accept);
+  }
+
+  /** Enables measurement of new sessions; existing ones aren't counted. */
+  public void measureBy(CommandMeter commandMeter) {
+    meter = commandMeter;
+  }
+
+  /** Tells of all sessions; to be called before the first portal opens. */
+  public void watchSessions(SessionWatcher sessionWatcher) {
+    watcher = sessionWatcher;
+  }
+
+  /** Says which portal group this server's portals are, for targets with several paths. */
+  public void inPortalGroup(int tag) {
+    portalGroup = tag;
+  }
+
+  int portalGroup() {
+    return portalGroup;
+  }
+
+  /** Has clients distributed over servers from now on; before, they are served here. */
+  public void distributeBy(ClientDistribution clientDistribution) {
+    distribution = clientDistribution;
+  }
+
+  /**
+   * Tells of each TARGET COLD RESET that arrives here, by the target's name, once its sessions here
+   * are ending.
+   */
+  public void tellOfColdResets(Consumer<String> listener) {
+    onColdReset = listener;
+  }
+
+  /** Tells of each login that is refused from now on. */
+  public void tellOfRefusals(RefusalListener listener) {
+    refusals = listener;
+  }
+
+  RefusalListener refusals() {
+    return refusals;
+  }
+
+  /** From now on these targets, and no others, tell initiators to log in again later. */
+  public void refuseLogins(Set<String> targetNames, String reason) {
+    directory.refuseLogins(targetNames, reason);
+  }
+
+  /** All sessions, oldest first. */
+  public List<Session> listSessions() {
+    return sessions.list();
+  }
+
+  /** How many sessions there are, discovery aside. */
+  public int sessionCount() {
+    return sessions.sizeWithoutDiscovery();
+  }
+
+  /**
+   * Ends all sessions of a target, such as one that is being deleted; completes when none of their
+   * I/O is under way.
+   */
+  public CompletableFuture<Void> dropSessions(String targetName, String reason) {
+    return CompletableFuture.allOf(
+        sessions.ofTarget(targetName).stream()
+            .map(session -> session.dropWithNotice(reason))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Stops listening, tells the initiators, and ends all sessions, within a few seconds. */
+  public void endSessions() {
+    if (isClosing) {
+      return;
+    }
+    isClosing = true;
+    synchronized (portals) {
+      portals.forEach(portal -> portal.close().awaitUninterruptibly(1, TimeUnit.SECONDS));
+      portals.clear();
+    }
+    CompletableFuture<?>[] ended =
+        sessions.list().stream()
+            .map(session -> session.dropWithNotice("the server stops"))
+            .toArray(CompletableFuture[]::new);
+    try {
+      CompletableFuture.allOf(ended).orTimeout(5, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      LOG.warn("{} sessions did not end in time", sessions.size());
+    }
+  }
+
+  /** Ends the sessions, and then the event loops. */
+  @Override
+  public void close() {
+    endSessions();
+    eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+  }
+
+  /** What all connections have in flight; those to and from other servers count here, too. */
+  public DataInFlight dataInFlight() {
+    return dataInFlight;
+  }
+
+  /** The event loops of all connections; they end with {@link #close}. */
+  public EventLoopGroup eventLoops() {
+    return eventLoops;
+  }
+
+  /** Whether they are native ones, so that other channels on them are of the right type. */
+  public boolean isEpoll() {
+    return isEpoll;
+  }
+
+  // ---- What connections use.
+
+  /** Who may see and use the targets from now on; before the first portal opens. */
+  public void guardBy(TargetGuard targetGuard) {
+    guard = targetGuard;
+  }
+
+  /**
+   * Sets the addresses that many clients share, such as proxies. They are exempt from per-address
+   * limits. Relaying servers are recognized automatically.
+   */
+  public void expectProxies(Predicate<InetAddress> isProxy) {
+    proxies = isProxy;
+  }
+
+  private boolean isShared(InetAddress address) {
+    return relays.contains(address) || proxies.test(address);
+  }
+
+  /** Remembers where a connection came from whose client is elsewhere. */
+  void carriedBy(InetAddress relay) {
+    relays.add(relay);
+  }
+
+  private int placesForLogins() {
+    return limits.unfinishedLoginsBeside(sessions.size());
+  }
+
+  /** Places for unfinished logins with long texts. */
+  Lobby longLogins() {
+    return longLogins;
+  }
+
+  LoginQueue loginQueue() {
+    return loginQueue;
+  }
+
+  /** Places for discovery sessions. */
+  Lobby discoveries() {
+    return discoveries;
+  }
+
+  PresentedTargets directory() {
+    return directory;
+  }
+
+  ClientDistribution distribution() {
+    return distribution;
+  }
+
+  /** The channel type for connections to other servers. */
+  static Class<? extends SocketChannel> clientChannelType() {
+    return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  TargetLimits limits() {
+    return limits;
+  }
+
+  SessionLimits sessionLimits() {
+    return sessionLimits;
+  }
+
+  SessionRegistry sessions() {
+    return sessions;
+  }
+
+  /**
+   * @param from where the client is
+   */
+  Session createSession(
+      SessionIdentity identity, LoginOutcome outcome, Channel channel, InetAddress from) {
+    Session session =
+        new Session(
+            identity,
+            outcome.parameters(),
+            sessionLimits.beside(sessionCount(), Runtime.getRuntime().maxMemory()),
+            dataInFlight,
+            channel,
+            new TextPhase(
+                outcome,
+                initiator -> listing(channel, from, initiator),
+                loginSettings.textLimits()),
+            outcome.expCmdSn(),
+            outcome.nextStatSn(),
+            owner);
+    if (!from.equals(((InetSocketAddress) channel.remoteAddress()).getAddress())) {
+      session.carriedFor(from);
+    }
+    return session;
+  }
+
+  /**
+   * The targets that the initiator may see, each at the portal that the initiator has found: that
+   * one it can reach. Those with several paths are at all portals that it may reach.
+   */
+  private List<TargetDirectory.Entry> listing(
+      Channel channel, InetAddress from, IscsiName initiator) {
+    SocketAddress portal = channel.parent().localAddress();
+    InetSocketAddress local = (InetSocketAddress) channel.localAddress();
+    List<TargetAddress> reached = List.of(openPortals.reached(portal, local));
+    return directory.list().stream()
+        .filter(target -> guard.admits(target, initiator.value(), from))
+        .map(
+            target ->
+                new TargetDirectory.Entry(
+                    new IscsiName(target.name()),
+                    target.multipath()
+                        ? openPortals.paths(portal, local, portalGroup, distribution.paths(target))
+                        : reached))
+        .toList();
+  }
+
+  private void accept(SocketChannel channel) {
+    InetAddress from = channel.remoteAddress().getAddress();
+    if (isClosing || !connections.take(from)) {
+      LOG.warn(
+          "connection from {} is closed: {} connections are the limit, and no address may have all;"
+              + " raise limits.connections and the limit of open files",
+          channel.remoteAddress(),
+          limits.connections());
+      channel.close();
+      return;
+    }
+    channel.closeFuture().addListener(closed -> connections.leave(from));
+    Lobby.Guest place = logins.enter(from, () -> makeWay(channel));
+    if (place == null) {
+      LOG.warn(
+          "connection from {} is closed: {} unfinished logins are the limit",
+          channel.remoteAddress(),
+          placesForLogins());
+      channel.close();
+      return;
+    }
+    PduDecoder decoder = new PduDecoder(PduDecoder.Sender.INITIATOR, LOGIN_SEGMENT_BYTES);
+    channel.config().setRecvByteBufAllocator(new PduReceiveAllocator(decoder, RECEIVE_BYTES));
+    PortalEnvironment environment =
+        new PortalEnvironment(
+            directory,
+            distribution,
+            guard,
+            channel.remoteAddress(),
+            openPortals.reached(channel.parent().localAddress(), channel.localAddress()),
+            openPortals.isGroup(channel.localAddress()),
+            portalGroup,
+            channel,
+            loginQueue);
+    LoginPhase login = new LoginPhase(environment, loginSettings);
+    ConnectionHandler handler = new ConnectionHandler(this, decoder, login, environment, place);
+    channel.closeFuture().addListener(closed -> handler.leaveLogin());
+    channel.pipeline().addLast(decoder, handler);
+  }
+
+  /** From any thread. */
+  private void makeWay(SocketChannel channel) {
+    LOG.info(
+        "connection from {} is closed: it was silent, and others want to log in; {} unfinished"
+            + " logins are the limit",
+        channel.remoteAddress(),
+        placesForLogins());
+    channel.close();
+  }
+}

@@ -1,0 +1,374 @@
+package io.sandrift.server.iscsi.access;
+
+import io.sandrift.iscsi.text.ChapCredentials;
+import io.sandrift.iscsi.text.ChapSecret;
+import io.sandrift.iscsi.text.InitiatorPattern;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.mirror.ZnodeWatch;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.curator.utils.ZKPaths;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The access lists of all volumes: {@code /sandrift/access/<volume id>} in ZooKeeper, changed by
+ * compare-and-set, and a copy in memory, from which logins are judged without waiting, also while
+ * ZooKeeper is away. Safe for all threads; changes block on ZooKeeper.
+ */
+public final class AccessLists implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(AccessLists.class);
+  private static final String ROOT = "/sandrift/access";
+  private static final int ATTEMPTS = 20;
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
+
+  private final CuratorFramework zookeeper;
+  private final Seal seal;
+  private final CopyPasses passes;
+  private final AccessList unlisted;
+  private final ZnodeWatch watch;
+  private final Map<VolumeId, AccessList> lists = new ConcurrentHashMap<>();
+
+  /**
+   * @param zookeeper started by the caller, and closed by it after this
+   * @param clusterSecret a secret shared only by the servers
+   * @param isOpen whether a volume without a list is everybody's
+   */
+  public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {
+    this.zookeeper = Objects.requireNonNull(zookeeper);
+    this.seal = new Seal(clusterSecret);
+    this.passes = new CopyPasses(clusterSecret, InstantSource.system());
+    this.unlisted = isOpen ? AccessList.OPEN : AccessList.CLOSED;
+    this.watch = new ZnodeWatch(zookeeper, List.of(ROOT), new Reader());
+  }
+
+  /**
+   * Reads all lists, and follows them from then on. Initiators that are refused give up, so the
+   * portals open only after this.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void start() {
+    watch.load();
+  }
+
+  /**
+   * Returns when all earlier changes have been read.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void catchUp() {
+    watch.catchUp(CATCH_UP_LIMIT);
+  }
+
+  /** The volume's list, or what holds for a volume without one. */
+  public AccessList of(VolumeId volume) {
+    return lists.getOrDefault(volume, unlisted);
+  }
+
+  /** Whether this initiator may see and use the volume, by its list or by a pass. Doesn't block. */
+  public boolean admits(VolumeId volume, String initiator, InetAddress from) {
+    return of(volume).admits(initiator, from) || passes.isFor(volume, initiator);
+  }
+
+  /**
+   * Lets one command in to copy the volume, for an hour or two, whatever its list says.
+   *
+   * @param initiator the name of the command's earlier pass; empty for its first one
+   * @throws IllegalArgumentException if the name is of no pass for this volume
+   */
+  public CopyPass pass(VolumeId volume, String initiator) {
+    return initiator.isEmpty() ? passes.begin(volume) : passes.renew(volume, initiator);
+  }
+
+  /**
+   * What an initiator of the volume must prove. Doesn't block.
+   *
+   * @param initiator its name
+   * @param usual what it must prove if the volume has no CHAP users of its own
+   * @return null if the secrets can't be read: nobody may log in then
+   */
+  public @Nullable Authentication authentication(
+      VolumeId volume, String initiator, Authentication usual) {
+    if (passes.isFor(volume, initiator)) {
+      return passes.authentication(volume, initiator);
+    }
+    AccessList list = of(volume);
+    if (list.chapUsers().isEmpty()) {
+      return usual;
+    }
+    return chap(volume, list, list.chapUsers());
+  }
+
+  /**
+   * What users of this name prove themselves with, volume by volume: for an initiator that proves
+   * itself before it says which volume it wants. Doesn't block.
+   */
+  public List<Authentication.Chap> chapUsers(String name) {
+    List<Authentication.Chap> found = new ArrayList<>();
+    lists.forEach(
+        (volume, list) -> {
+          String sealed = list.chapUsers().get(name);
+          Authentication.Chap chap =
+              sealed == null ? null : chap(volume, list, Map.of(name, sealed));
+          if (chap != null) {
+            found.add(chap);
+          }
+        });
+    return found;
+  }
+
+  private Authentication.@Nullable Chap chap(
+      VolumeId volume, AccessList list, Map<String, String> users) {
+    try {
+      List<ChapCredentials> initiators = new ArrayList<>();
+      for (Map.Entry<String, String> user : users.entrySet()) {
+        String secret = seal.open(user.getValue(), purpose(volume, user.getKey(), false));
+        initiators.add(new ChapCredentials(user.getKey(), ChapSecret.of(secret)));
+      }
+      AccessList.Mutual mutual = list.mutual();
+      return new Authentication.Chap(
+          initiators,
+          mutual == null
+              ? null
+              : new ChapCredentials(
+                  mutual.name(),
+                  ChapSecret.of(seal.open(mutual.sealed(), purpose(volume, mutual.name(), true)))),
+          list.tied());
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      log.error(
+          "The CHAP secrets of volume {} can't be read ({}); was the cluster's secret changed?",
+          volume,
+          e.toString());
+      return null;
+    }
+  }
+
+  /**
+   * Changes a volume's list.
+   *
+   * @param change may be called more than once
+   * @throws IllegalArgumentException from the change
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public AccessList change(VolumeId volume, UnaryOperator<AccessList> change) {
+    String path = ROOT + "/" + volume;
+    try {
+      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        Stat stat = new Stat();
+        try {
+          AccessList now =
+              AccessListJson.decode(zookeeper.getData().storingStatIn(stat).forPath(path));
+          AccessList changed = change.apply(now);
+          zookeeper
+              .setData()
+              .withVersion(stat.getVersion())
+              .forPath(path, AccessListJson.encode(changed));
+          lists.put(volume, changed);
+          return changed;
+        } catch (KeeperException.NoNodeException e) {
+          AccessList changed = change.apply(unlisted);
+          try {
+            zookeeper
+                .create()
+                .creatingParentsIfNeeded()
+                .forPath(path, AccessListJson.encode(changed));
+            lists.put(volume, changed);
+            return changed;
+          } catch (KeeperException.NodeExistsException again) {
+            // Another was quicker; the next attempt changes what it made.
+          }
+        } catch (KeeperException.BadVersionException e) {
+          // Changed meanwhile; once more from what it is now.
+        }
+      }
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw unavailable(e);
+    }
+    throw new CatalogException("the access list changes all the time; repeat");
+  }
+
+  /**
+   * Sets or removes a CHAP user of the volume's initiators, or the target's own name.
+   *
+   * @param secret null to remove it
+   * @param isTarget whether it is what the target proves itself with
+   * @throws IllegalArgumentException if the secret can't be used
+   */
+  public AccessList chap(VolumeId volume, String name, @Nullable String secret, boolean isTarget) {
+    if (secret == null) {
+      return change(volume, list -> isTarget ? list.withMutual(null) : list.withUser(name, null));
+    }
+    String sealed = sealed(volume, name, secret, isTarget);
+    return change(
+        volume,
+        list ->
+            isTarget
+                ? list.withMutual(new AccessList.Mutual(name, sealed))
+                : list.withUser(name, sealed));
+  }
+
+  /**
+   * Sets a CHAP user of the volume's initiators, and who may be that user.
+   *
+   * @param secret null to leave it as it is
+   * @param initiators those alone; empty for all
+   * @throws IllegalArgumentException if the secret can't be used, or there is neither a secret nor
+   *     such a user
+   */
+  public AccessList chap(
+      VolumeId volume, String name, @Nullable String secret, List<InitiatorPattern> initiators) {
+    String sealed = secret == null ? null : sealed(volume, name, secret, false);
+    return change(
+        volume,
+        list -> (sealed == null ? list : list.withUser(name, sealed)).withTie(name, initiators));
+  }
+
+  private String sealed(VolumeId volume, String name, String secret, boolean isTarget) {
+    ChapSecret checked = new ChapCredentials(name, ChapSecret.of(secret)).secret();
+    requireOthersDiffer(checked, isTarget);
+    return seal.seal(secret, purpose(volume, name, isTarget));
+  }
+
+  /** The volume was deleted. */
+  public void remove(VolumeId volume) {
+    try {
+      zookeeper.delete().forPath(ROOT + "/" + volume);
+    } catch (KeeperException.NoNodeException e) {
+      // It had no list.
+    } catch (Exception e) {
+      throw unavailable(e);
+    }
+    lists.remove(volume);
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+
+  /**
+   * With one secret for both directions anywhere, an attacker could have the one side answer the
+   * other's challenge (RFC 7143 clause 9.2.1).
+   */
+  private void requireOthersDiffer(ChapSecret secret, boolean isTarget) {
+    lists.forEach(
+        (volume, list) -> {
+          try {
+            if (isTarget) {
+              for (Map.Entry<String, String> user : list.chapUsers().entrySet()) {
+                refuseSame(
+                    secret, seal.open(user.getValue(), purpose(volume, user.getKey(), false)));
+              }
+            } else if (list.mutual() != null) {
+              AccessList.Mutual mutual = list.mutual();
+              refuseSame(secret, seal.open(mutual.sealed(), purpose(volume, mutual.name(), true)));
+            }
+          } catch (GeneralSecurityException e) {
+            log.warn("A CHAP secret of volume {} can't be read: {}", volume, e.toString());
+          }
+        });
+  }
+
+  private static void refuseSame(ChapSecret secret, String other) {
+    if (secret.equals(ChapSecret.of(other))) {
+      throw new IllegalArgumentException(
+          "the CHAP secrets of initiators and of targets must all differ; choose another at"
+              + " random");
+    }
+  }
+
+  private void take(ChildData node) {
+    if (node.getPath().equals(ROOT)) {
+      return;
+    }
+    try {
+      VolumeId volume = VolumeId.parse(node.getPath().substring(ROOT.length() + 1));
+      try {
+        lists.put(volume, AccessListJson.decode(node.getData()));
+      } catch (IOException | IllegalArgumentException e) {
+        log.error("{} can't be read ({}); nobody may use the volume", node.getPath(), e.toString());
+        lists.put(volume, AccessList.CLOSED);
+      }
+    } catch (IllegalArgumentException e) {
+      log.warn("Ignoring {}: {}", node.getPath(), e.getMessage());
+    }
+  }
+
+  /** Reads many lists with each request. */
+  private final class Reader implements ZnodeWatch.Reader {
+
+    @Override
+    public void readAll() {
+      Set<String> paths = new HashSet<>();
+      lists.keySet().forEach(volume -> paths.add(ROOT + "/" + volume));
+      Znodes.children(zookeeper, ROOT).forEach(child -> paths.add(ROOT + "/" + child));
+      read(paths);
+    }
+
+    @Override
+    public void read(Collection<String> paths) {
+      Set<String> gone = new HashSet<>(paths);
+      Znodes.forEach(
+          zookeeper,
+          List.copyOf(paths),
+          znode -> {
+            gone.remove(znode.getPath());
+            take(znode);
+          });
+      for (String path : gone) {
+        try {
+          lists.remove(VolumeId.parse(ZKPaths.getNodeFromPath(path)));
+        } catch (IllegalArgumentException e) {
+          log.debug("{} was no volume's list", path);
+        }
+      }
+    }
+
+    @Override
+    public boolean isPaced(String path) {
+      return false;
+    }
+
+    @Override
+    public Duration pause() {
+      return Duration.ZERO;
+    }
+  }
+
+  private static String purpose(VolumeId volume, String name, boolean isTarget) {
+    return volume + (isTarget ? "/target/" : "/initiator/") + name;
+  }
+
+  private static CatalogException unavailable(Exception cause) {
+    if (cause instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+    return new CatalogException(
+        "the access list can't be reached (" + cause + "); check that ZooKeeper runs, then repeat",
+        cause);
+  }
+}

@@ -1,0 +1,45 @@
+package io.sandrift.server.iscsi.access;
+
+import io.sandrift.iscsi.text.InitiatorPattern;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The initiators that a rule matches, and whether it allows them. An omitted criterion matches all.
+ *
+ * @param isAllowed false for a rule that keeps out, which is stronger than one that lets in
+ * @param initiator an {@link InitiatorPattern}; empty for every name
+ * @param network where the connection comes from; empty for everywhere
+ */
+public record AccessRule(boolean isAllowed, String initiator, String network) {
+
+  /**
+   * @throws IllegalArgumentException if both are empty, or one isn't what it should be
+   */
+  public AccessRule {
+    if (!initiator.isEmpty()) {
+      initiator = new InitiatorPattern(initiator).value();
+    }
+    if (!network.isEmpty()) {
+      network = Network.parse(network).toString();
+    }
+    if (initiator.isEmpty() && network.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a rule names an initiator, a network, or both; 'sandrift access open' lets everybody"
+              + " in");
+    }
+  }
+
+  /**
+   * @param name in the form of {@link io.sandrift.iscsi.text.IscsiName#value}
+   */
+  boolean matches(String name, InetAddress from) {
+    boolean named = initiator.isEmpty() || InitiatorPattern.matches(initiator, name);
+    return named && (network.isEmpty() || Network.parse(network).contains(from));
+  }
+
+  /** The same about the same, letting in or keeping out. */
+  boolean isAboutTheSame(@Nullable AccessRule other) {
+    return other != null && initiator.equals(other.initiator) && network.equals(other.network);
+  }
+}

@@ -1,0 +1,133 @@
+package io.sandrift.server.iscsi.access;
+
+import io.sandrift.iscsi.text.ChapCredentials;
+import io.sandrift.iscsi.text.ChapSecret;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Passes by which an administrator's command copies a volume that is closed to it. The volume's
+ * access list stays as it is, and nobody else gets in.
+ *
+ * <p>A pass is an initiator name and a CHAP user with its secret. Both come of the cluster's
+ * secret, the volume and the hour, so that every server knows a pass when it is shown, and none has
+ * to keep or forget any: each ends by itself, also when the command was killed. Safe for all
+ * threads.
+ */
+final class CopyPasses {
+
+  private static final String PURPOSE = "sandrift: passes for copying volumes, 1";
+  private static final String PREFIX = VolumeName.TARGET_PREFIX + "copy.";
+  private static final Pattern NAME =
+      Pattern.compile(Pattern.quote(PREFIX) + "([0-9a-f]{16})\\.([0-9a-f]{32})");
+
+  /** A pass is good for the rest of the hour in which it is given, and the next one. */
+  private static final Duration PERIOD = Duration.ofHours(1);
+
+  /** The same for all: a command that logs in again with its next secret takes its own place. */
+  private static final String USER = "copy";
+
+  private static final int NONCE_BYTES = 8;
+  private static final int MARK_BYTES = 16;
+
+  private final SecureRandom random = new SecureRandom();
+  private final SecretKeySpec key;
+  private final InstantSource clock;
+
+  /**
+   * @param clusterSecret what all servers of the cluster know
+   */
+  CopyPasses(byte[] clusterSecret, InstantSource clock) {
+    this.key =
+        new SecretKeySpec(
+            mac(new SecretKeySpec(clusterSecret, "HmacSHA256"), PURPOSE), "HmacSHA256");
+    this.clock = clock;
+  }
+
+  /** A pass for a volume under a new name. */
+  CopyPass begin(VolumeId volume) {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    String drawn = HexFormat.of().formatHex(nonce);
+    return pass(volume, PREFIX + drawn + "." + mark(volume, drawn));
+  }
+
+  /**
+   * The pass that follows one, for a command that still copies: the same name with a new secret.
+   *
+   * @throws IllegalArgumentException if the name is of no pass for this volume
+   */
+  CopyPass renew(VolumeId volume, String initiator) {
+    if (!isFor(volume, initiator)) {
+      throw new IllegalArgumentException(
+          "the initiator's name is of no pass for this volume; ask for one without a name");
+    }
+    return pass(volume, initiator);
+  }
+
+  /** Whether the name is of a pass for this volume. What it lets in must prove its secret. */
+  boolean isFor(VolumeId volume, String initiator) {
+    Matcher name = NAME.matcher(initiator);
+    return name.matches()
+        && MessageDigest.isEqual(
+            mark(volume, name.group(1)).getBytes(StandardCharsets.US_ASCII),
+            name.group(2).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** What the holder of the pass must prove now. */
+  Authentication authentication(VolumeId volume, String initiator) {
+    long period = period(clock.instant());
+    return new Authentication.Chap(
+        List.of(credentials(volume, initiator, period), credentials(volume, initiator, period + 1)),
+        null);
+  }
+
+  private CopyPass pass(VolumeId volume, String initiator) {
+    long last = period(clock.instant()) + 1;
+    return new CopyPass(
+        initiator,
+        USER,
+        secret(volume, initiator, last),
+        Instant.ofEpochSecond((last + 1) * PERIOD.toSeconds()));
+  }
+
+  private ChapCredentials credentials(VolumeId volume, String initiator, long period) {
+    return new ChapCredentials(USER, ChapSecret.of(secret(volume, initiator, period)));
+  }
+
+  private String secret(VolumeId volume, String initiator, long period) {
+    return HexFormat.of().formatHex(mac(key, "secret " + volume + " " + initiator + " " + period));
+  }
+
+  private String mark(VolumeId volume, String nonce) {
+    return HexFormat.of().formatHex(mac(key, "name " + volume + " " + nonce), 0, MARK_BYTES);
+  }
+
+  private static long period(Instant time) {
+    return Math.floorDiv(time.getEpochSecond(), PERIOD.toSeconds());
+  }
+
+  private static byte[] mac(SecretKeySpec key, String text) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(key);
+      return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has HMAC-SHA-256", e);
+    }
+  }
+}

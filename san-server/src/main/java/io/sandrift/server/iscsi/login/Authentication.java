@@ -1,0 +1,89 @@
+package io.sandrift.server.iscsi.login;
+
+import io.sandrift.iscsi.text.ChapCredentials;
+import io.sandrift.iscsi.text.InitiatorPattern;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What an initiator has to prove before it may log in. */
+public sealed interface Authentication {
+
+  /** Nothing. */
+  record NotRequired() implements Authentication {}
+
+  /**
+   * That it knows a secret.
+   *
+   * @param initiators the names and secrets, one of which it must prove; at least one. A name may
+   *     have several secrets, while one follows another
+   * @param target what this target proves in turn, to an initiator that asks; null when it can't
+   * @param tied which initiators may use a name: those that one of its patterns is for; a name that
+   *     isn't here, every initiator
+   */
+  record Chap(
+      List<ChapCredentials> initiators,
+      @Nullable ChapCredentials target,
+      Map<String, List<InitiatorPattern>> tied)
+      implements Authentication {
+
+    /** With names that every initiator may use. */
+    public Chap(List<ChapCredentials> initiators, @Nullable ChapCredentials target) {
+      this(initiators, target, Map.of());
+    }
+
+    /** With one name. */
+    public Chap(ChapCredentials initiator, @Nullable ChapCredentials target) {
+      this(List.of(initiator), target);
+    }
+
+    public Chap {
+      initiators = List.copyOf(initiators);
+      tied = Map.copyOf(tied);
+      if (initiators.isEmpty()) {
+        throw new IllegalArgumentException("CHAP without a name that an initiator could prove");
+      }
+      // RFC 7143 clause 9.2.1: with one secret, either side's responses could be had from the
+      // other.
+      for (ChapCredentials initiator : initiators) {
+        if (target != null && target.secret().equals(initiator.secret())) {
+          throw new IllegalArgumentException(
+              "the CHAP secrets of initiator \"%s\" and target \"%s\" are the same; choose two"
+                  .formatted(initiator.name(), target.name()));
+        }
+      }
+    }
+
+    /**
+     * The credentials for this name. If there are none, returns another user's, whose name won't
+     * match.
+     */
+    List<ChapCredentials> named(String name) {
+      List<ChapCredentials> found =
+          initiators.stream().filter(initiator -> initiator.name().equals(name)).toList();
+      return found.isEmpty() ? initiators.subList(0, 1) : found;
+    }
+
+    /** Whether this initiator may use the name. */
+    boolean isFor(String name, String initiator) {
+      List<InitiatorPattern> patterns = tied.get(name);
+      return patterns == null || patterns.stream().anyMatch(each -> each.matches(initiator));
+    }
+  }
+
+  /**
+   * No authentication is required, but an initiator that insists on CHAP must pass it.
+   *
+   * @param users where a proof of some name can be looked up
+   */
+  record Voluntary(ChapUsers users) implements Authentication {}
+
+  /** Looks up CHAP users. */
+  @FunctionalInterface
+  interface ChapUsers {
+    /** Every CHAP setting in which there is a user of this name. Must not block. */
+    List<Chap> named(String name);
+  }
+
+  Authentication NOT_REQUIRED = new NotRequired();
+}

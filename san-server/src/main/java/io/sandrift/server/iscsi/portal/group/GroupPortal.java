@@ -1,0 +1,218 @@
+package io.sandrift.server.iscsi.portal.group;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This server's part in keeping one group portal answered.
+ *
+ * <pre>
+ * stands by ──wins the {@link Election}──▶ holds: has the address, and listens
+ *     ▲  ▲                                   │ │
+ *     │  └──replaced, or no longer sure──────┘ │ the address or the socket fails
+ *     └──────── rests, so that another wins ◀──┘
+ * </pre>
+ *
+ * <p>It is sure while ZooKeeper confirms it, or else its {@link Witnesses} do. Two holders for a
+ * moment harm no data: both only redirect.
+ *
+ * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns address
+ * and socket, so that neither a lost ZooKeeper nor a slow hook holds up the other.
+ */
+public final class GroupPortal implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupPortal.class);
+
+  private static final Duration REST = Duration.ofSeconds(2);
+  private static final Duration RELEASE_LIMIT = Duration.ofSeconds(3);
+
+  /** Opens the portal's socket, once its address is here. */
+  @FunctionalInterface
+  public interface Listener {
+    Closeable listen() throws IOException;
+  }
+
+  private final String name;
+  private final FloatingAddress address;
+  private final Listener listener;
+  private final Election election;
+  private final Witnesses witnesses;
+  private final ScheduledExecutorService electing = daemon("group-election");
+  private final ScheduledExecutorService holding = daemon("group-portal");
+
+  private volatile boolean isClosed;
+  private volatile BooleanSupplier isCutOff = () -> false;
+  private volatile long restsUntil = System.nanoTime();
+
+  /** Null unless it holds. */
+  private @Nullable Closeable socket;
+
+  private String lastFailure = "";
+
+  /**
+   * @param name {@code host:port}, spelled alike at all servers
+   * @param members the servers that are registered, or were when ZooKeeper went away
+   */
+  public GroupPortal(
+      String name,
+      FloatingAddress address,
+      Listener listener,
+      ServerId self,
+      CuratorFramework zookeeper,
+      PeerCalls peers,
+      Supplier<Set<ServerId>> members) {
+    this.name = name;
+    this.address = address;
+    this.listener = listener;
+    this.witnesses = new Witnesses(name, self, peers, members);
+    this.election = new Election(zookeeper, name, self, witnesses::isUnreachable, System::nanoTime);
+  }
+
+  /** Takes part from now on. Waits a moment, so that a vacant portal answers when this returns. */
+  public void start() {
+    witnesses.answer(election::holder, this::stand);
+    await(stand(), Election.SILENCE);
+    long beat = Election.BEAT.toMillis();
+    electing.scheduleWithFixedDelay(this::look, beat, beat, TimeUnit.MILLISECONDS);
+    holding.scheduleWithFixedDelay(this::follow, beat, beat, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Leaves the portal to the others whenever this server is cut off from them, or its disk hangs.
+   */
+  public void standAsideWhile(BooleanSupplier cutOff) {
+    isCutOff = cutOff;
+  }
+
+  /** {@code host:port}. */
+  public String name() {
+    return name;
+  }
+
+  /** Who holds it, as far as this server knows. */
+  public Optional<ServerId> holder() {
+    return election.holder();
+  }
+
+  /** Hands the portal over if it is here, and waits a moment for the next holder. */
+  @Override
+  public void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    await(CompletableFuture.runAsync(this::follow, holding), RELEASE_LIMIT);
+    if (election.isWon()) {
+      await(CompletableFuture.runAsync(() -> look(false), electing), Election.SILENCE);
+      witnesses.tellVacant();
+    }
+    electing.shutdownNow();
+    holding.shutdownNow();
+  }
+
+  private CompletableFuture<Void> stand() {
+    return isClosed
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.runAsync(this::look, electing).thenRunAsync(this::follow, holding);
+  }
+
+  private void look() {
+    if (!isClosed) {
+      look(!isResting() && !isCutOff.getAsBoolean());
+    }
+  }
+
+  private void look(boolean isWilling) {
+    try {
+      boolean wasWon = election.isWon();
+      election.look(isWilling);
+      if (election.isWon() != wasWon) {
+        holding.execute(this::follow);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (Exception e) {
+      LOG.debug("ZooKeeper doesn't say who holds group portal {}", name, e);
+    }
+  }
+
+  private boolean isResting() {
+    return System.nanoTime() - restsUntil < 0;
+  }
+
+  /** Makes address and socket agree with the election. */
+  private void follow() {
+    if (isClosed) {
+      giveUp("this server stops");
+    } else if (isCutOff.getAsBoolean()) {
+      giveUp("this server has stepped aside");
+    } else if (!election.isWon()) {
+      giveUp(holder().map(ServerId::value).orElse("nobody") + " holds it now");
+    } else if (!election.isConfirmed() && !witnesses.confirm()) {
+      giveUp("neither ZooKeeper nor the other servers confirm this one as its holder");
+    } else if (!isResting()) {
+      hold();
+    }
+  }
+
+  private void hold() {
+    try {
+      if (socket == null) {
+        address.take();
+        socket = listener.listen();
+        lastFailure = "";
+        LOG.info("This server holds group portal {}", name);
+      } else {
+        address.keep();
+      }
+    } catch (IOException | RuntimeException e) {
+      String failure = String.valueOf(e.getMessage());
+      if (!failure.equals(lastFailure)) {
+        LOG.warn("This server can't hold group portal {}, and lets others try: {}", name, failure);
+        lastFailure = failure;
+      }
+      release();
+      restsUntil = System.nanoTime() + REST.toNanos();
+    }
+  }
+
+  private void giveUp(String reason) {
+    if (socket != null) {
+      release();
+      LOG.info("This server has given up group portal {}: {}", name, reason);
+    }
+  }
+
+  private void release() {
+    try (Closeable open = socket) {
+      socket = null;
+      address.release();
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("The address of group portal {} may still be here: {}", name, e.getMessage());
+    }
+  }
+
+  private static void await(CompletableFuture<Void> step, Duration limit) {
+    step.copy().completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS).join();
+  }
+
+  private static ScheduledExecutorService daemon(String name) {
+    return Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name, true));
+  }
+}

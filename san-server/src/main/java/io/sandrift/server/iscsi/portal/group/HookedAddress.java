@@ -1,0 +1,57 @@
+package io.sandrift.server.iscsi.portal.group;
+
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * An address that the administrator's program moves: {@code HOOK take ADDRESS} and {@code HOOK
+ * release ADDRESS}. What that prints as errors goes where the server's own do.
+ *
+ * @param limit after which the program is killed, and has failed
+ */
+public record HookedAddress(Path hook, InetAddress address, Duration limit)
+    implements FloatingAddress {
+
+  @Override
+  public void take() throws IOException {
+    run("take");
+  }
+
+  @Override
+  public void release() throws IOException {
+    run("release");
+  }
+
+  private void run(String verb) throws IOException {
+    List<String> command = List.of(hook.toString(), verb, NetUtil.toAddressString(address));
+    String named = "'" + String.join(" ", command) + "'";
+    Process process =
+        new ProcessBuilder(command)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      process.getOutputStream().close();
+      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException(named + " did not end within " + limit.toMillis() + " ms");
+      }
+      if (process.exitValue() != 0) {
+        throw new IOException(named + " ended with exit code " + process.exitValue());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(named + " was interrupted", e);
+    } finally {
+      if (process.isAlive()) {
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+      }
+    }
+  }
+}

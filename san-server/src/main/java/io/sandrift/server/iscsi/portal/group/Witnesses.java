@@ -1,0 +1,115 @@
+package io.sandrift.server.iscsi.portal.group;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What the servers ask each other about one group portal. Safe for all threads; asking blocks. */
+final class Witnesses {
+
+  private static final Duration ANSWER_LIMIT = Duration.ofMillis(800);
+  private static final byte[] NOTHING = {};
+
+  private enum Word {
+    /** It knows of no other holder than this server. */
+    AGREES,
+    NAMES_ANOTHER,
+    /** It has no such group portal, and so takes none over. */
+    TAKES_NO_PART,
+    UNREACHABLE,
+    SILENT
+  }
+
+  private final ServerId self;
+  private final PeerCalls peers;
+  private final Supplier<Set<ServerId>> members;
+  private final String whoHolds;
+  private final String vacant;
+
+  Witnesses(String portal, ServerId self, PeerCalls peers, Supplier<Set<ServerId>> members) {
+    this.self = self;
+    this.peers = peers;
+    this.members = members;
+    this.whoHolds = "group.holder/" + portal;
+    this.vacant = "group.vacant/" + portal;
+  }
+
+  /**
+   * Answers the others from now on.
+   *
+   * @param stand has this server stand for a vacant portal at once; completes when it has
+   */
+  void answer(Supplier<Optional<ServerId>> holder, Supplier<CompletableFuture<Void>> stand) {
+    peers.serve(
+        whoHolds,
+        (from, request) ->
+            CompletableFuture.completedFuture(
+                holder.get().map(ServerId::value).orElse("").getBytes(StandardCharsets.UTF_8)));
+    peers.serve(vacant, (from, request) -> stand.get().thenApply(stood -> NOTHING));
+  }
+
+  /**
+   * Whether most servers, this one included, take it for the holder, and none another. That tells a
+   * ZooKeeper that is away for all from a holder that is cut off.
+   */
+  boolean confirm() {
+    List<CompletableFuture<Word>> asked = others().map(other -> ask(other, ANSWER_LIMIT)).toList();
+    List<Word> words =
+        asked.stream()
+            .map(CompletableFuture::join)
+            .filter(word -> word != Word.TAKES_NO_PART)
+            .toList();
+    int agreeing = 1 + Collections.frequency(words, Word.AGREES);
+    return !words.contains(Word.NAMES_ANOTHER) && 2 * agreeing > 1 + words.size();
+  }
+
+  /** Whether no connection is to be had to a server; false in doubt. */
+  boolean isUnreachable(ServerId server) {
+    return ask(server, Election.BEAT.dividedBy(2)).join() == Word.UNREACHABLE;
+  }
+
+  /** Tells the others that nobody holds the portal, and waits until they have seen to it. */
+  void tellVacant() {
+    CompletableFuture.allOf(
+            others()
+                .map(other -> peers.call(other, vacant, NOTHING, ANSWER_LIMIT))
+                .toArray(CompletableFuture[]::new))
+        .exceptionally(failure -> null)
+        .join();
+  }
+
+  private Stream<ServerId> others() {
+    return members.get().stream().filter(server -> !server.equals(self));
+  }
+
+  private CompletableFuture<Word> ask(ServerId server, Duration limit) {
+    return peers
+        .call(server, whoHolds, NOTHING, limit)
+        .handle((answer, failure) -> failure == null ? wordOf(answer) : wordOf(failure));
+  }
+
+  private Word wordOf(byte[] answer) {
+    String named = new String(answer, StandardCharsets.UTF_8);
+    return named.isEmpty() || named.equals(self.value()) ? Word.AGREES : Word.NAMES_ANOTHER;
+  }
+
+  private static Word wordOf(Throwable failure) {
+    if (!(failure instanceof PeerException refusal)) {
+      return Word.SILENT;
+    }
+    return switch (refusal.reason()) {
+      case UNKNOWN_TOPIC -> Word.TAKES_NO_PART;
+      case UNREACHABLE -> Word.UNREACHABLE;
+      default -> Word.SILENT;
+    };
+  }
+}

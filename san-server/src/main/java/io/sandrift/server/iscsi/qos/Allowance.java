@@ -1,0 +1,114 @@
+package io.sandrift.server.iscsi.qos;
+
+import io.sandrift.volume.catalog.Burst;
+import java.util.List;
+
+/**
+ * Works out this server's part of one limit, round by round. Pure; not thread-safe. All rates are
+ * parts of the limit.
+ *
+ * <p>Parts are max-min fair: a server that needs less than an equal part leaves the rest to the
+ * others. They rest on the last round's demand, so together they can be too much or too little.
+ * Each server therefore counts what all have used beyond the limit, and corrects the total by that.
+ * A burst is an excess that is allowed.
+ */
+final class Allowance {
+
+  /** The excess that a busy volume settles at; being above 0, it lets a shortfall be made up. */
+  private static final double TARGET_SECONDS = 0.25;
+
+  /** An excess beyond this is forgiven. */
+  private static final double MOST_OWED_SECONDS = 3;
+
+  /** A correction slows the volume to this at most. */
+  private static final double LEAST_TOTAL = 0.5;
+
+  /** How far each round moves the count towards the others', so that they don't drift apart. */
+  private static final double PULL = 0.02;
+
+  /** A server that uses this much of its part wants more. */
+  private static final double NEARLY_ALL = 0.9;
+
+  private final Burst burst;
+  private final Bucket bucket;
+  private double excess;
+
+  /** The same count against the burst's rate. */
+  private double peakExcess;
+
+  private double used;
+  private long roundNanos;
+  private Demand demand = Demand.NONE;
+
+  Allowance(Burst burst, long now) {
+    this.burst = burst;
+    this.bucket = new Bucket(now);
+    this.roundNanos = now;
+  }
+
+  Bucket bucket() {
+    return bucket;
+  }
+
+  /** As of the last round. */
+  Demand demand() {
+    return demand;
+  }
+
+  /** Takes over the count of a server not heard before, so that moving earns no new burst. */
+  void meet(Demand other) {
+    excess = Math.max(excess, other.excessSeconds());
+  }
+
+  /** Ends a round, and sets the bucket's rate for the next. */
+  void turn(List<Demand> others, long now) {
+    double seconds = Math.max(1, now - roundNanos) / 1e9;
+    double usedNow = bucket.used(now);
+    double use = Math.max(0, usedNow - used) / seconds;
+    used = usedNow;
+    roundNanos = now;
+
+    double all = use + others.stream().mapToDouble(Demand::use).sum();
+    excess +=
+        PULL
+            * (others.stream().mapToDouble(Demand::excessSeconds).average().orElse(excess)
+                - excess);
+    excess = bounded(excess + (all - 1) * seconds, burst.creditSeconds() + MOST_OWED_SECONDS);
+    peakExcess = bounded(peakExcess + (all / burst.factor() - 1) * seconds, MOST_OWED_SECONDS);
+    demand = new Demand(use, use >= NEARLY_ALL * bucket.rate(), excess);
+    // A server that is alone has no shortfall to make up.
+    bucket.setRate(
+        others.isEmpty() ? Math.min(burst.factor(), total()) : fairPart(total(), others), now);
+  }
+
+  /** What all servers may use together, so that the count is on target within about a second. */
+  private double total() {
+    double total = 1 + TARGET_SECONDS + burst.creditSeconds() - excess;
+    if (burst.factor() > 1) {
+      total = Math.min(total, burst.factor() * (1 + TARGET_SECONDS - peakExcess));
+    }
+    return Math.max(LEAST_TOTAL, total);
+  }
+
+  /** What this server gets if it wants all that it can have. */
+  private static double fairPart(double total, List<Demand> others) {
+    double left = total;
+    int servers = others.size() + 1;
+    for (double use :
+        others.stream()
+            .filter(other -> !other.wantsMore())
+            .mapToDouble(Demand::use)
+            .sorted()
+            .toArray()) {
+      if (use < left / servers) {
+        left -= use;
+        servers--;
+      }
+    }
+    return left / servers;
+  }
+
+  private static double bounded(double value, double most) {
+    return Math.min(most, Math.max(0, value));
+  }
+}

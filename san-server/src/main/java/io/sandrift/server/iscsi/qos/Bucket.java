@@ -1,0 +1,64 @@
+package io.sandrift.server.iscsi.qos;
+
+/**
+ * A token bucket that serves in order. Tokens are seconds of the volume's limit. Pure; not
+ * thread-safe.
+ *
+ * <p>A command may start once all before it are paid for, so the first after a pause never waits.
+ * Its place in line is a count of tokens, not a time, and so stays right when the rate changes.
+ */
+final class Bucket {
+
+  /** Unused tokens are kept this long, so that a late timer costs no throughput. */
+  private static final double SLACK_SECONDS = 0.1;
+
+  private double rate = 1;
+  private double supplied;
+  private double taken;
+  private double refunded;
+  private long filledNanos;
+
+  Bucket(long now) {
+    filledNanos = now;
+  }
+
+  /** Tokens a second: this server's part of the limit. */
+  double rate() {
+    return rate;
+  }
+
+  void setRate(double newRate, long now) {
+    fill(now);
+    rate = newRate;
+  }
+
+  /** Returns the place in line. */
+  double take(double tokens, long now) {
+    fill(now);
+    double place = taken;
+    taken += tokens;
+    return place;
+  }
+
+  void refund(double tokens) {
+    supplied += tokens;
+    refunded += tokens;
+  }
+
+  /** 0 or less if it is that place's turn. */
+  double secondsUntil(double place, long now) {
+    fill(now);
+    return (place - supplied) / rate;
+  }
+
+  /** All tokens that were used so far. A large command uses them while it is being paid for. */
+  double used(long now) {
+    fill(now);
+    return Math.min(taken, supplied) - refunded;
+  }
+
+  private void fill(long now) {
+    supplied = Math.min(taken + rate * SLACK_SECONDS, supplied + rate * (now - filledNanos) / 1e9);
+    filledNanos = now;
+  }
+}

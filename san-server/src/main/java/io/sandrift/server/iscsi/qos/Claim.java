@@ -1,0 +1,20 @@
+package io.sandrift.server.iscsi.qos;
+
+import java.util.Objects;
+
+/**
+ * One server's demand for both limits of a volume. Goes between servers as JSON.
+ *
+ * @param limitsHash tells claims from before a change of the limits from those after it
+ */
+record Claim(int limitsHash, Demand commands, Demand bytes) {
+
+  Claim {
+    Objects.requireNonNull(commands, "commands");
+    Objects.requireNonNull(bytes, "bytes");
+  }
+
+  boolean isIdle() {
+    return commands.use() == 0 && bytes.use() == 0;
+  }
+}

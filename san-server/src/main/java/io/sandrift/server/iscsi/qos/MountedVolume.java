@@ -1,0 +1,107 @@
+package io.sandrift.server.iscsi.qos;
+
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.volume.catalog.Limits;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** This server's sessions of one volume or published snapshot. Safe for all threads. */
+final class MountedVolume {
+
+  private final Consumer<Limiter> onWake;
+
+  /** Each session, and what it had done when it was last counted. */
+  private final Map<Session, Traffic> sessions = new HashMap<>(2);
+
+  private Limits limits = Limits.NONE;
+  private volatile @Nullable Limiter limiter;
+
+  /** Since the last measurement, of sessions that have ended. */
+  private Traffic ofEnded = Traffic.NONE;
+
+  private Traffic total = Traffic.NONE;
+  private Traffic rates = Traffic.NONE;
+
+  MountedVolume(Consumer<Limiter> onWake) {
+    this.onWake = onWake;
+  }
+
+  synchronized void add(Session session) {
+    sessions.put(session, Traffic.NONE);
+    if (limiter != null) {
+      session.limitBy(limiter.join());
+    }
+  }
+
+  synchronized void remove(Session session) {
+    Traffic counted = sessions.remove(session);
+    if (counted != null) {
+      ofEnded = ofEnded.plus(Traffic.of(session.counters()).minus(counted));
+      if (limiter != null) {
+        limiter.leave();
+      }
+    }
+  }
+
+  synchronized void limitTo(Limits now) {
+    if (!now.equals(limits)) {
+      limits = now;
+      limiter = now.hasMaximum() ? new Limiter(now, System::nanoTime, this::woke) : null;
+      for (Session session : sessions.keySet()) {
+        session.limitBy(limiter == null ? null : limiter.join());
+      }
+    }
+  }
+
+  /**
+   * A session may still use a limiter that was just replaced. Takes no lock: it has the limiter's.
+   */
+  private void woke(Limiter which) {
+    if (which.equals(limiter)) {
+      onWake.accept(which);
+    }
+  }
+
+  /**
+   * @param seconds since the last call
+   */
+  synchronized void measure(double seconds) {
+    Traffic grown = ofEnded;
+    for (Map.Entry<Session, Traffic> entry : sessions.entrySet()) {
+      Traffic now = Traffic.of(entry.getKey().counters());
+      if (!now.equals(entry.getValue())) {
+        grown = grown.plus(now.minus(entry.setValue(now)));
+      }
+    }
+    ofEnded = Traffic.NONE;
+    if (grown.equals(Traffic.NONE)) {
+      rates = Traffic.NONE;
+    } else {
+      total = total.plus(grown);
+      rates = grown.per(seconds);
+    }
+  }
+
+  synchronized Limits limits() {
+    return limits;
+  }
+
+  synchronized Traffic total() {
+    return total;
+  }
+
+  synchronized Traffic rates() {
+    return rates;
+  }
+
+  synchronized int guaranteedIops() {
+    return sessions.isEmpty() ? 0 : limits.minIops();
+  }
+
+  /** It is kept while its limiter is awake, so that logging in again earns no new burst. */
+  synchronized boolean isUnused() {
+    return sessions.isEmpty() && (limiter == null || !limiter.isAwake());
+  }
+}

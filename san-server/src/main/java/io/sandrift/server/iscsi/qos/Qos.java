@@ -1,0 +1,183 @@
+package io.sandrift.server.iscsi.qos;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.iscsi.SessionWatcher;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.Limits;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.catalog.VolumeName;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * The volumes that have sessions at this server: applies their limits, and measures their use. It
+ * keeps nothing of other volumes, and has a timer only while a limited volume is in use. Safe for
+ * all threads; never blocks.
+ *
+ * <p>A published snapshot, {@code db:monday}, counts apart from its volume, with the same maximums.
+ */
+public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable {
+
+  private final Function<VolumeName, Optional<Volume>> volumes;
+  private final ClassLimits classes;
+  private final ScheduledExecutorService thread =
+      new ScheduledThreadPoolExecutor(
+          1, new DefaultThreadFactory("qos", true), new ThreadPoolExecutor.DiscardPolicy());
+  private final Sharing sharing;
+  private final Map<String, MountedVolume> mounted = new ConcurrentHashMap<>();
+  private long measuredNanos = System.nanoTime();
+  private volatile long guaranteedIops;
+
+  /**
+   * @param volumes answers from memory
+   */
+  public Qos(
+      Function<VolumeName, Optional<Volume>> volumes,
+      CuratorFramework zookeeper,
+      PeerCalls peers,
+      Supplier<List<ServerId>> otherServers) {
+    this.volumes = volumes;
+    this.classes = new ClassLimits(zookeeper);
+    this.sharing = new Sharing(peers, otherServers, thread);
+  }
+
+  public void start() {
+    classes.start(this::applyLimits);
+    sharing.start();
+  }
+
+  @Override
+  public void close() {
+    classes.close();
+    thread.shutdownNow();
+  }
+
+  public ClassLimits classes() {
+    return classes;
+  }
+
+  /** What a normal session has mounted: {@code db}, or {@code db:monday}. */
+  public static String volumeOf(Session session) {
+    return Objects.requireNonNull(session.identity().targetName())
+        .substring(VolumeName.TARGET_PREFIX.length());
+  }
+
+  /** What is in force for a volume or a published snapshot. */
+  public Limits limitsOf(String name) {
+    int colon = name.indexOf(':');
+    if (colon >= 0) {
+      Limits ofVolume = limitsOf(name.substring(0, colon));
+      return new Limits(ofVolume.maxIops(), ofVolume.maxBytesPerSecond(), ofVolume.burst(), 0);
+    }
+    return volumes.apply(new VolumeName(name)).map(classes::inForce).orElse(Limits.NONE);
+  }
+
+  /** What a volume's sessions here did in the last second. */
+  public Traffic useOf(String name) {
+    MountedVolume volume = mounted.get(name);
+    return volume == null ? Traffic.NONE : volume.rates();
+  }
+
+  /** The sum of the minimums of the volumes that have sessions here. */
+  public long guaranteedIops() {
+    return guaranteedIops;
+  }
+
+  /** A mounted volume's limits, and all that its sessions here have done. */
+  public record Usage(String name, Limits limits, Traffic total) {}
+
+  /** The usage of each volume that has sessions here. */
+  public List<Usage> usage() {
+    return mounted.entrySet().stream()
+        .map(
+            entry -> new Usage(entry.getKey(), entry.getValue().limits(), entry.getValue().total()))
+        .toList();
+  }
+
+  @Override
+  public void began(Session session) {
+    String name = volumeOf(session);
+    synchronized (mounted) {
+      mounted.computeIfAbsent(name, this::mount).add(session);
+    }
+  }
+
+  private MountedVolume mount(String name) {
+    MountedVolume volume = new MountedVolume(limiter -> sharing.wake(name, limiter));
+    volume.limitTo(limitsOf(name));
+    return volume;
+  }
+
+  @Override
+  public void ended(Session session) {
+    MountedVolume volume = mounted.get(volumeOf(session));
+    if (volume != null) {
+      volume.remove(session);
+    }
+  }
+
+  @Override
+  public void added(Volume volume) {
+    if (mounted.containsKey(volume.name().value())) {
+      applyLimits();
+    }
+  }
+
+  @Override
+  public void changed(Volume before, Volume now) {
+    if (!before.live().limits().equals(now.live().limits())) {
+      applyLimits();
+    }
+  }
+
+  @Override
+  public void removed(Volume volume) {
+    // Its sessions end, and then it is forgotten.
+  }
+
+  private void applyLimits() {
+    thread.execute(() -> all().forEach((name, volume) -> volume.limitTo(limitsOf(name))));
+  }
+
+  /** Includes a volume that is being mounted with the limits from before a change. */
+  private Map<String, MountedVolume> all() {
+    synchronized (mounted) {
+      return new HashMap<>(mounted);
+    }
+  }
+
+  /**
+   * Ends a window of measuring, and forgets what is unused. Called by the load monitor's thread.
+   */
+  public void measure() {
+    long now = System.nanoTime();
+    double seconds = Math.max(1, now - measuredNanos) / 1e9;
+    measuredNanos = now;
+    long guaranteed = 0;
+    for (Iterator<MountedVolume> all = mounted.values().iterator(); all.hasNext(); ) {
+      MountedVolume volume = all.next();
+      volume.measure(seconds);
+      guaranteed += volume.guaranteedIops();
+      synchronized (mounted) {
+        if (volume.isUnused()) {
+          all.remove();
+        }
+      }
+    }
+    guaranteedIops = guaranteed;
+  }
+}

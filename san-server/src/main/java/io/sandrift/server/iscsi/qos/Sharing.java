@@ -1,0 +1,101 @@
+package io.sandrift.server.iscsi.qos;
+
+import io.sandrift.load.idle.Rounds;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+
+/**
+ * Runs the rounds of the limiters that are awake, and exchanges their claims with the other
+ * servers: at most one call to each in a round. No round waits for an answer, so a server that
+ * hangs or doesn't know the topic only goes unheard. Confined to its thread, but for {@link #wake}.
+ */
+final class Sharing {
+
+  private static final String TOPIC = "qos.claims";
+  private static final Duration ROUND = Duration.ofMillis(250);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+  /** Every so many rounds all servers are told, so that those find each other that lost touch. */
+  private static final int TELL_ALL_EVERY = 12;
+
+  private record Claims(Map<String, Claim> byVolume) {}
+
+  private final Mesh mesh;
+  private final Supplier<List<ServerId>> otherServers;
+  private final ScheduledExecutorService thread;
+  private final Map<String, Limiter> awake = new HashMap<>();
+  private final Set<String> untold = new HashSet<>();
+  private final Rounds rounds;
+  private long roundsDone;
+
+  Sharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, ScheduledExecutorService thread) {
+    this.mesh = new Mesh(peers, thread);
+    this.otherServers = otherServers;
+    this.thread = thread;
+    this.rounds = new Rounds(thread, ROUND, this::round);
+  }
+
+  void start() {
+    mesh.serve(
+        TOPIC,
+        Claims.class,
+        (from, claims) -> CompletableFuture.completedFuture(hear(from, claims)));
+  }
+
+  /** Gives a limiter rounds, in place of the volume's earlier one. From any thread. */
+  void wake(String volume, Limiter limiter) {
+    thread.execute(
+        () -> {
+          awake.put(volume, limiter);
+          untold.add(volume);
+          rounds.wake();
+        });
+  }
+
+  private boolean round() {
+    awake.values().removeIf(limiter -> !limiter.turn());
+    roundsDone++;
+    List<ServerId> all = otherServers.get();
+    Map<ServerId, Map<String, Claim>> messages = new HashMap<>();
+    awake.forEach(
+        (volume, limiter) -> {
+          boolean tellsAll = roundsDone % TELL_ALL_EVERY == 0 || untold.contains(volume);
+          Claim claim = limiter.claim();
+          for (ServerId server : tellsAll ? all : limiter.sharers()) {
+            messages.computeIfAbsent(server, id -> new HashMap<>()).put(volume, claim);
+          }
+        });
+    untold.clear();
+    messages.forEach(
+        (server, claims) ->
+            mesh.ask(server, TOPIC, new Claims(claims), Claims.class, ANSWER_LIMIT)
+                .thenAcceptAsync(answer -> hear(server, answer), thread));
+    return !awake.isEmpty();
+  }
+
+  /** Returns this server's claims for the same volumes. */
+  private Claims hear(ServerId from, Claims claims) {
+    Map<String, Claim> own = new HashMap<>();
+    claims
+        .byVolume()
+        .forEach(
+            (volume, claim) -> {
+              Limiter limiter = awake.get(volume);
+              if (limiter != null) {
+                limiter.hear(from, claim);
+                own.put(volume, limiter.claim());
+              }
+            });
+    return new Claims(own);
+  }
+}

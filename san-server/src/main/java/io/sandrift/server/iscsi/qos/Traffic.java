@@ -1,0 +1,72 @@
+package io.sandrift.server.iscsi.qos;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.iscsi.session.SessionCounters;
+
+/**
+ * What sessions have done: in all, or {@linkplain #per in a second}.
+ *
+ * @param commands that were answered
+ * @param busySeconds the time that those took, without waiting for a limit
+ * @param heldSeconds the time that commands waited for a limit
+ * @param hostDepths the sum, over the commands, of how many their host had under way
+ */
+public record Traffic(
+    double commands, double bytes, double busySeconds, double heldSeconds, double hostDepths) {
+
+  public static final Traffic NONE = new Traffic(0, 0, 0, 0, 0);
+
+  public static Traffic of(SessionCounters counters) {
+    return new Traffic(
+        (double) counters.ended(),
+        (double) (counters.bytesRead() + counters.bytesWritten()),
+        counters.busyNanos() / 1e9,
+        counters.heldNanos() / 1e9,
+        (double) counters.hostDepths());
+  }
+
+  public Traffic plus(Traffic other) {
+    return new Traffic(
+        commands + other.commands,
+        bytes + other.bytes,
+        busySeconds + other.busySeconds,
+        heldSeconds + other.heldSeconds,
+        hostDepths + other.hostDepths);
+  }
+
+  public Traffic minus(Traffic other) {
+    return new Traffic(
+        commands - other.commands,
+        bytes - other.bytes,
+        busySeconds - other.busySeconds,
+        heldSeconds - other.heldSeconds,
+        hostDepths - other.hostDepths);
+  }
+
+  /** The rates, if this took so many seconds. */
+  public Traffic per(double seconds) {
+    return new Traffic(
+        commands / seconds,
+        bytes / seconds,
+        busySeconds / seconds,
+        heldSeconds / seconds,
+        hostDepths / seconds);
+  }
+
+  /** How many commands a host keeps under way, on average. */
+  public double queueDepth() {
+    return commands == 0 ? 0 : hostDepths / commands;
+  }
+
+  /** Rates as the admin API shows them. */
+  public ObjectNode json() {
+    double seconds = busySeconds + heldSeconds;
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("iops", Math.round(commands))
+        .put("bytesPerSecond", Math.round(bytes))
+        .put("latencyMicros", commands == 0 ? 0 : Math.round(1e6 * seconds / commands))
+        .put("limitedShare", seconds == 0 ? 0 : Math.round(100 * heldSeconds / seconds) / 100.0);
+  }
+}

@@ -1,0 +1,266 @@
+package io.sandrift.server.iscsi.session;
+
+import io.netty.channel.Channel;
+import io.sandrift.iscsi.codec.Digests;
+import io.sandrift.server.net.DataShare;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Says when a session's data may come and go, so that it keeps to its {@linkplain DataShare share}
+ * of the server's memory. Confined to the session's event loop.
+ *
+ * <ul>
+ *   <li>Reads and R2Ts start only when there is room. Until then the task waits here.
+ *   <li>Unsolicited data are limited by the command window, which is sized by the mean amount per
+ *       command.
+ *   <li>If too much arrives anyway, reading pauses briefly so that the store can catch up. Then it
+ *       resumes, since pings must be answered, and commands without room get TASK SET FULL.
+ * </ul>
+ */
+final class DataFlow {
+
+  /** Interval of checks for room that other sessions have freed. */
+  private static final long LOOK_MILLIS = 50;
+
+  /**
+   * Longest pause of reading within each {@link #PAUSES_NANOS}, so that pings are still answered.
+   */
+  private static final long MOST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  private static final long PAUSES_NANOS = TimeUnit.MILLISECONDS.toNanos(1200);
+
+  /** Divisor of the moving average of unsolicited bytes per command. */
+  private static final int SMOOTHING = 8;
+
+  private final Channel channel;
+  private final DataShare share;
+  private final Transmitter transmitter;
+  private final int depth;
+
+  /** Tasks that wait for room, oldest first. */
+  private final Set<Task> waiting = new LinkedHashSet<>();
+
+  /** Tasks that wait for the channel, the oldest first: one read ends before the next goes on. */
+  private final Set<Task> stalled = new LinkedHashSet<>();
+
+  private boolean isResumeDue;
+  private boolean isLooking;
+  private boolean isLookDue;
+  private boolean isLookScheduled;
+  private int usualUnasked;
+  private long pausesSinceNanos;
+  private boolean isPaused;
+  private boolean isCongested;
+
+  /**
+   * @param depth how many commands may be under way at once
+   */
+  DataFlow(Channel channel, DataShare share, Digests digests, int depth) {
+    this.channel = channel;
+    this.share = share;
+    this.transmitter = new Transmitter(channel, digests, share, this::lookSoon);
+    this.depth = depth;
+    this.pausesSinceNanos = now() - PAUSES_NANOS;
+  }
+
+  // ---- What is asked for.
+
+  /** How many bytes the task may request now. After 0, {@link Task#goOn} is called later. */
+  int room(Task task, int wanted) {
+    int room = share.room(wanted, transmitter.uncounted());
+    if (room == 0 && waiting.add(task) && !isLooking) {
+      share.countWait();
+      lookLater();
+    }
+    return room;
+  }
+
+  /** Whether the channel takes a task's data now. If not, the task is told to go on later. */
+  boolean maySend(Task task) {
+    if (transmitter.isWritable()) {
+      return true;
+    }
+    stalled.add(task);
+    return false;
+  }
+
+  /** Lets stalled tasks go on, as far as the channel takes their data. */
+  void resumeSoon() {
+    if (!stalled.isEmpty() && !isResumeDue && transmitter.isWritable()) {
+      isResumeDue = true;
+      // Unlike execute, this lets the event loop read its sockets first.
+      channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void resume() {
+    isResumeDue = false;
+    while (!stalled.isEmpty() && transmitter.isWritable()) {
+      Task oldest = stalled.iterator().next();
+      oldest.goOn();
+      if (transmitter.isWritable()) {
+        stalled.remove(oldest);
+      }
+    }
+    transmitter.flush();
+  }
+
+  /** Charges requested data to the share. */
+  void take(long bytes) {
+    share.take(bytes);
+  }
+
+  /** Counts any data out. */
+  void giveBack(long bytes) {
+    share.giveBack(bytes);
+    lookSoon();
+  }
+
+  /** The task is over. */
+  void forget(Task task) {
+    if (!stalled.isEmpty()) {
+      stalled.remove(task);
+    }
+    if (!waiting.isEmpty()) {
+      waiting.remove(task);
+    }
+  }
+
+  private void lookSoon() {
+    resumeSoon();
+    if (!waiting.isEmpty() && !isLookDue) {
+      isLookDue = true;
+      channel.eventLoop().execute(this::look);
+    }
+    if (isPaused && !share.isOver()) {
+      isPaused = false;
+      updateReading();
+    }
+  }
+
+  /** Polls, because other sessions free room without telling this one. */
+  private void lookLater() {
+    if (!isLookScheduled) {
+      isLookScheduled = true;
+      channel
+          .eventLoop()
+          .schedule(
+              () -> {
+                isLookScheduled = false;
+                look();
+              },
+              LOOK_MILLIS,
+              TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void look() {
+    isLookDue = false;
+    isLooking = true;
+    for (int left = waiting.size(); left > 0 && !waiting.isEmpty(); left--) {
+      Task next = waiting.iterator().next();
+      waiting.remove(next);
+      next.goOn();
+      if (waiting.contains(next)) {
+        break;
+      }
+    }
+    isLooking = false;
+    if (!waiting.isEmpty()) {
+      lookLater();
+    }
+  }
+
+  // ---- What comes unasked.
+
+  /** Records a command's unsolicited bytes. */
+  void arrived(int unasked) {
+    usualUnasked += (unasked - usualUnasked) / SMOOTHING;
+  }
+
+  /** How many commands there is room for beside those under way. */
+  int commands(int underWay) {
+    int most = Math.max(0, depth - underWay);
+    if (usualUnasked == 0) {
+      return most;
+    }
+    long spare = share.spare();
+    if (spare >= (long) usualUnasked * most) {
+      return most;
+    }
+    // One that comes when nothing is under way brings the news of a window that has opened.
+    return (int) Math.max(spare / usualUnasked, underWay == 0 ? 1 : 0);
+  }
+
+  /** Charges unsolicited data that the store has not taken yet. */
+  void hold(long bytes) {
+    share.take(bytes);
+    pauseIfOver();
+  }
+
+  /** Charges the data of a blocked task. */
+  void park(long bytes) {
+    share.park(bytes);
+    pauseIfOver();
+  }
+
+  /** Counts them out. */
+  void unpark(long bytes) {
+    share.unpark(bytes);
+    lookSoon();
+  }
+
+  /** Whether the share is exceeded and reading can't pause any longer. */
+  boolean isFull() {
+    return !isPaused && share.isOver();
+  }
+
+  private void pauseIfOver() {
+    if (isPaused || !share.isOver()) {
+      return;
+    }
+    long now = now();
+    if (now - pausesSinceNanos >= PAUSES_NANOS) {
+      pausesSinceNanos = now;
+    }
+    long left = pausesSinceNanos + MOST_PAUSE_NANOS - now;
+    if (left > 0) {
+      isPaused = true;
+      share.countWait();
+      updateReading();
+      channel.eventLoop().schedule(this::pauseTooLong, left, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void pauseTooLong() {
+    if (isPaused && now() - pausesSinceNanos >= MOST_PAUSE_NANOS) {
+      isPaused = false;
+      updateReading();
+    }
+  }
+
+  // ---- Reading.
+
+  Transmitter transmitter() {
+    return transmitter;
+  }
+
+  /** Whether the initiator leaves so many of our answers unread that nothing more is to be read. */
+  void setCongested(boolean congested) {
+    isCongested = congested;
+    updateReading();
+  }
+
+  private void updateReading() {
+    boolean reads = !isPaused && !isCongested;
+    if (channel.config().isAutoRead() != reads) {
+      channel.config().setAutoRead(reads);
+    }
+  }
+
+  private long now() {
+    return channel.eventLoop().ticker().nanoTime();
+  }
+}

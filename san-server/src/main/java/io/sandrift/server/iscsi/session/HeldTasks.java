@@ -1,0 +1,131 @@
+package io.sandrift.server.iscsi.session;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The reads and writes of a session that wait for their volume's limit, oldest first. Confined to
+ * the session's event loop.
+ *
+ * <p>The queue is kept short by the command window. The rest waits at the host, where it takes no
+ * memory of ours and runs into no command timeout. The connection is still read, so pings, task
+ * management and all other commands pass.
+ */
+final class HeldTasks {
+
+  /**
+   * After this a command starts whatever the limit says: Linux gives up after 30 s. It can happen
+   * because an open window can't be taken back, as when a low limit is set under a deep queue.
+   */
+  static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+
+  private static final int MOST_PLACES = 64;
+
+  /** The window is sized so that waiting writes hold about this much memory. */
+  private static final int MOST_HELD_BYTES = 1 << 20;
+
+  private final Session session;
+  private final Throttle throttle;
+  private final Deque<Task> queue = new ArrayDeque<>();
+
+  /** The last command's size, and how much of it came unasked; the next ones are likely alike. */
+  private long lastBytes;
+
+  private long lastUnasked;
+  private long countedUntilNanos;
+
+  /** Whether {@link #release} is running or scheduled. */
+  private boolean isReleasing;
+
+  HeldTasks(Session session, Throttle throttle) {
+    this.session = session;
+    this.throttle = throttle;
+    this.lastUnasked = session.parameters().firstBurstLength();
+  }
+
+  int size() {
+    return queue.size();
+  }
+
+  /** For how many more commands the window may open. */
+  int places() {
+    long byMemory = Math.max(2, MOST_HELD_BYTES / Math.max(1, lastUnasked));
+    int most = (int) Math.min(Math.min(MOST_PLACES, byMemory), throttle.places(lastBytes));
+    return Math.max(0, most - queue.size());
+  }
+
+  /** Returns whether the task has to wait; if so, it is started from here when its turn comes. */
+  boolean holds(Task task) {
+    CommandKind kind = CommandKind.of(task.command.operationCode());
+    if (kind != CommandKind.READ && kind != CommandKind.WRITE) {
+      return false;
+    }
+    lastBytes = bytes(task);
+    lastUnasked = Math.min(task.command.dataOutLength(), session.parameters().firstBurstLength());
+    if (queue.isEmpty()) {
+      long delay = throttle.delayNanos(lastBytes);
+      if (delay == 0) {
+        return false;
+      }
+      if (!isReleasing) {
+        releaseAfter(delay);
+      }
+    }
+    countWaiting();
+    queue.add(task);
+    return true;
+  }
+
+  /** Drops a task that has ended before its turn. */
+  void forget(Task task) {
+    countWaiting();
+    if (queue.peek() == task) {
+      throttle.cancel();
+    }
+    queue.remove(task);
+  }
+
+  /** Ends all waiting, and returns the tasks to the caller. */
+  List<Task> drain() {
+    List<Task> all = List.copyOf(queue);
+    all.forEach(this::forget);
+    return all;
+  }
+
+  private void release() {
+    for (Task task = queue.peek(); task != null; task = queue.peek()) {
+      long now = countWaiting();
+      long delay = throttle.delayNanos(bytes(task));
+      if (delay > 0) {
+        if (now - task.beganNanos < LONGEST_WAIT.toNanos()) {
+          releaseAfter(delay);
+          return;
+        }
+        throttle.cancel();
+      }
+      queue.remove();
+      session.startHeld(task);
+    }
+    isReleasing = false;
+  }
+
+  private void releaseAfter(long nanos) {
+    isReleasing = true;
+    session.eventLoop().schedule(this::release, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns the time. */
+  private long countWaiting() {
+    long now = session.eventLoop().ticker().nanoTime();
+    session.counters().countHeld(queue.size() * (now - countedUntilNanos));
+    countedUntilNanos = now;
+    return now;
+  }
+
+  private static long bytes(Task task) {
+    return task.command.dataInLength() + task.command.dataOutLength();
+  }
+}

@@ -1,0 +1,276 @@
+package io.sandrift.server.iscsi.session;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.sandrift.iscsi.codec.Digests;
+import io.sandrift.iscsi.codec.PduEncoder;
+import io.sandrift.iscsi.pdu.TargetPdu;
+import io.sandrift.server.net.DataShare;
+import io.sandrift.server.net.UnsentData;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a connection's PDUs, several in one buffer and all buffers of a turn in one system call.
+ * Confined to the connection's event loop.
+ *
+ * <p>A task that has data to send asks for {@linkplain #room room} in the batch and has the store
+ * read straight into it. Usually the data are there when the read returns, and {@link #commit}
+ * makes them part of the batch. When they are not, {@link #detach} leaves the room to the task,
+ * which hands it back with {@link #sendDetached} or {@link #dropDetached}, and the batch goes on
+ * behind it:
+ *
+ * <pre>
+ *   batch  | PDU | PDU | PDU | header ? | data .............. | trailer ? | free ....
+ *                            ^ writer index = start of the room
+ * </pre>
+ *
+ * <p>What waits, and what the initiator leaves unread, is counted in the connection's {@linkplain
+ * DataShare share} of the server's memory. A {@link Slab} of memory counts whole for as long as one
+ * detached room in it does.
+ */
+final class Transmitter {
+
+  /** A batch's size: enough for a dozen 4 KiB reads, small enough to be pooled cheaply. */
+  private static final int BATCH_BYTES = 64 * 1024;
+
+  /** The memory of a batch, which rooms detached from it share. */
+  private static final class Slab {
+
+    private final int bytes;
+    private int rooms;
+
+    Slab(int bytes) {
+      this.bytes = bytes;
+    }
+  }
+
+  /** A room that was left to a task; the reference to the buffer is the task's. */
+  static final class Room {
+
+    private final ByteBuf buffer;
+    private final int start;
+    private final int dataLength;
+    private final Slab slab;
+
+    private Room(ByteBuf buffer, int start, int dataLength, Slab slab) {
+      this.buffer = buffer;
+      this.start = start;
+      this.dataLength = dataLength;
+      this.slab = slab;
+    }
+  }
+
+  private final Channel channel;
+  private final DataShare share;
+  private final Runnable onRoom;
+  private final UnsentData unsent;
+  private final PduEncoder encoder = new PduEncoder();
+  private @Nullable ByteBuf batch;
+
+  /** The batch's memory, once a room has been detached from it. */
+  private @Nullable Slab slab;
+
+  private boolean isRoomTaken;
+  private long detachedBytes;
+  private boolean isTurn;
+  private boolean isFlushScheduled;
+
+  /**
+   * @param onRoom told when there may be more room in the share
+   */
+  Transmitter(Channel channel, Digests digests, DataShare share, Runnable onRoom) {
+    this.channel = channel;
+    this.share = share;
+    this.onRoom = onRoom;
+    this.unsent = new UnsentData(channel, share, onRoom);
+    encoder.setDigests(digests);
+  }
+
+  /** Whether the peer keeps up; when not, data wait until the channel says that it does again. */
+  boolean isWritable() {
+    return channel.isWritable();
+  }
+
+  /** Bytes that the peer has not read yet, beyond what makes the channel unwritable at all. */
+  long backlog() {
+    return channel.isWritable() ? 0 : channel.bytesBeforeWritable();
+  }
+
+  /** What this turn has given the channel, and which isn't counted yet. */
+  long uncounted() {
+    return unsent.uncounted();
+  }
+
+  /** Sends a PDU, copying its data segment, which stays the caller's. */
+  void send(TargetPdu pdu) {
+    encoder.encode(room(pdu.data().readableBytes()), pdu);
+    flushSoon();
+  }
+
+  /**
+   * Makes room in the batch for a PDU with {@code dataLength} bytes of data. It begins at the
+   * buffer's writer index; the data belong {@link #headerSize} bytes further on. To be followed by
+   * {@link #commit}, {@link #detach}, or nothing at all.
+   */
+  ByteBuf room(int dataLength) {
+    int size = encoder.sizeOf(dataLength);
+    ByteBuf current = batch;
+    if (current != null && current.writableBytes() < size) {
+      if (current.isReadable()) {
+        ship();
+      } else {
+        current.release();
+      }
+      current = null;
+    }
+    if (current == null) {
+      int capacity = Math.max(BATCH_BYTES, size);
+      current = channel.alloc().directBuffer(capacity, capacity);
+      batch = current;
+      slab = null;
+    }
+    return current;
+  }
+
+  /**
+   * Marks the room that {@link #room} gave as being filled, or as no longer: nothing else may go
+   * into the batch meanwhile.
+   */
+  void takeRoom(boolean isTaken) {
+    isRoomTaken = isTaken;
+  }
+
+  /** Whether somebody is filling a room in the batch now. */
+  boolean isRoomTaken() {
+    return isRoomTaken;
+  }
+
+  int headerSize() {
+    return encoder.headerSize();
+  }
+
+  /**
+   * Completes the PDU in the room that {@link #room} gave, its {@code dataLength} bytes of data
+   * being there.
+   */
+  void commit(TargetPdu pdu, int dataLength) {
+    ByteBuf current = Objects.requireNonNull(batch);
+    int dataStart = encoder.begin(current, pdu, dataLength);
+    encoder.end(current, dataStart, dataLength);
+    flushSoon();
+  }
+
+  /**
+   * Leaves the room that {@link #room} gave for {@code dataLength} bytes to the caller. The rest of
+   * the memory goes on as the batch: what waits for other servers is mostly short, and many such
+   * wait at a time.
+   */
+  Room detach(int dataLength) {
+    ByteBuf current = Objects.requireNonNull(batch);
+    if (slab == null) {
+      slab = new Slab(current.capacity());
+    }
+    Room room = new Room(current, current.writerIndex(), dataLength, slab);
+    detachedBytes += dataLength;
+    if (room.slab.rooms++ == 0) {
+      share.take(room.slab.bytes);
+    }
+    int end = room.start + encoder.sizeOf(dataLength);
+    int rest = current.capacity() - end;
+    batch = rest > 0 ? current.retainedSlice(end, rest).clear() : null;
+    if (current.isReadable()) {
+      write(current.retainedSlice());
+    }
+    return room;
+  }
+
+  /** Sends a PDU whose data came late into a detached room. */
+  void sendDetached(Room room, TargetPdu pdu) {
+    int start = room.start;
+    int dataLength = room.dataLength;
+    encoder.writeHeader(room.buffer, start, pdu, dataLength);
+    encoder.writeTrailer(room.buffer, start + encoder.headerSize(), dataLength);
+    // What was put into the batch before has the smaller StatSN and must go first.
+    ship();
+    write(room.buffer.setIndex(start, start + encoder.sizeOf(dataLength)));
+    handedBack(room);
+    flushSoon();
+  }
+
+  /** Gives a detached room back: its data are not to be sent. */
+  void dropDetached(Room room) {
+    room.buffer.release();
+    handedBack(room);
+    if (batch != null) {
+      flushSoon();
+    }
+  }
+
+  private void handedBack(Room room) {
+    detachedBytes -= room.dataLength;
+    if (--room.slab.rooms == 0) {
+      share.giveBack(room.slab.bytes);
+      onRoom.run();
+    }
+  }
+
+  /** Data that rooms were detached for and that have not been handed back. */
+  long detachedBytes() {
+    return detachedBytes;
+  }
+
+  /** Called when a batch of received PDUs begins: nothing is flushed until {@link #endTurn}. */
+  void beginTurn() {
+    isTurn = true;
+  }
+
+  boolean isTurn() {
+    return isTurn;
+  }
+
+  void endTurn() {
+    isTurn = false;
+    flush();
+  }
+
+  void flush() {
+    isFlushScheduled = false;
+    ship();
+    if (batch != null && !isRoomTaken && (slab == null || slab.rooms == 0)) {
+      // It would be held for as long as the session is idle. Rooms that wait hold it anyway.
+      batch.release();
+      batch = null;
+    }
+    channel.flush();
+    unsent.flushed();
+    onRoom.run();
+  }
+
+  /** Drops what is not sent. */
+  void close() {
+    if (batch != null) {
+      batch.release();
+      batch = null;
+    }
+  }
+
+  private void flushSoon() {
+    if (!isTurn && !isFlushScheduled) {
+      isFlushScheduled = true;
+      channel.eventLoop().execute(this::flush);
+    }
+  }
+
+  private void ship() {
+    ByteBuf current = batch;
+    if (current != null && current.isReadable()) {
+      batch = null;
+      write(current);
+    }
+  }
+
+  private void write(ByteBuf buffer) {
+    channel.write(buffer, channel.voidPromise());
+  }
+}

@@ -1,0 +1,60 @@
+package io.sandrift.server.monitoring.alert;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * An open alert.
+ *
+ * @param name of its {@link AlertType}, or of one that a newer version knows
+ * @param server whose it is; empty for the cluster's
+ * @param updatedMillis when the summary was written
+ */
+public record Alert(
+    String name,
+    String severity,
+    String server,
+    String summary,
+    List<String> volumes,
+    long sinceMillis,
+    long updatedMillis) {
+  static Alert of(Finding finding, String server, long sinceMillis, long nowMillis) {
+    return new Alert(
+        finding.type().toString(),
+        finding.type().severity,
+        server,
+        finding.summary(),
+        finding.volumes(),
+        sinceMillis,
+        nowMillis);
+  }
+
+  public boolean is(AlertType type) {
+    return name.equals(type.toString());
+  }
+
+  JsonNode raised() {
+    return event(sinceMillis, "alert raised", "alert " + name + " raised: " + summary);
+  }
+
+  JsonNode cleared(long nowMillis) {
+    return event(
+        nowMillis,
+        "alert cleared",
+        "alert "
+            + name
+            + " cleared after "
+            + Words.rounded(Duration.ofMillis(Math.max(0, nowMillis - sinceMillis))));
+  }
+
+  private JsonNode event(long atMillis, String action, String words) {
+    ObjectNode entry =
+        Board.event(Kind.ALERT, atMillis, server, action, name, words).put("severity", severity);
+    volumes.forEach(entry.putArray("volumes")::add);
+    return entry;
+  }
+}

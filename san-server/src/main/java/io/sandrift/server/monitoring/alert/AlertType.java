@@ -1,0 +1,45 @@
+package io.sandrift.server.monitoring.alert;
+
+import java.time.Duration;
+
+/**
+ * The alerts that servers raise. Where Prometheus has a rule for the same trouble, it has {@code
+ * Sandrift} before the name.
+ */
+public enum AlertType {
+  VOLUME_UNREACHABLE("VolumeUnreachable", "critical", Duration.ofSeconds(10)),
+  WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
+  COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
+  DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
+  DISK_HUNG("DiskHung", "critical", Duration.ofSeconds(5)),
+  BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
+  OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
+  STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),
+  STORE_FILLING("StoreFilling", "warning", Duration.ZERO),
+  STORE_FULL("StoreFull", "critical", Duration.ZERO),
+  SATURATED("Saturated", "warning", Duration.ofMinutes(10)),
+  LATENCY_HIGH("LatencyHigh", "warning", Duration.ofMinutes(10)),
+  FLUSH_SLOW("FlushSlow", "warning", Duration.ofMinutes(10)),
+
+  CATALOG_RESTORED("CatalogRestored", "warning", Duration.ZERO),
+  CATALOG_OUTDATED("CatalogOutdated", "critical", Duration.ZERO),
+  ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ZERO);
+
+  private final String title;
+  final String severity;
+
+  /** How long the trouble must last before the alert is raised. */
+  final Duration delay;
+
+  AlertType(String title, String severity, Duration delay) {
+    this.title = title;
+    this.severity = severity;
+    this.delay = delay;
+  }
+
+  /** As the API writes it. */
+  @Override
+  public String toString() {
+    return title;
+  }
+}

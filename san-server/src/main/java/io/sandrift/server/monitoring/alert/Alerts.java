@@ -1,0 +1,171 @@
+package io.sandrift.server.monitoring.alert;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.audit.AuditQuery;
+import io.sandrift.server.monitoring.audit.AuditTrail;
+import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.volume.catalog.Znodes;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This server's part in the cluster's alerts and events. Each server reports its own troubles; one
+ * reports the cluster's, and who runs.
+ *
+ * <p>The reports block on ZooKeeper, and may be repeated after a failure. For one thread, unless a
+ * method says otherwise.
+ */
+public final class Alerts implements AutoCloseable {
+  private static final Finding AWAY =
+      new Finding(
+          AlertType.ZOOKEEPER_AWAY,
+          "ZooKeeper can't be reached, so other alerts are neither raised nor cleared; check that it runs");
+
+  private final ServerId self;
+  private final CuratorFramework zookeeper;
+  private final Membership membership;
+  private final Supplier<Optional<Instant>> zookeeperAwaySince;
+  private final AuditTrail trail;
+  private final InstantSource clock;
+  private final BoardZnode board;
+  private final Map<String, Debounce> debounces = new HashMap<>();
+
+  /** The ids of the events that the audit log has; null until it was read. */
+  private @Nullable Set<String> copied;
+
+  public Alerts(
+      ServerId self,
+      CuratorFramework zookeeper,
+      Supplier<Optional<Instant>> zookeeperAwaySince,
+      Membership membership,
+      AuditTrail trail,
+      InstantSource clock) {
+    this.self = self;
+    this.zookeeper = zookeeper;
+    this.membership = membership;
+    this.zookeeperAwaySince = zookeeperAwaySince;
+    this.trail = trail;
+    this.clock = clock;
+    this.board = new BoardZnode(zookeeper);
+  }
+
+  /**
+   * @param onNews called on Curator's thread when {@link #copyEvents} has work; must not block
+   */
+  public void start(Runnable onNews) {
+    board.start(onNews);
+  }
+
+  /**
+   * The open alerts of the cluster and its running servers, critical ones first. On any thread;
+   * doesn't block.
+   */
+  public List<Alert> open() {
+    return Stream.concat(
+            zookeeperAwaySince
+                .get()
+                .map(Instant::toEpochMilli)
+                .map(since -> Alert.of(AWAY, "", since, since))
+                .stream(),
+            board.known().alerts().stream()
+                .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
+        .toList();
+  }
+
+  /** The servers that ran at some time since then, and don't now. On any thread; doesn't block. */
+  public List<String> goneSince(Instant since) {
+    return board.known().servers().entrySet().stream()
+        .filter(
+            each ->
+                each.getValue().state() == Board.State.RUNNING
+                    || each.getValue().sinceMillis() >= since.toEpochMilli())
+        .map(Map.Entry::getKey)
+        .filter(server -> !isRunning(server))
+        .sorted()
+        .toList();
+  }
+
+  private boolean isRunning(String server) {
+    return membership.find(new ServerId(server)).isPresent();
+  }
+
+  /** Reports all that is wrong with this server now. */
+  public void reportOwn(List<Finding> findings) throws Exception {
+    report(self.value(), findings);
+  }
+
+  /** Reports all that is wrong with the cluster now. */
+  public void reportCluster(List<Finding> findings) throws Exception {
+    report("", findings);
+  }
+
+  private void report(String server, List<Finding> findings) throws Exception {
+    long now = clock.millis();
+    Debounce debounce = debounces.computeIfAbsent(server, Debounce::new);
+    board.change(
+        old -> old.withAlerts(server, debounce.next(old.alertsOf(server), findings, now), now));
+  }
+
+  /** Reports who has come or gone. */
+  public void reportMembers() throws Exception {
+    board.change(
+        old -> {
+          List<Member> members = membership.members();
+          Board next = old.withMembers(members, clock.millis());
+          return next.equals(old) || areRegistered(members) ? next : old;
+        });
+  }
+
+  /** After a pause or a reconnect, this server's list may be behind ZooKeeper's. */
+  private boolean areRegistered(List<Member> members) {
+    return Set.copyOf(Znodes.children(zookeeper, Membership.SERVERS))
+        .equals(members.stream().map(member -> member.id().value()).collect(Collectors.toSet()));
+  }
+
+  /** Reports that ZooKeeper was away until now. */
+  public void reportOutage(Instant since) throws Exception {
+    board.change(old -> old.withOutage(self.value(), since.toEpochMilli(), clock.millis()));
+  }
+
+  /** Reports that this server stops, so that it doesn't count as lost. On any thread. */
+  public void reportStop(Member member) throws Exception {
+    board.change(old -> old.withStopped(member, clock.millis()));
+  }
+
+  /**
+   * Writes the events to the audit log that it doesn't have yet. It may have a thread of its own.
+   */
+  public void copyEvents() {
+    Set<String> before =
+        copied != null
+            ? copied
+            : ids(trail.newest(AuditQuery.newest(3 * Board.EVENTS_KEPT, Kind.SERVER, Kind.ALERT)));
+    List<JsonNode> events = board.known().events();
+    events.stream()
+        .filter(event -> !before.contains(event.path("id").asText()))
+        .forEach(trail::record);
+    copied = ids(events);
+  }
+
+  private static Set<String> ids(List<JsonNode> events) {
+    return events.stream().map(event -> event.path("id").asText()).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void close() {
+    board.close();
+  }
+}

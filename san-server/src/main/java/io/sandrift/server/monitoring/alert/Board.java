@@ -1,0 +1,182 @@
+package io.sandrift.server.monitoring.alert;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.server.monitoring.audit.Entries;
+import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What the cluster has recorded: who runs, which alerts are open, and the last events. Pure. Making
+ * the same change twice adds nothing, so each event is recorded once, whoever sees it.
+ *
+ * @param events entries for the audit log, the oldest first
+ */
+record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> events) {
+  static final Board EMPTY = new Board(Map.of(), List.of(), List.of());
+
+  /** How many events a returning server can catch up on, besides those of the last change. */
+  static final int EVENTS_KEPT = 100;
+
+  private static final Duration FORGOTTEN_AFTER = Duration.ofDays(31);
+
+  enum State {
+    RUNNING,
+    STOPPED,
+    LOST
+  }
+
+  /**
+   * @param startedMillis tells a server's processes apart
+   */
+  record Presence(State state, long startedMillis, long sinceMillis) {}
+
+  Board {
+    servers = Map.copyOf(servers);
+    alerts =
+        alerts.stream()
+            .sorted(
+                Comparator.comparing(Alert::severity)
+                    .thenComparing(Alert::name)
+                    .thenComparing(Alert::server))
+            .toList();
+    events = List.copyOf(events);
+  }
+
+  /** These servers are registered, and no others. */
+  Board withMembers(List<Member> members, long now) {
+    Map<String, Presence> next = new HashMap<>();
+    List<JsonNode> news = new ArrayList<>();
+    members.forEach(member -> next.put(member.id().value(), present(member, now, news)));
+    servers.forEach(
+        (id, was) -> {
+          if (!next.containsKey(id) && was.state() == State.RUNNING) {
+            next.put(id, new Presence(State.LOST, was.startedMillis(), now));
+            news.add(serverEvent(now, id, "lost", "was lost: it left the cluster without notice"));
+          } else if (now - was.sinceMillis() < FORGOTTEN_AFTER.toMillis()) {
+            next.putIfAbsent(id, was);
+          }
+        });
+    return with(
+        next,
+        alerts.stream()
+            .filter(alert -> alert.server().isEmpty() || next.containsKey(alert.server()))
+            .toList(),
+        news);
+  }
+
+  private Presence present(Member member, long now, List<JsonNode> news) {
+    String id = member.id().value();
+    long started = member.started().toEpochMilli();
+    String version = " (version " + member.version() + ")";
+    Presence was = servers.get(id);
+    if (was == null) {
+      news.add(serverEvent(started, id, "joined", "started" + version));
+    } else if (was.startedMillis() == started && was.state() != State.LOST) {
+      return was;
+    } else if (was.state() == State.RUNNING) {
+      news.add(
+          serverEvent(
+              now - 1,
+              id,
+              "lost",
+              "was lost: it ended without notice, some time before this restart"));
+      news.add(serverEvent(now, id, "returned", "returned" + version));
+    } else {
+      String away = Words.rounded(Duration.ofMillis(Math.max(0, now - was.sinceMillis())));
+      news.add(
+          serverEvent(
+              now,
+              id,
+              "returned",
+              "returned after "
+                  + away
+                  + (was.startedMillis() == started ? ", without a restart" : version)));
+    }
+    return new Presence(State.RUNNING, started, now);
+  }
+
+  /** A server says that it is stopping. */
+  Board withStopped(Member member, long now) {
+    String id = member.id().value();
+    List<JsonNode> news = new ArrayList<>();
+    Presence was = present(member, now - 1, news);
+    if (was.state() == State.STOPPED) {
+      return this;
+    }
+    Map<String, Presence> next = new HashMap<>(servers);
+    next.put(id, new Presence(State.STOPPED, was.startedMillis(), now));
+    news.add(serverEvent(now, id, "stopped", "was stopped"));
+    return with(next, alerts, news);
+  }
+
+  /** These are all open alerts of a server, or of the cluster if that is empty. */
+  Board withAlerts(String server, List<Alert> open, long now) {
+    List<Alert> before = alertsOf(server);
+    List<JsonNode> news = new ArrayList<>();
+    without(before, open).forEach(alert -> news.add(alert.cleared(now)));
+    without(open, before).forEach(alert -> news.add(alert.raised()));
+    List<Alert> next = new ArrayList<>(alerts);
+    next.removeAll(before);
+    next.addAll(open);
+    return with(servers, next, news);
+  }
+
+  /**
+   * ZooKeeper was away, which can be recorded only afterwards. The first server to say so counts.
+   */
+  Board withOutage(String server, long since, long now) {
+    Alert outage =
+        Alert.of(
+            new Finding(
+                AlertType.ZOOKEEPER_AWAY,
+                "ZooKeeper could not be reached, as reported by server " + server),
+            "",
+            since,
+            now);
+    boolean isKnown =
+        events.stream()
+            .anyMatch(
+                event ->
+                    event.path("target").asText().equals(outage.name())
+                        && Entries.at(event).toEpochMilli() >= since);
+    return isKnown ? this : with(servers, alerts, List.of(outage.raised(), outage.cleared(now)));
+  }
+
+  List<Alert> alertsOf(String server) {
+    return alerts.stream().filter(alert -> alert.server().equals(server)).toList();
+  }
+
+  static ObjectNode event(
+      Kind kind, long atMillis, String server, String action, String target, String summary) {
+    return Entries.event(kind, Instant.ofEpochMilli(atMillis), server, action, target, summary)
+        .put("id", String.join("/", Long.toString(atMillis), server, action, target));
+  }
+
+  private static JsonNode serverEvent(long atMillis, String id, String action, String words) {
+    return event(Kind.SERVER, atMillis, id, "server " + action, id, "server " + id + " " + words);
+  }
+
+  private static Stream<Alert> without(List<Alert> these, List<Alert> others) {
+    return these.stream()
+        .filter(alert -> others.stream().noneMatch(other -> other.name().equals(alert.name())));
+  }
+
+  private Board with(
+      Map<String, Presence> nextServers, List<Alert> nextAlerts, List<JsonNode> news) {
+    int dropped = news.isEmpty() ? 0 : Math.max(0, events.size() - EVENTS_KEPT);
+    return new Board(
+        nextServers,
+        nextAlerts,
+        Stream.concat(events.stream().skip(dropped), news.stream()).toList());
+  }
+}

@@ -1,0 +1,71 @@
+package io.sandrift.server.monitoring.alert;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which findings of one server, or of the cluster, are alerts, so that none flaps. Pure;
+ * for one thread.
+ */
+final class Debounce {
+  /** How long a trouble must be gone before its alert is cleared. */
+  static final Duration CALM = Duration.ofSeconds(20);
+
+  /** The figures in a summary are renewed no more often, since that is a write to ZooKeeper. */
+  static final Duration RENEWAL = Duration.ofMinutes(1);
+
+  /** A trouble still lasts if it pauses for this part of its delay. */
+  private static final int PAUSE_DIVISOR = 10;
+
+  private final String server;
+  private final Map<AlertType, Seen> seen = new HashMap<>();
+  private final Map<String, Long> calmSince = new HashMap<>();
+
+  private record Seen(long first, long last) {}
+
+  /**
+   * @param server empty for the cluster
+   */
+  Debounce(String server) {
+    this.server = server;
+  }
+
+  /** The alerts that should be open, given those that are. */
+  List<Alert> next(List<Alert> open, List<Finding> findings, long nowMillis) {
+    Map<String, Alert> unseen = new HashMap<>();
+    open.forEach(alert -> unseen.put(alert.name(), alert));
+    List<Alert> next = new ArrayList<>();
+    for (Finding finding : findings) {
+      Seen its =
+          seen.merge(
+              finding.type(),
+              new Seen(nowMillis, nowMillis),
+              (old, now) -> new Seen(old.first(), now.last()));
+      Alert alert = unseen.remove(finding.type().toString());
+      if (alert != null) {
+        boolean isStale =
+            !alert.summary().equals(finding.summary())
+                && nowMillis - alert.updatedMillis() >= RENEWAL.toMillis();
+        next.add(isStale ? Alert.of(finding, server, alert.sinceMillis(), nowMillis) : alert);
+      } else if (nowMillis - its.first() >= finding.type().delay.toMillis()) {
+        next.add(Alert.of(finding, server, nowMillis, nowMillis));
+      }
+    }
+    seen.entrySet()
+        .removeIf(
+            each ->
+                nowMillis - each.getValue().last()
+                    > each.getKey().delay.toMillis() / PAUSE_DIVISOR);
+    calmSince.keySet().retainAll(unseen.keySet());
+    for (Alert alert : unseen.values()) {
+      if (nowMillis - calmSince.computeIfAbsent(alert.name(), name -> nowMillis)
+          < CALM.toMillis()) {
+        next.add(alert);
+      }
+    }
+    return next;
+  }
+}

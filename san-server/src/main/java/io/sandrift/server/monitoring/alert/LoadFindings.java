@@ -1,0 +1,46 @@
+package io.sandrift.server.monitoring.alert;
+
+import io.sandrift.load.sample.Sample;
+import io.sandrift.load.view.ServerLoad;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a server's load shows to be wrong, by the thresholds of the Prometheus rules. Pure. */
+public final class LoadFindings {
+  private static final double MOST_PRESSURE = 0.9;
+  private static final double MOST_P99_MILLIS = 100;
+  private static final double MOST_FLUSH_MILLIS = 250;
+
+  private LoadFindings() {}
+
+  public static List<Finding> of(ServerLoad load) {
+    Sample sample = load.sample();
+    List<Finding> findings = new ArrayList<>();
+    if (sample == null) {
+      return findings;
+    }
+    if (load.pressure().value() > MOST_PRESSURE) {
+      findings.add(
+          new Finding(
+              AlertType.SATURATED,
+              "server %s is at %.0f %% of what it can do; 'sandrift load' shows which resource is short"
+                  .formatted(load.server(), 100 * load.pressure().value())));
+    }
+    double p99Millis = sample.latencyP99Micros() / 1000;
+    if (p99Millis > MOST_P99_MILLIS) {
+      findings.add(
+          new Finding(
+              AlertType.LATENCY_HIGH,
+              "one command in a hundred takes %.0f ms at server %s; check its disk and 'sandrift load'"
+                  .formatted(p99Millis, load.server())));
+    }
+    if (sample.flushMillis() > MOST_FLUSH_MILLIS) {
+      findings.add(
+          new Finding(
+              AlertType.FLUSH_SLOW,
+              "a flush takes %.0f ms at server %s; check its disk"
+                  .formatted(sample.flushMillis(), load.server())));
+    }
+    return findings;
+  }
+}

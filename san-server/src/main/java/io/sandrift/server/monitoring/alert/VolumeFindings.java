@@ -1,0 +1,78 @@
+package io.sandrift.server.monitoring.alert;
+
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds volumes that lack copies: one finding for each trouble, however many volumes have it. A
+ * healthy cluster is surveyed only after a change. For one thread.
+ */
+public final class VolumeFindings {
+  /** A trouble is surveyed in each of so many rounds after a change, then in one of so many. */
+  private static final int ROUNDS = 6;
+
+  private final Supplier<List<Redundancy>> survey;
+  private final AtomicBoolean hasChanged = new AtomicBoolean(true);
+  private List<Finding> findings = List.of();
+  private long quietRounds;
+
+  /**
+   * @param survey gives at least the volumes that lack copies; may ask other servers
+   */
+  public VolumeFindings(Supplier<List<Redundancy>> survey) {
+    this.survey = survey;
+  }
+
+  /** A map or a server has changed. On any thread. */
+  public void changed() {
+    hasChanged.set(true);
+  }
+
+  /** The findings of the next round. */
+  public List<Finding> next() {
+    quietRounds = hasChanged.getAndSet(false) ? 0 : quietRounds + 1;
+    if (quietRounds == 0
+        || (!findings.isEmpty() && (quietRounds < ROUNDS || quietRounds % ROUNDS == 0))) {
+      List<Redundancy> volumes = survey.get();
+      findings =
+          Stream.of(
+                  find(
+                      AlertType.VOLUME_UNREACHABLE,
+                      "no running server has all the data of ",
+                      volumes,
+                      each -> each.state() == Redundancy.State.UNREACHABLE),
+                  find(
+                      AlertType.WRITES_WAITING,
+                      "writes wait for more copies of ",
+                      volumes,
+                      each -> each.state() == Redundancy.State.WRITES_WAITING),
+                  find(
+                      AlertType.COPIES_MISSING,
+                      "copies are missing of ",
+                      volumes,
+                      each -> !each.isComplete() && each.copies() > 0))
+              .flatMap(Optional::stream)
+              .toList();
+    }
+    return findings;
+  }
+
+  private static Optional<Finding> find(
+      AlertType type, String words, List<Redundancy> volumes, Predicate<Redundancy> which) {
+    List<String> names = Redundancy.names(volumes, which).stream().map(VolumeName::value).toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                type,
+                words + Words.listed(names) + "; 'sandrift cluster status' says what to do",
+                names));
+  }
+}

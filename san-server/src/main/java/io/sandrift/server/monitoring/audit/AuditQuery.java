@@ -1,0 +1,121 @@
+package io.sandrift.server.monitoring.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Which entries of the audit log somebody wants to see. An empty text matches everything.
+ *
+ * @param action a part of the action, in any case
+ * @param since inclusive
+ * @param until exclusive
+ * @param limit the most entries, the newest first
+ */
+public record AuditQuery(
+    Set<Kind> kinds,
+    String user,
+    String action,
+    String volume,
+    Instant since,
+    Instant until,
+    int limit) {
+  /**
+   * Anybody can cause refusals, so they take no more than one place in so many from other entries.
+   */
+  public static final int ONE_STRANGER_OF = 5;
+
+  private static final Comparator<JsonNode> NEWEST_FIRST =
+      Comparator.comparing(Entries::at).reversed();
+
+  /** The newest entries of these kinds. */
+  public static AuditQuery newest(int limit, Kind... kinds) {
+    return new AuditQuery(Set.of(kinds), "", "", "", Instant.EPOCH, Instant.MAX, limit);
+  }
+
+  /** The wanted entries, the newest first. One that several servers keep is listed once. */
+  public List<JsonNode> choose(Stream<JsonNode> entries) {
+    Set<String> ids = new HashSet<>();
+    List<JsonNode> chosen = new ArrayList<>();
+    List<JsonNode> spareLogins = new ArrayList<>();
+    int strangers = 0;
+    for (JsonNode entry : entries.filter(this::matches).sorted(NEWEST_FIRST).toList()) {
+      if (entry.has("id") && !ids.add(entry.path("id").asText())) {
+        continue;
+      }
+      boolean isLogin = Kind.of(entry) == Kind.LOGIN;
+      if (!isLogin && !Entries.isStrangers(entry)) {
+        chosen.add(entry);
+      } else if (strangers < limit / ONE_STRANGER_OF) {
+        chosen.add(entry);
+        strangers++;
+      } else if (isLogin) {
+        spareLogins.add(entry);
+      }
+    }
+    return Stream.concat(chosen.stream(), spareLogins.stream())
+        .limit(limit)
+        .sorted(NEWEST_FIRST)
+        .map(Entries::completed)
+        .toList();
+  }
+
+  boolean matches(JsonNode entry) {
+    return kinds.contains(Kind.of(entry))
+        && (user.isEmpty() || entry.path("user").asText().equals(user))
+        && lowerCase(entry.path("action").asText()).contains(lowerCase(action))
+        && covers(Entries.at(entry))
+        && (volume.isEmpty() || namesVolume(Entries.completed(entry)));
+  }
+
+  /** Rules out most lines without parsing them. */
+  boolean mayMatch(String line) {
+    return line.contains(volume) && line.contains(user);
+  }
+
+  private boolean covers(Instant at) {
+    return at.isAfter(Instant.EPOCH) && !at.isBefore(since) && at.isBefore(until);
+  }
+
+  private boolean namesVolume(JsonNode entry) {
+    return entry.path("volumes").valueStream().anyMatch(name -> name.asText().equals(volume));
+  }
+
+  /** As it is sent to another server. */
+  public ObjectNode encode() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("kinds", kinds.stream().map(Kind::toString).collect(Collectors.joining(",")))
+        .put("user", user)
+        .put("action", action)
+        .put("volume", volume)
+        .put("since", since.toString())
+        .put("until", until.toString())
+        .put("limit", limit);
+  }
+
+  /** An older server asks for changes only, of all volumes, until now. */
+  public static AuditQuery decode(JsonNode node) {
+    return new AuditQuery(
+        Kind.parse(node.path("kinds").asText("change")),
+        node.path("user").asText(),
+        node.path("action").asText(),
+        node.path("volume").asText(),
+        Instant.parse(node.path("since").asText()),
+        Instant.parse(node.path("until").asText(Instant.MAX.toString())),
+        node.path("limit").asInt());
+  }
+
+  private static String lowerCase(String text) {
+    return text.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,117 @@
+package io.sandrift.server.monitoring.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.text.Visible;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The JSON of the audit log's entries. All kinds have the fields of a change, if only empty. */
+public final class Entries {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Pattern VOLUME_IN_PATH =
+      Pattern.compile("^\\w+ /v1/(?:volumes|snapshots)/([a-z0-9.-]{1,63})");
+
+  private Entries() {}
+
+  /** An entry for something that no user asked for. */
+  public static ObjectNode event(
+      Kind kind, Instant at, String server, String action, String target, String summary) {
+    ObjectNode entry =
+        JSON.createObjectNode()
+            .put("at", at.toString())
+            .put("kind", kind.toString())
+            .put("server", server)
+            .put("action", action)
+            .put("target", Visible.line(target))
+            .put("summary", Visible.line(summary))
+            .put("role", "anyone")
+            .put("outcome", "done")
+            .put("status", 0);
+    List.of("user", "from", "trace", "request", "body", "detail")
+        .forEach(field -> entry.put(field, ""));
+    entry.putArray("volumes");
+    return entry;
+  }
+
+  /**
+   * Whether it is a change that somebody unknown asked for. A user whose role is too low is known.
+   */
+  public static boolean isStrangers(JsonNode entry) {
+    return Kind.of(entry) == Kind.CHANGE
+        && entry.path("user").asText().isEmpty()
+        && entry.path("status").asInt() != 403;
+  }
+
+  /** When it happened; the epoch if the entry doesn't say. */
+  public static Instant at(JsonNode entry) {
+    try {
+      return Instant.parse(entry.path("at").asText());
+    } catch (DateTimeException e) {
+      return Instant.EPOCH;
+    }
+  }
+
+  /** The JSON in a text; a missing node if it is damaged or cut short. */
+  static JsonNode parse(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (JsonProcessingException e) {
+      return JSON.missingNode();
+    }
+  }
+
+  /** Adds a change's kind, summary and volumes. They are derived, so older entries get them too. */
+  static JsonNode completed(JsonNode entry) {
+    if (entry.has("kind") || !entry.isObject()) {
+      return entry;
+    }
+    JsonNode body = parse(entry.path("body").asText());
+    ObjectNode change = entry.deepCopy();
+    change.put("kind", Kind.CHANGE.toString()).put("summary", summary(entry, body));
+    volumes(entry, body).forEach(change.putArray("volumes")::add);
+    return change;
+  }
+
+  private static String summary(JsonNode entry, JsonNode body) {
+    String what =
+        Differences.inWords(
+            entry.has("changes")
+                ? entry.path("changes")
+                : Differences.between(JSON.missingNode(), body));
+    if (what.isEmpty() && entry.has("changes")) {
+      what = "nothing changed";
+    }
+    String detail = entry.path("detail").asText();
+    return Visible.line(
+        entry.path("request").asText()
+            + (what.isEmpty() ? "" : ": " + what)
+            + (detail.isEmpty() ? "" : " (" + detail + ")"));
+  }
+
+  private static List<String> volumes(JsonNode entry, JsonNode body) {
+    List<String> names = new ArrayList<>();
+    Matcher path = VOLUME_IN_PATH.matcher(entry.path("request").asText());
+    if (path.find()) {
+      names.add(path.group(1));
+    }
+    String action = entry.path("action").asText();
+    if (action.equals("POST /v1/volumes")) {
+      names.add(body.path("name").asText());
+      names.add(body.path("from").asText());
+    } else if (action.equals("POST /v1/snapshots")) {
+      body.path("names").forEach(name -> names.add(name.asText()));
+    }
+    return names.stream()
+        .map(name -> name.split(":", 2)[0])
+        .filter(name -> !name.isEmpty())
+        .distinct()
+        .toList();
+  }
+}

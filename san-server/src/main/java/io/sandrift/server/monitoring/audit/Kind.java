@@ -1,0 +1,60 @@
+package io.sandrift.server.monitoring.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.text.Words;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What an entry of the audit log is about. */
+public enum Kind {
+  /** A request to change something, carried out or not. */
+  CHANGE,
+  /** Refused logins, to a volume or to the admin API. */
+  LOGIN,
+  /** A server joined, stopped, was lost or returned. */
+  SERVER,
+  /** An alert was raised or cleared. */
+  ALERT;
+
+  /**
+   * Reads {@code all}, or a list such as {@code Alerts, server}.
+   *
+   * @throws IllegalArgumentException if a word is no kind
+   */
+  public static Set<Kind> parse(String list) {
+    Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    for (String typed : list.split(",", -1)) {
+      String word = typed.strip().toLowerCase(Locale.ROOT);
+      List<Kind> meant =
+          Stream.of(values())
+              .filter(kind -> List.of("all", kind.toString(), kind + "s").contains(word))
+              .toList();
+      if (meant.isEmpty()) {
+        throw new IllegalArgumentException(
+            "kind '"
+                + Words.shortened(typed, 40)
+                + "' is none of change, login, server, alert, all");
+      }
+      kinds.addAll(meant);
+    }
+    return kinds;
+  }
+
+  /** Entries of older versions have no kind, and are changes. */
+  static Kind of(JsonNode entry) {
+    String word = entry.path("kind").asText();
+    return Stream.of(values())
+        .filter(kind -> kind.toString().equals(word))
+        .findAny()
+        .orElse(CHANGE);
+  }
+
+  /** As the API writes it. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

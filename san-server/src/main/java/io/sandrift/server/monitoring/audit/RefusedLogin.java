@@ -1,0 +1,53 @@
+package io.sandrift.server.monitoring.audit;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.time.Instant;
+
+/**
+ * One login that a server refused.
+ *
+ * @param address the client's, without its port
+ * @param initiator empty if it gave no name
+ * @param target an iSCSI name, or words such as {@code the admin API}; empty if it named none
+ */
+public record RefusedLogin(
+    Instant at, String server, String address, String initiator, String target, String reason) {
+  private static final int MOST_CHARACTERS = 300;
+
+  public RefusedLogin {
+    // It may quote what the client sent.
+    reason = Words.shortened(reason, MOST_CHARACTERS);
+  }
+
+  boolean isLike(RefusedLogin other) {
+    return address.equals(other.address)
+        && initiator.equals(other.initiator)
+        && target.equals(other.target)
+        && reason.equals(other.reason);
+  }
+
+  /** The entry for so many like it, of which this was the last. */
+  ObjectNode entry(long count) {
+    String disk = target.replace(VolumeName.TARGET_PREFIX, "");
+    String summary =
+        (count == 1 ? "login" : count + " logins")
+            + (initiator.isEmpty() ? "" : " of " + initiator)
+            + (disk.isEmpty() ? "" : " to " + disk)
+            + " refused: "
+            + reason;
+    ObjectNode entry =
+        Entries.event(Kind.LOGIN, at, server, "login refused", disk, summary)
+            .put("outcome", "refused")
+            .put("from", address)
+            .put("detail", Visible.line(reason))
+            .put("initiator", Visible.line(initiator))
+            .put("count", count);
+    if (target.startsWith(VolumeName.TARGET_PREFIX)) {
+      entry.withArray("volumes").add(disk.split(":", 2)[0]);
+    }
+    return entry;
+  }
+}

@@ -1,0 +1,225 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.monitoring.diagnosis.Observation.Link;
+import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
+import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
+import io.sandrift.volume.catalog.Limits;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Divides a volume's time among the causes. The shares are estimates.
+ *
+ * <ol>
+ *   <li>Waits that were measured come first: the limit, disks, round trips between servers.
+ *   <li>Of the rest, the servers get as much as the busiest thread on the way ran or waited for a
+ *       processor. Latency doesn't show that: a busy thread's commands queue in the socket.
+ *   <li>In what is left, the servers waited for the host.
+ * </ol>
+ *
+ * <p>Time at a disk, a thread or a full network is then divided among those who used it.
+ */
+public final class Diagnosis {
+
+  /** A round trip up to this long is what a healthy network takes. */
+  private static final double HEALTHY_TRIP_SECONDS = 0.0005;
+
+  private static final double FULL_NETWORK = 0.7;
+
+  /** A busy thread delays a batch of commands by about this at most. */
+  private static final double LONGEST_TURN_SECONDS = 0.005;
+
+  /** Below this depth, more commands under way would overlap the servers' work. */
+  static final double SHALLOW = 3;
+
+  private static final double LEAST_SHARE = 0.05;
+
+  private final List<Observation> servers;
+  private final Traffic traffic;
+  private final Wording words;
+  private final List<Finding> found = new ArrayList<>();
+
+  private Diagnosis(String volume, Limits limits, List<Observation> servers) {
+    this.servers = servers;
+    this.traffic = traffic(servers);
+    this.words = new Wording(volume, limits, traffic);
+  }
+
+  /** The causes, the largest first; at least one. */
+  public static List<Finding> of(String volume, Limits limits, List<Observation> servers) {
+    return new Diagnosis(volume, limits, servers).find();
+  }
+
+  /** Of the volume's sessions at all servers. */
+  public static Traffic traffic(List<Observation> servers) {
+    return servers.stream().map(Observation::traffic).reduce(Traffic.NONE, Traffic::plus);
+  }
+
+  private List<Finding> find() {
+    Optional<Finding> standstill = standstill();
+    if (standstill.isPresent()) {
+      return List.of(standstill.get());
+    }
+    if (traffic.commands() == 0 && traffic.heldSeconds() == 0) {
+      return List.of(words.idle(servers.stream().anyMatch(server -> server.sessions() > 0)));
+    }
+    // With less than one command under way on average, the rest of the time has none.
+    double whole = Math.max(1, traffic.heldSeconds() + traffic.busySeconds());
+    add(words.limit(), traffic.heldSeconds() / whole);
+    double waits = addWaits(whole);
+    double left = 1 - (traffic.heldSeconds() + waits) / whole;
+    left -= addProcessing(left, (traffic.busySeconds() - waits) / whole);
+    add(words.host(), left);
+    return ranked();
+  }
+
+  /** Commands that don't end are in no measured time. */
+  private Optional<Finding> standstill() {
+    if (servers.stream().allMatch(server -> server.underWay() == 0)) {
+      return Optional.empty();
+    }
+    for (Observation server : servers) {
+      for (Link link : server.links()) {
+        if (!link.answers()) {
+          return Optional.of(words.network(server, link));
+        }
+      }
+    }
+    return traffic.commands() == 0 ? Optional.of(words.standstill()) : Optional.empty();
+  }
+
+  /** Returns the commands' time that went to disks and networks. */
+  private double addWaits(double whole) {
+    double measured = 0;
+    for (Observation server : servers) {
+      measured += diskDelay(server) + server.links().stream().mapToDouble(Diagnosis::delay).sum();
+    }
+    if (measured == 0) {
+      return 0;
+    }
+    // The parts of one command wait side by side, so their sum can exceed its time.
+    double waits = Math.min(measured, traffic.busySeconds());
+    double scale = waits / measured / whole;
+    for (Observation server : servers) {
+      Usage disk = server.disk().waits();
+      divide(scale * diskDelay(server), disk, "the disk of ", server, words.disk(server));
+      for (Link link : server.links()) {
+        if (link.use() >= FULL_NETWORK) {
+          divide(
+              scale * delay(link),
+              server.work(),
+              "the network of ",
+              server,
+              words.network(server, link));
+        } else {
+          add(words.network(server, link), scale * delay(link));
+        }
+      }
+    }
+    return waits;
+  }
+
+  /** A request can be slow for want of a processor, too; that part is not the disk's. */
+  private static double diskDelay(Observation server) {
+    Observation.Disk disk = server.disk();
+    double occupied = Math.min(disk.waits().total(), Math.max(1, disk.threads()));
+    double blocked = occupied - disk.computing() - server.processor().waiting();
+    return blocked <= 0 ? 0 : disk.waits().own() * blocked / occupied;
+  }
+
+  private static double delay(Link link) {
+    return link.requests() * Math.max(0, link.roundTripSeconds() - HEALTHY_TRIP_SECONDS);
+  }
+
+  /**
+   * Returns the share that went to the busiest thread.
+   *
+   * @param unexplained the share in which commands were under way, and waited for nothing measured
+   */
+  private double addProcessing(double left, double unexplained) {
+    Observation server =
+        Collections.max(servers, Comparator.comparingDouble(each -> exposure(each, unexplained)));
+    double share = Math.min(left, exposure(server, unexplained));
+    if (share <= 0) {
+      return 0;
+    }
+    Processor thread = server.processor();
+    double waiting = share * thread.waiting() / thread.busy();
+    divide(
+        share - waiting,
+        thread.work(),
+        "a thread of ",
+        server,
+        traffic.queueDepth() < SHALLOW ? words.host() : words.none());
+    divide(
+        waiting * thread.serverShare(),
+        server.work(),
+        "the processors of ",
+        server,
+        words.processor(server));
+    add(words.processor(server), waiting * (1 - thread.serverShare()));
+    return share;
+  }
+
+  /** How much of the volume's time a server's busiest thread can account for. */
+  private static double exposure(Observation server, double unexplained) {
+    if (server.work().own() == 0) {
+      return 0;
+    }
+    double batches = server.traffic().commands() / Math.max(1, server.traffic().queueDepth());
+    return server.processor().busy() * Math.min(1, unexplained + batches * LONGEST_TURN_SECONDS);
+  }
+
+  /**
+   * Gives others their part of the time at a resource, and the volume's own part to {@code own}.
+   */
+  private void divide(double share, Usage usage, String resource, Observation server, Finding own) {
+    double total = usage.total();
+    if (total == 0) {
+      add(own, share);
+      return;
+    }
+    String place = resource + server.server();
+    add(own, share * usage.own() / total);
+    add(words.rebuild(server, place, usage.copies() / total), share * usage.copies() / total);
+    usage
+        .neighbours()
+        .forEach(
+            (name, used) -> add(words.neighbour(name, place, used / total), share * used / total));
+  }
+
+  private void add(Finding finding, double share) {
+    found.add(finding.withShare(share));
+  }
+
+  /**
+   * One finding for each cause and subject, in the words of its largest part. A cause that is
+   * spread over many subjects ranks by its sum.
+   */
+  private List<Finding> ranked() {
+    Map<Cause, Double> sums = new EnumMap<>(Cause.class);
+    Map<String, Finding> merged = new LinkedHashMap<>();
+    found.sort(Comparator.comparingDouble(Finding::share).reversed());
+    for (Finding finding : found) {
+      sums.merge(finding.cause(), finding.share(), Double::sum);
+      merged.merge(
+          finding.cause() + " " + finding.subject(),
+          finding,
+          (first, next) -> first.withShare(first.share() + next.share()));
+    }
+    List<Finding> ranked = new ArrayList<>(merged.values());
+    ranked.sort(
+        Comparator.<Finding>comparingDouble(finding -> sums.getOrDefault(finding.cause(), 0.0))
+            .thenComparingDouble(Finding::share)
+            .reversed());
+    ranked.subList(1, ranked.size()).removeIf(finding -> finding.share() < LEAST_SHARE);
+    return ranked;
+  }
+}

@@ -1,0 +1,16 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+/**
+ * One cause.
+ *
+ * @param share of the volume's time, 0 to 1
+ * @param subject the neighbour, the server, or the two servers; empty if there is none
+ * @param summary what was seen
+ * @param advice what to do
+ */
+public record Finding(Cause cause, double share, String subject, String summary, String advice) {
+
+  Finding withShare(double other) {
+    return new Finding(cause, other, subject, summary, advice);
+  }
+}

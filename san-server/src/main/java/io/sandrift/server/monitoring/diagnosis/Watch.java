@@ -1,0 +1,253 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+import io.netty.util.concurrent.SingleThreadEventExecutor;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.server.iscsi.qos.Qos;
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.monitoring.diagnosis.Observation.Disk;
+import io.sandrift.server.monitoring.diagnosis.Observation.Link;
+import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
+import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * One watch of one volume at this server, from its creation to {@link #end}. Used by one thread.
+ */
+final class Watch {
+
+  /** Moving so many bytes is about as much work as one command. */
+  private static final double BYTES_PER_COMMAND = 32 << 10;
+
+  private static final int MOST_NEIGHBOURS = 32;
+
+  private final WatchedServer server;
+  private final String volume;
+  private final StoreTally store;
+  private final List<PartitionEntry> partitions;
+  private final Map<String, ThreadTimes> threadsBefore = ThreadTimes.read();
+  private final long beganNanos = System.nanoTime();
+  private final Map<Session, Traffic> trafficBefore = new HashMap<>();
+  private final Map<ServerId, Long> requestsBefore;
+
+  /** Has a list for each server that is pinged. */
+  private final Map<ServerId, List<Long>> roundTripNanos = new HashMap<>();
+
+  Watch(WatchedServer server, Volume watched, StoreTally store) {
+    this.server = server;
+    this.volume = watched.name().value();
+    this.store = store;
+    this.partitions = server.partitionsOf(watched.lineage());
+    server
+        .sessions()
+        .forEach(session -> trafficBefore.put(session, Traffic.of(session.counters())));
+    List<Session> own = own(trafficBefore.keySet());
+    this.requestsBefore = requests(own);
+    for (PartitionEntry partition : partitions) {
+      if (leads(partition) || !own.isEmpty()) {
+        partition.inSync().forEach(peer -> roundTripNanos.putIfAbsent(peer, new ArrayList<>()));
+      }
+    }
+    roundTripNanos.remove(server.self());
+  }
+
+  /** The servers that this one needs for the volume. */
+  Set<ServerId> peers() {
+    return roundTripNanos.keySet();
+  }
+
+  void pinged(ServerId peer, long nanos) {
+    Objects.requireNonNull(roundTripNanos.get(peer)).add(nanos);
+  }
+
+  Observation end() {
+    double seconds = (System.nanoTime() - beganNanos) / 1e9;
+    server.sessions().forEach(session -> trafficBefore.putIfAbsent(session, Traffic.NONE));
+    Map<Session, Traffic> done = new HashMap<>();
+    trafficBefore.forEach(
+        (session, before) -> done.put(session, Traffic.of(session.counters()).minus(before)));
+    List<Session> own = own(done.keySet());
+    Map<String, ThreadTimes> threads = ThreadTimes.read();
+    threads.replaceAll(
+        (name, now) -> now.minus(threadsBefore.getOrDefault(name, ThreadTimes.NONE)));
+
+    return new Observation(
+        server.self().value(),
+        own.size(),
+        own.stream().mapToInt(session -> session.counters().underWay()).sum(),
+        own.stream().map(done::get).reduce(Traffic.NONE, Traffic::plus).per(seconds),
+        disk(threads, seconds),
+        links(own, seconds),
+        processor(threads, done, seconds),
+        usage(work(done, session -> true, 1), work(store.copies)));
+  }
+
+  private Disk disk(Map<String, ThreadTimes> threads, double seconds) {
+    List<ThreadTimes> pool =
+        threads.entrySet().stream()
+            .filter(thread -> thread.getKey().startsWith(ThreadTimes.STORE))
+            .map(Map.Entry::getValue)
+            .toList();
+    Map<String, Double> waits = new HashMap<>();
+    store.byVolume.forEach((name, count) -> waits.put(name, count.waitSeconds() / seconds));
+    StoreTally.Count own = store.of(volume);
+    return new Disk(
+        usage(waits, store.copies.waitSeconds() / seconds),
+        own.waitSeconds() / Math.max(1, own.waits.sum()),
+        pool.size(),
+        pool.stream().mapToLong(ThreadTimes::busyNanos).sum() / 1e9 / seconds);
+  }
+
+  private List<Link> links(List<Session> own, double seconds) {
+    Map<ServerId, Long> requests = requests(own);
+    double use = server.sample().map(Sample::network).orElse(0.0);
+    List<Link> links = new ArrayList<>();
+    roundTripNanos.forEach(
+        (peer, trips) -> {
+          long forwarded =
+              Math.max(0, requests.getOrDefault(peer, 0L) - requestsBefore.getOrDefault(peer, 0L));
+          // The lower quartile: the slower pings have mostly waited for a processor.
+          double trip =
+              trips.isEmpty()
+                  ? seconds
+                  : trips.stream().sorted().toList().get(trips.size() / 4) / 1e9;
+          links.add(
+              new Link(
+                  peer.value(),
+                  (forwarded + replicatedTo(peer)) / seconds,
+                  trip,
+                  !trips.isEmpty(),
+                  use));
+        });
+    return links;
+  }
+
+  /** Assumes that writes are spread evenly over the partitions here. */
+  private double replicatedTo(ServerId peer) {
+    long held = partitions.stream().filter(each -> each.inSync().contains(server.self())).count();
+    long fed =
+        partitions.stream().filter(each -> leads(each) && each.inSync().contains(peer)).count();
+    return store.of(volume).changes.doubleValue() * fed / Math.max(1, held);
+  }
+
+  private Processor processor(
+      Map<String, ThreadTimes> threads, Map<Session, Traffic> done, double seconds) {
+
+    long loops =
+        threads.keySet().stream().filter(name -> name.startsWith(ThreadTimes.EVENT_LOOPS)).count();
+    Set<String> ownLoops =
+        own(done.keySet()).stream().map(Watch::threadOf).collect(Collectors.toSet());
+    Map.Entry<String, ThreadTimes> busiest =
+        threads.entrySet().stream()
+            .filter(thread -> isOnTheWay(thread.getKey(), ownLoops))
+            .max(Comparator.comparingLong(thread -> thread.getValue().busyNanos()))
+            .orElse(Map.entry("", ThreadTimes.NONE));
+    Usage work =
+        busiest.getKey().startsWith(ThreadTimes.REPLICAS)
+            ? replicaWork()
+            : usage(
+                work(
+                    done,
+                    session -> threadOf(session).equals(busiest.getKey()),
+                    1.0 / Math.max(1, loops)),
+                0);
+    Optional<Sample> sample = server.sample();
+    return new Processor(
+        busiest.getValue().runningNanos() / 1e9 / seconds,
+        Math.min(
+            1,
+            busiest.getValue().waitingNanos() / 1e9 / seconds
+                + sample.map(Sample::gcPause).orElse(0.0)),
+        work,
+        sample.map(Sample::cpu).orElse(0.0));
+  }
+
+  /** Requests from other servers may come on any event loop. */
+  private boolean isOnTheWay(String thread, Set<String> ownLoops) {
+    if (thread.startsWith(ThreadTimes.REPLICAS)) {
+      return store.of(volume).changes.sum() > 0
+          && partitions.stream().anyMatch(PartitionEntry::isReplicated);
+    }
+    return ownLoops.isEmpty()
+        ? thread.startsWith(ThreadTimes.EVENT_LOOPS)
+        : ownLoops.contains(thread);
+  }
+
+  private Usage replicaWork() {
+    Map<String, Double> changes = new HashMap<>();
+    store.byVolume.forEach((name, count) -> changes.put(name, count.changes.doubleValue()));
+    return usage(changes, work(store.copies));
+  }
+
+  /**
+   * The work of each volume: that of some sessions, and a part of what other servers sent here. The
+   * latter is what the store did beyond the sessions' commands.
+   */
+  private Map<String, Double> work(
+      Map<Session, Traffic> done, Predicate<Session> counts, double forwardedPart) {
+    Map<String, Double> work = new HashMap<>();
+    Map<String, Double> forwarded = new HashMap<>();
+    store.byVolume.forEach((name, count) -> forwarded.put(name, work(count)));
+    done.forEach(
+        (session, traffic) -> {
+          double amount = traffic.commands() + traffic.bytes() / BYTES_PER_COMMAND;
+          forwarded.merge(Qos.volumeOf(session), -amount, Double::sum);
+          if (counts.test(session)) {
+            work.merge(Qos.volumeOf(session), amount, Double::sum);
+          }
+        });
+    forwarded.forEach(
+        (name, amount) -> work.merge(name, Math.max(0, amount) * forwardedPart, Double::sum));
+    return work;
+  }
+
+  private static double work(StoreTally.Count count) {
+    return count.requests.sum() + count.bytes.sum() / BYTES_PER_COMMAND;
+  }
+
+  private Usage usage(Map<String, Double> byVolume, double copies) {
+    Map<String, Double> neighbours =
+        byVolume.entrySet().stream()
+            .filter(entry -> entry.getValue() > 0 && !entry.getKey().equals(volume))
+            .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+            .limit(MOST_NEIGHBOURS)
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    return new Usage(byVolume.getOrDefault(volume, 0.0), neighbours, copies);
+  }
+
+  private List<Session> own(Set<Session> sessions) {
+    return sessions.stream().filter(session -> Qos.volumeOf(session).equals(volume)).toList();
+  }
+
+  private Map<ServerId, Long> requests(List<Session> sessions) {
+    Map<ServerId, Long> sums = new HashMap<>();
+    sessions.forEach(
+        session ->
+            server
+                .requestsByOwner(session)
+                .forEach((owner, count) -> sums.merge(owner, count, Long::sum)));
+    return sums;
+  }
+
+  private boolean leads(PartitionEntry partition) {
+    return partition.primary().equals(server.self());
+  }
+
+  private static String threadOf(Session session) {
+    return session.channel().eventLoop() instanceof SingleThreadEventExecutor loop
+        ? loop.threadProperties().name()
+        : "";
+  }
+}

@@ -1,0 +1,38 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.store.DiskTimes;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a watch reads of its server. Answers from memory; safe for all threads. */
+public interface WatchedServer {
+
+  ServerId self();
+
+  /** Without discovery sessions. */
+  List<Session> sessions();
+
+  /** How many of a session's requests each server has been sent. */
+  Map<ServerId, Long> requestsByOwner(Session session);
+
+  DiskTimes diskTimes();
+
+  Optional<Volume> volume(VolumeName name);
+
+  /** What users call a branch or a point of a lineage: {@code db}, or {@code db:monday}. */
+  String nameOf(VolumeId lineage, long viewNumber);
+
+  /** Empty while the lineage isn't placed. */
+  List<PartitionEntry> partitionsOf(VolumeId lineage);
+
+  /** The server's last load sample. */
+  Optional<Sample> sample();
+}

@@ -1,0 +1,141 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Has all servers watch a volume at the same time, and does this server's part. Safe for all
+ * threads.
+ */
+public final class Watches implements AutoCloseable {
+
+  public static final int MOST_SECONDS = 10;
+
+  private static final String WATCH = "diagnosis.watch";
+  private static final String PING = "diagnosis.ping";
+  private static final byte[] NOTHING = {};
+  private static final int PINGS = 20;
+
+  /** How long after the end of its watch a server may answer. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private record Order(String volume, int seconds) {}
+
+  /**
+   * @param missing why a server's observation isn't there
+   */
+  public record Result(List<Observation> observations, Map<ServerId, String> missing) {}
+
+  private final WatchedServer server;
+  private final PeerCalls peers;
+  private final Mesh mesh;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("diagnosis", true));
+
+  public Watches(WatchedServer server, PeerCalls peers) {
+    this.server = server;
+    this.peers = peers;
+    this.mesh = new Mesh(peers, thread);
+  }
+
+  /** Answers the other servers from now on. */
+  public void start() {
+    peers.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
+    mesh.serve(WATCH, Order.class, (from, order) -> watchHere(order));
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+
+  /** Blocks for so many seconds, and a few more if a server doesn't answer. */
+  public Result watch(Collection<ServerId> servers, VolumeName volume, int seconds) {
+    Order order = new Order(volume.value(), seconds);
+    Map<ServerId, CompletableFuture<Observation>> answers = new TreeMap<>();
+    for (ServerId id : servers) {
+      answers.put(id, mesh.ask(id, WATCH, order, Observation.class, PATIENCE.plusSeconds(seconds)));
+    }
+    Result result = new Result(new ArrayList<>(), new TreeMap<>());
+    answers.forEach(
+        (id, answer) -> {
+          try {
+            result.observations().add(answer.join());
+          } catch (CompletionException e) {
+            result
+                .missing()
+                .put(
+                    id,
+                    isOlder(e)
+                        ? "server " + id + " is starting, or has an older version"
+                        : String.valueOf(cause(e).getMessage()));
+          }
+        });
+    return result;
+  }
+
+  private CompletableFuture<Observation> watchHere(Order order) {
+    Optional<Volume> volume = server.volume(new VolumeName(order.volume()));
+    if (volume.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new PeerException(PeerException.Reason.REFUSED, "the volume is not known there"));
+    }
+    Duration time = Duration.ofSeconds(Math.min(MOST_SECONDS, order.seconds()));
+    StoreTally store = new StoreTally(server, volume.get());
+    Watch watch = new Watch(server, volume.get(), store);
+    server.diskTimes().add(store);
+    for (int i = 0; i < PINGS; i++) {
+      thread.schedule(
+          () -> watch.peers().forEach(peer -> ping(watch, peer, time)),
+          time.toMillis() * i / PINGS,
+          TimeUnit.MILLISECONDS);
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          server.diskTimes().remove(store);
+          return watch.end();
+        },
+        work -> thread.schedule(work, time.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  private void ping(Watch watch, ServerId peer, Duration limit) {
+    long began = System.nanoTime();
+    peers
+        .call(peer, PING, NOTHING, limit)
+        .whenComplete(
+            (answer, failure) -> {
+              long nanos = System.nanoTime() - began;
+              if (failure == null || isOlder(failure)) {
+                thread.execute(() -> watch.pinged(peer, nanos));
+              }
+            });
+  }
+
+  private static boolean isOlder(Throwable failure) {
+    return cause(failure) instanceof PeerException refusal
+        && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
+  }
+
+  private static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+}

@@ -1,0 +1,156 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.monitoring.diagnosis.Observation.Link;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Limits;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a diagnosis says of each cause, and what it advises. Each finding has the share 1. */
+record Wording(String volume, Limits limits, Traffic traffic) {
+
+  Finding limit() {
+    boolean isIops =
+        limits.maxBytesPerSecond() == 0
+            || (limits.maxIops() > 0
+                && traffic.commands() / limits.maxIops()
+                    > traffic.bytes() / limits.maxBytesPerSecond());
+    String limit =
+        isIops ? limits.maxIops() + " IOPS" : new ByteSize(limits.maxBytesPerSecond()) + "/s";
+    String raised =
+        isIops
+            ? "--max-iops " + 2 * limits.maxIops()
+            : "--max-bandwidth " + new ByteSize(2 * limits.maxBytesPerSecond()) + "/s";
+    return new Finding(
+        Cause.LIMIT,
+        1,
+        "",
+        "Commands wait for the volume's own limit of " + limit + ".",
+        "Raise it, or allow a --burst: 'sandrift volume limit %s %s'.".formatted(volume, raised));
+  }
+
+  Finding host() {
+    String depth = decimal(traffic.queueDepth());
+    if (traffic.queueDepth() < Diagnosis.SHALLOW) {
+      return new Finding(
+          Cause.HOST,
+          1,
+          "",
+          "The host keeps too few commands under way: " + depth + " on average.",
+          "Have the application send more at once (threads, asynchronous I/O, read-ahead),"
+              + " and check the initiator's queue depth.");
+    }
+    return new Finding(
+        Cause.HOST,
+        1,
+        "",
+        "The servers wait for the host, which sends " + depth + " commands at a time.",
+        "Raise the queue depth, and check the host's processors and its network to the servers.");
+  }
+
+  Finding idle(boolean isMounted) {
+    return new Finding(
+        Cause.HOST,
+        1,
+        "",
+        isMounted ? "The host sent no commands." : "No host is logged in to the volume.",
+        "Ask again while the slow work is running.");
+  }
+
+  Finding neighbour(String name, String place, double part) {
+    return new Finding(
+        Cause.NEIGHBOUR,
+        1,
+        name,
+        "Volume %s causes %s of the load on %s.".formatted(name, percent(part), place),
+        "Limit it: 'sandrift volume limit %s --max-iops N', or --max-bandwidth."
+            .formatted(name.replaceFirst(":.*", "")));
+  }
+
+  Finding rebuild(Observation server, String place, double part) {
+    return new Finding(
+        Cause.REBUILD,
+        1,
+        server.server(),
+        "A rebuild or move causes %s of the load on %s.".formatted(percent(part), place),
+        "It ends by itself; 'sandrift cluster status' shows rebuilds."
+            + " A move can wait: 'sandrift repartition pause'.");
+  }
+
+  Finding disk(Observation server) {
+    return new Finding(
+        Cause.DISK,
+        1,
+        server.server(),
+        "Requests wait %s for the disk of %s."
+            .formatted(millis(server.disk().meanSeconds()), server.server()),
+        "Check that disk (iostat -x, smartctl). If it is healthy, it takes a faster one,"
+            + " more memory for the page cache, or more servers.");
+  }
+
+  Finding standstill() {
+    return new Finding(
+        Cause.DISK,
+        1,
+        "",
+        "No command ended, though all servers answer: a disk hangs, or writes wait for a copy.",
+        "See 'sandrift volume show %s' and the servers' logs.".formatted(volume));
+  }
+
+  Finding network(Observation server, Link link) {
+    String pair =
+        Stream.of(server.server(), link.to()).sorted().collect(Collectors.joining(" and "));
+    if (!link.answers()) {
+      return new Finding(
+          Cause.NETWORK,
+          1,
+          pair,
+          "Server %s gets no answer from %s.".formatted(server.server(), link.to()),
+          "Check that %s runs ('sandrift cluster status'), and the network between the two."
+              .formatted(link.to()));
+    }
+    return new Finding(
+        Cause.NETWORK,
+        1,
+        pair,
+        "A round trip between %s takes %s.".formatted(pair, millis(link.roundTripSeconds())),
+        "Check that link for errors, its speed and other traffic (ping, ethtool, iperf3).");
+  }
+
+  Finding processor(Observation server) {
+    return new Finding(
+        Cause.PROCESSOR,
+        1,
+        server.server(),
+        "Server %s waits for a processor %s of the time, and gets %s of its machine."
+            .formatted(
+                server.server(),
+                percent(server.processor().waiting()),
+                percent(server.processor().serverShare())),
+        "Stop other programs there, give it more processors, or move clients away:"
+            + " 'sandrift session move'.");
+  }
+
+  Finding none() {
+    return new Finding(
+        Cause.NONE,
+        1,
+        "",
+        "The servers are busy with this volume's own commands: it is as fast as it gets.",
+        "Nothing is wrong. For more, use larger commands or more sessions (multipath).");
+  }
+
+  private static String percent(double part) {
+    return Math.round(100 * part) + " %";
+  }
+
+  private static String millis(double seconds) {
+    return decimal(1000 * seconds) + " ms";
+  }
+
+  private static String decimal(double value) {
+    return String.format(Locale.ROOT, "%.1f", value);
+  }
+}

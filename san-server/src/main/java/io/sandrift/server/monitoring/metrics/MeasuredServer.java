@@ -1,0 +1,32 @@
+package io.sandrift.server.monitoring.metrics;
+
+import io.sandrift.server.store.StoreActivity;
+import io.sandrift.server.store.StoreUsage;
+import java.util.List;
+
+/** What the sampler asks the server's other parts, once a window. Must not block. */
+public interface MeasuredServer {
+
+  /** The sessions that are here now, discovery sessions left out. */
+  List<MeasuredSession> sessions();
+
+  /**
+   * A number that changes when a session begins, ends or gets a command. Much cheaper than {@link
+   * #sessions}.
+   */
+  default long sessionsVersion() {
+    return sessions().hashCode();
+  }
+
+  /** The partitions that this server owns and that have been used. */
+  List<MeasuredResource> resources();
+
+  StoreActivity storeActivity();
+
+  StoreUsage storeUsage();
+
+  /** The sum of the minimums of the volumes that have sessions here. */
+  default long guaranteedIops() {
+    return 0;
+  }
+}

@@ -1,0 +1,60 @@
+package io.sandrift.server.monitoring.metrics;
+
+import io.sandrift.volume.redundancy.Redundancy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/**
+ * The volumes' redundancy as metrics. It takes a question to each server, so it is worked out for
+ * each page, and isn't in JMX.
+ */
+public final class RedundancyGauges {
+
+  /** Every server tells of the whole cluster; this bounds the series. */
+  static final int MOST_VOLUMES = 500;
+
+  private static final Map<Metric, ToLongFunction<Redundancy>> BY_VOLUME =
+      Map.of(
+          ServerMetrics.VOLUME_COPIES,
+          Redundancy::copies,
+          ServerMetrics.VOLUME_COPIES_WANTED,
+          Redundancy::wanted,
+          ServerMetrics.VOLUME_MIN_IN_SYNC,
+          each -> each.volume().live().minInSync(),
+          ServerMetrics.VOLUME_ONLINE,
+          each -> each.isServed() ? 1 : 0,
+          ServerMetrics.VOLUME_SHARING_A_ZONE,
+          Redundancy::sharingAZone,
+          ServerMetrics.VOLUME_REBUILD_BYTES,
+          each -> each.rebuild().map(Redundancy.Rebuild::bytesLeft).orElse(0L),
+          ServerMetrics.VOLUME_REBUILD_SECONDS,
+          each ->
+              each.rebuild()
+                  .flatMap(Redundancy.Rebuild::timeLeft)
+                  .orElse(Duration.ZERO)
+                  .toSeconds());
+
+  private RedundancyGauges() {}
+
+  /**
+   * @param volumes the worst first
+   */
+  public static Measurements of(List<Redundancy> volumes) {
+    Measurements gauges = new Measurements();
+    for (Redundancy.State state : Redundancy.State.values()) {
+      gauges.tell(
+          ServerMetrics.VOLUMES,
+          state.toString(),
+          () -> volumes.stream().filter(each -> each.state() == state).count());
+    }
+    for (Redundancy volume : volumes.subList(0, Math.min(MOST_VOLUMES, volumes.size()))) {
+      BY_VOLUME.forEach(
+          (metric, number) ->
+              gauges.tell(
+                  metric, volume.volume().name().value(), () -> number.applyAsLong(volume)));
+    }
+    return gauges;
+  }
+}

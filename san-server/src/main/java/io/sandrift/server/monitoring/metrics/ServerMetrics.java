@@ -1,0 +1,390 @@
+package io.sandrift.server.monitoring.metrics;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every metric of a server, in the order in which the reference page shows them. What isn't
+ * declared here is not exported.
+ */
+public final class ServerMetrics {
+
+  private static final List<Metric> DECLARED = new ArrayList<>();
+
+  // ---- Commands.
+
+  public static final Metric COMMANDS =
+      counter("sandrift_commands", "", "kind", "SCSI commands that were answered.");
+
+  public static final Metric COMMAND_SECONDS =
+      declare(
+          "sandrift_command_seconds",
+          Metric.Type.SUMMARY,
+          "seconds",
+          "kind",
+          "Time of a command, from its arrival to the answer.");
+
+  public static final Metric BYTES =
+      counter("sandrift_data_bytes", "bytes", "direction", "Bytes read and written by initiators.");
+
+  public static final Metric IN_FLIGHT =
+      gauge(
+          "sandrift_commands_in_flight",
+          "",
+          null,
+          "Mean number of commands under way in a window.");
+
+  public static final Metric SESSIONS =
+      gauge("sandrift_sessions", "", null, "Sessions of initiators at this server.");
+
+  // ---- Load.
+
+  public static final Metric PRESSURE =
+      gauge(
+          "sandrift_pressure_ratio",
+          "ratio",
+          null,
+          "How near the server is to what it can do: 0 idle, 1 saturated.");
+
+  public static final Metric PRESSURE_PART =
+      gauge(
+          "sandrift_pressure_part_ratio",
+          "ratio",
+          "part",
+          "Used share of each resource; the largest is the pressure.");
+
+  public static final Metric KNEE =
+      gauge(
+          "sandrift_knee_commands",
+          "commands",
+          null,
+          "Commands under way from which latency climbs, learned or set.");
+
+  public static final Metric UNLOADED =
+      gauge(
+          "sandrift_unloaded_latency_seconds",
+          "seconds",
+          null,
+          "99th percentile of a command with little to do, learned or set; 0 if unknown.");
+
+  public static final Metric SYSTEM_MEAN =
+      gauge(
+          "sandrift_system_pressure_mean_ratio",
+          "ratio",
+          null,
+          "Mean pressure of the servers that are alive, as this one sees them.");
+
+  public static final Metric SYSTEM_MAX =
+      gauge("sandrift_system_pressure_max_ratio", "ratio", null, "Largest of them.");
+
+  public static final Metric IMBALANCE =
+      gauge(
+          "sandrift_system_imbalance_ratio",
+          "ratio",
+          null,
+          "Largest pressure over the mean, each at least 0.15; 1 is balanced.");
+
+  public static final Metric SERVERS =
+      gauge("sandrift_servers", "", "liveness", "Servers that are alive, suspect, or gone lately.");
+
+  // ---- Store.
+
+  public static final Metric STORE_USED =
+      gauge("sandrift_store_used_bytes", "bytes", null, "What volumes take of the store.");
+
+  public static final Metric STORE_CAPACITY =
+      gauge("sandrift_store_capacity_bytes", "bytes", null, "Most that they may take.");
+
+  public static final Metric STORE_PROMISED =
+      gauge(
+          "sandrift_store_promised_bytes",
+          "bytes",
+          null,
+          "What the copies here take once their volumes are full.");
+
+  public static final Metric STORE_FULL_IN =
+      gauge(
+          "sandrift_store_full_in_seconds",
+          "seconds",
+          null,
+          "Time until the store is full; ten years if it isn't filling.");
+
+  public static final Metric ALERTS =
+      gauge(
+          "sandrift_alerts",
+          "",
+          "alert",
+          "Open alerts in the cluster, as 'sandrift cluster alerts' lists them.");
+
+  public static final Metric LOGINS_REFUSED =
+      counter("sandrift_logins_refused", "", null, "iSCSI logins that this server has refused.");
+
+  public static final Metric STORE_DIRTY =
+      gauge(
+          "sandrift_store_dirty_bytes",
+          "bytes",
+          null,
+          "Written and not flushed, of the last 30 seconds.");
+
+  public static final Metric STORE_FLUSHES =
+      counter("sandrift_store_flushes", "", null, "Syncs of the store, each for many flushes.");
+
+  public static final Metric STORE_FLUSH_SECONDS =
+      counter("sandrift_store_flush_seconds", "seconds", null, "Time that they took in all.");
+
+  public static final Metric STORE_DAMAGE_FOUND =
+      counter(
+          "sandrift_store_checksum_errors",
+          "",
+          null,
+          "Blocks of 4 KiB that reads or the scrub have found damaged.");
+
+  public static final Metric STORE_DAMAGED =
+      gauge(
+          "sandrift_store_damaged_blocks",
+          "",
+          null,
+          "Damaged blocks that no other copy has mended.");
+
+  public static final Metric SCRUB_READ =
+      counter("sandrift_scrub_read_bytes", "bytes", null, "What the scrub has checked.");
+
+  public static final Metric SCRUB_ENDED =
+      gauge(
+          "sandrift_scrub_ended_timestamp_seconds",
+          "seconds",
+          null,
+          "When the last complete scrub ended, since 1970; 0 if none has.");
+
+  public static final Metric STORE_STALLED =
+      gauge(
+          "sandrift_store_stalled_ratio",
+          "ratio",
+          null,
+          "Share of a window in which the extent index held writes back, or the disk hung or had failed.");
+
+  // ---- Machine and process.
+
+  public static final Metric CPU =
+      gauge("sandrift_cpu_ratio", "ratio", null, "Share of the machine's processors that it uses.");
+
+  public static final Metric NETWORK =
+      gauge(
+          "sandrift_network_ratio",
+          "ratio",
+          null,
+          "Share of the network's speed that it uses; 0 if the speed is unknown.");
+
+  public static final Metric GC_PAUSE =
+      gauge(
+          "sandrift_gc_pause_ratio", "ratio", null, "Share of a window spent collecting garbage.");
+
+  public static final Metric GC_SECONDS =
+      counter("sandrift_gc_seconds", "seconds", null, "Time spent collecting garbage.");
+
+  public static final Metric HEAP_USED =
+      gauge("sandrift_heap_used_bytes", "bytes", null, "Java heap in use.");
+
+  public static final Metric HEAP_MAX =
+      gauge("sandrift_heap_max_bytes", "bytes", null, "Most that it may grow to.");
+
+  public static final Metric BUFFERS =
+      gauge(
+          "sandrift_direct_buffers_bytes",
+          "bytes",
+          null,
+          "Memory of direct buffers outside of the heap, Netty's own included.");
+
+  public static final Metric DATA_IN_FLIGHT =
+      gauge(
+          "sandrift_data_in_flight_bytes",
+          "bytes",
+          null,
+          "Data on their way through this server that wait for a disk, a server or an initiator.");
+
+  public static final Metric DATA_IN_FLIGHT_MAX =
+      gauge(
+          "sandrift_data_in_flight_max_bytes",
+          "bytes",
+          null,
+          "Most that they may be, see limits.bytes-in-flight.");
+
+  public static final Metric DATA_WAITS =
+      counter(
+          "sandrift_data_in_flight_waits",
+          "",
+          null,
+          "Times that data had to wait for room below it.");
+
+  public static final Metric THREADS =
+      gauge("sandrift_threads", "", null, "Threads of the process.");
+
+  // ---- Replicas.
+
+  public static final Metric VOLUMES =
+      gauge("sandrift_volumes", "", "state", "Volumes of the cluster in each state of redundancy.");
+
+  public static final Metric VOLUME_COPIES =
+      gauge(
+          "sandrift_volume_copies",
+          "",
+          "volume",
+          "Copies in sync of a volume's weakest partition. By volume, a server tells of the 500 that are worst off.");
+
+  public static final Metric VOLUME_COPIES_WANTED =
+      gauge("sandrift_volume_copies_wanted", "", "volume", "Copies that it should have.");
+
+  public static final Metric VOLUME_MIN_IN_SYNC =
+      gauge("sandrift_volume_min_in_sync", "", "volume", "Copies below which its writes wait.");
+
+  public static final Metric VOLUME_ONLINE =
+      gauge("sandrift_volume_online", "", "volume", "1 if all its data can be reached, else 0.");
+
+  public static final Metric VOLUME_SHARING_A_ZONE =
+      gauge(
+          "sandrift_volume_partitions_sharing_zone",
+          "",
+          "volume",
+          "Its partitions that have two copies in one zone.");
+
+  public static final Metric VOLUME_REBUILD_BYTES =
+      gauge(
+          "sandrift_volume_rebuild_left_bytes",
+          "bytes",
+          "volume",
+          "What its rebuild has yet to copy.");
+
+  public static final Metric VOLUME_REBUILD_SECONDS =
+      gauge(
+          "sandrift_volume_rebuild_left_seconds",
+          "seconds",
+          "volume",
+          "How long that takes at the present rate; 0 while nothing is copied.");
+
+  public static final Metric SCHEDULES_FAILING =
+      gauge(
+          "sandrift_snapshot_schedules_failing",
+          "",
+          null,
+          "Schedules of snapshots in the cluster whose last run failed, or that are overdue.");
+  public static final Metric VOLUMES_OPEN =
+      gauge(
+          "sandrift_volumes_open",
+          "",
+          null,
+          "Volumes that are open at this server; see volume.keep-open.");
+  public static final Metric VOLUMES_BACKLOG =
+      gauge(
+          "sandrift_volumes_backlog",
+          "",
+          null,
+          "Volumes with copies here that wait for a rebuild, a catch-up or a move, or are in one.");
+  public static final Metric REPLICA_COPIED =
+      counter(
+          "sandrift_replica_copied_bytes",
+          "bytes",
+          null,
+          "Bytes that this server has sent to replicas that catch up.");
+
+  public static final Metric TAKEOVERS =
+      counter(
+          "sandrift_takeovers",
+          "",
+          null,
+          "Times that this server has taken a partition over from another one.");
+
+  // ---- Limits, and the use of the 500 busiest volumes that have sessions here.
+
+  public static final Metric VOLUME_COMMANDS =
+      counter(
+          "sandrift_volume_commands",
+          "",
+          "volume",
+          "Commands of the volume that this server has answered; the 500 busiest volumes.");
+
+  public static final Metric VOLUME_TRANSFERRED =
+      counter(
+          "sandrift_volume_transferred_bytes",
+          "bytes",
+          "volume",
+          "Bytes that those commands have read and written.");
+
+  public static final Metric VOLUME_LIMITED =
+      counter(
+          "sandrift_volume_limited_seconds",
+          "seconds",
+          "volume",
+          "Time that the volume's commands have waited for its limit at this server.");
+
+  public static final Metric VOLUME_MAX_IOPS =
+      gauge(
+          "sandrift_volume_max_iops",
+          "",
+          "volume",
+          "The volume's limit of reads and writes a second, over all servers; 0 for none.");
+
+  public static final Metric VOLUME_MAX_BANDWIDTH =
+      gauge(
+          "sandrift_volume_max_bytes_per_second",
+          "",
+          "volume",
+          "The volume's limit of bandwidth, over all servers; 0 for none.");
+
+  public static final Metric VOLUME_MIN_IOPS =
+      gauge(
+          "sandrift_volume_min_iops", "", "volume", "The volume's guaranteed minimum; 0 for none.");
+
+  public static final Metric GUARANTEED_IOPS =
+      gauge(
+          "sandrift_guaranteed_iops",
+          "",
+          null,
+          "The sum of the minimums of the volumes that have sessions at this server.");
+
+  // ---- Gossip.
+
+  public static final Metric GOSSIP_WRITES =
+      counter("sandrift_gossip_writes", "", null, "Samples that this server has told the others.");
+
+  public static final Metric GOSSIP_BYTES_WRITTEN =
+      counter("sandrift_gossip_written_bytes", "bytes", null, "Their bytes.");
+
+  public static final Metric GOSSIP_READS =
+      counter(
+          "sandrift_gossip_reads", "", null, "Requests to ZooKeeper that read others' samples.");
+
+  public static final Metric GOSSIP_SAMPLES =
+      counter("sandrift_gossip_samples", "", null, "Samples of others that these brought.");
+
+  public static final Metric GOSSIP_BYTES_READ =
+      counter("sandrift_gossip_read_bytes", "bytes", null, "Their bytes.");
+
+  public static final Metric GOSSIP_NOTIFICATIONS =
+      counter("sandrift_gossip_notifications", "", null, "Changes that ZooKeeper told of.");
+
+  public static final Metric GOSSIP_FAILURES =
+      counter("sandrift_gossip_failures", "", null, "Writes and reads of samples that failed.");
+
+  private ServerMetrics() {}
+
+  /** All metrics, in the order of their declaration. */
+  public static List<Metric> all() {
+    return List.copyOf(DECLARED);
+  }
+
+  private static Metric counter(String name, String unit, @Nullable String label, String sentence) {
+    return declare(name, Metric.Type.COUNTER, unit, label, sentence);
+  }
+
+  private static Metric gauge(String name, String unit, @Nullable String label, String sentence) {
+    return declare(name, Metric.Type.GAUGE, unit, label, sentence);
+  }
+
+  private static Metric declare(
+      String name, Metric.Type type, String unit, @Nullable String label, String sentence) {
+    Metric metric = new Metric(name, type, unit, label, sentence);
+    DECLARED.add(metric);
+    return metric;
+  }
+}

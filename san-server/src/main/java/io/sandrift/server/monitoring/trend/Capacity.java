@@ -1,0 +1,148 @@
+package io.sandrift.server.monitoring.trend;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.load.view.Liveness;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The cluster's space as this server knows it, from the load samples: no server is asked. Safe for
+ * all threads.
+ */
+public final class Capacity {
+  private static final int MOST_WARNINGS = 10;
+  private static final Duration FORECAST_LIFE = Duration.ofMinutes(1);
+
+  private final ServerId self;
+  private final Supplier<SystemLoad> load;
+  private final Promises promises;
+  private final TrendFile trend;
+  private final Supplier<List<Alert>> alerts;
+  private final int overcommitPercent;
+  private final InstantSource clock;
+
+  /** Guarded by this. */
+  private Optional<Forecast> forecast = Optional.empty();
+
+  private Instant forecastAt = Instant.EPOCH;
+
+  /**
+   * @param trend this server's own
+   * @param alerts the open ones
+   * @param overcommitPercent how much of the space may be promised without a warning
+   */
+  public Capacity(
+      ServerId self,
+      Supplier<SystemLoad> load,
+      Promises promises,
+      TrendFile trend,
+      Supplier<List<Alert>> alerts,
+      int overcommitPercent,
+      InstantSource clock) {
+    this.self = self;
+    this.load = load;
+    this.promises = promises;
+    this.trend = trend;
+    this.alerts = alerts;
+    this.overcommitPercent = overcommitPercent;
+    this.clock = clock;
+  }
+
+  /** What to warn of, if so many more bytes were promised. */
+  public List<String> warnings(long moreBytes) {
+    List<String> warnings = new ArrayList<>();
+    overcommit(moreBytes).map(Finding::summary).ifPresent(warnings::add);
+    servers()
+        .forEach(
+            (server, space) ->
+                SpaceRules.filling(server, space).map(Finding::summary).ifPresent(warnings::add));
+    // Only a server itself has its forecast.
+    alerts.get().stream()
+        .filter(alert -> alert.is(AlertType.STORE_FULL_SOON))
+        .map(Alert::summary)
+        .forEach(warnings::add);
+    return warnings.stream().limit(MOST_WARNINGS).toList();
+  }
+
+  /** Empty also while a server that has just started hasn't told its space. */
+  public Optional<Finding> overcommit(long moreBytes) {
+    return isKnown()
+        ? SpaceRules.overcommit(servers(), promisedBytes() + moreBytes, overcommitPercent)
+        : Optional.empty();
+  }
+
+  /** What is wrong with this server's space. */
+  public List<Finding> ownFindings() {
+    return Stream.concat(
+            own().flatMap(space -> SpaceRules.filling(self, space)).stream(),
+            forecast().flatMap(its -> SpaceRules.fullSoon(self, its)).stream())
+        .toList();
+  }
+
+  /** How long until this server is full; ten years if it isn't filling, or that isn't known yet. */
+  public Duration fullIn() {
+    return forecast().flatMap(Forecast::fullIn).orElse(Forecast.HORIZON);
+  }
+
+  public synchronized Optional<Forecast> forecast() {
+    Instant now = clock.instant();
+    if (forecast.isEmpty()
+        || Duration.between(forecastAt, now).abs().compareTo(FORECAST_LIFE) >= 0) {
+      forecast = own().flatMap(space -> Forecast.of(trend, space.freeBytes(), now));
+      forecastAt = now;
+    }
+    return forecast;
+  }
+
+  public long promisedBytes() {
+    return promises.totalBytes();
+  }
+
+  public int overcommitPercent() {
+    return overcommitPercent;
+  }
+
+  /** The running servers that have told their space, by id. */
+  public Map<ServerId, Space> servers() {
+    Map<ServerId, Space> spaces = new TreeMap<>();
+    for (ServerLoad server : running()) {
+      Sample sample = server.sample();
+      if (sample != null) {
+        spaces.put(
+            server.server(),
+            new Space(
+                sample.capacityBytes(), sample.usedBytes(), promises.bytesAt(server.server())));
+      }
+    }
+    return spaces;
+  }
+
+  private boolean isKnown() {
+    List<ServerLoad> running = running();
+    return !running.isEmpty() && running.stream().allMatch(server -> server.sample() != null);
+  }
+
+  private List<ServerLoad> running() {
+    return load.get().servers().values().stream()
+        .filter(server -> server.liveness() != Liveness.DEAD)
+        .toList();
+  }
+
+  private Optional<Space> own() {
+    return Optional.ofNullable(servers().get(self));
+  }
+}

@@ -1,0 +1,86 @@
+package io.sandrift.server.monitoring.trend;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How fast a server's free space shrinks, whoever takes it. The rate is the median of the slopes
+ * between all pairs of readings (Theil-Sen), so that one import, deletion or larger disk isn't
+ * taken for a trend. Pure.
+ *
+ * @param bytesPerSecond below 0 if space is being freed
+ * @param basis over how long it was measured
+ */
+public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
+  /** A longer time until full counts as never. */
+  static final Duration HORIZON = Duration.ofDays(3650);
+
+  /** A rate is trusted for so many times its basis: a busy hour says nothing about next week. */
+  private static final int REACH = 12;
+
+  private static final int LEAST_READINGS = 4;
+
+  private record Window(Duration length, Duration step) {}
+
+  private static final List<Window> WINDOWS =
+      List.of(
+          new Window(Duration.ofDays(7), Duration.ofHours(6)),
+          new Window(Duration.ofDays(1), Duration.ofHours(1)),
+          new Window(Duration.ofHours(3), Duration.ofMinutes(10)),
+          new Window(Duration.ofMinutes(15), Duration.ofMinutes(1)));
+
+  /**
+   * By the longest window, unless a shorter one reliably says sooner; empty in the first minutes.
+   */
+  static Optional<Forecast> of(TrendFile trend, long freeBytes, Instant now) {
+    return WINDOWS.stream()
+        .flatMap(
+            window ->
+                fit(trend.read(now.minus(window.length()), now, window.step()), freeBytes).stream())
+        .reduce(
+            (longer, shorter) ->
+                shorter.isReliable() && shorter.bytesPerSecond > longer.bytesPerSecond
+                    ? shorter
+                    : longer);
+  }
+
+  /** Empty if it isn't filling. */
+  public Optional<Duration> fullIn() {
+    return freeBytes < bytesPerSecond * HORIZON.toSeconds()
+        ? Optional.of(Duration.ofSeconds(Math.round(freeBytes / bytesPerSecond)))
+        : Optional.empty();
+  }
+
+  /** Whether it is filling, and was measured long enough to say until when. */
+  boolean isReliable() {
+    return fullIn().filter(time -> time.compareTo(basis.multipliedBy(REACH)) <= 0).isPresent();
+  }
+
+  private static Optional<Forecast> fit(List<Reading> readings, long freeBytes) {
+    int count = readings.size();
+    if (count < LEAST_READINGS) {
+      return Optional.empty();
+    }
+    double[] free =
+        readings.stream()
+            .mapToDouble(each -> each.get(Quantity.CAPACITY) - each.get(Quantity.USED))
+            .toArray();
+    long[] seconds = readings.stream().mapToLong(Reading::epochSecond).toArray();
+    double[] slopes = new double[count * (count - 1) / 2];
+    int pair = 0;
+    for (int later = 1; later < count; later++) {
+      for (int earlier = 0; earlier < later; earlier++) {
+        slopes[pair++] = (free[earlier] - free[later]) / (seconds[later] - seconds[earlier]);
+      }
+    }
+    Arrays.sort(slopes);
+    return Optional.of(
+        new Forecast(
+            freeBytes,
+            slopes[(slopes.length - 1) / 2],
+            Duration.ofSeconds(seconds[count - 1] - seconds[0])));
+  }
+}

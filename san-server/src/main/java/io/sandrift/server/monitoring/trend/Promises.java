@@ -1,0 +1,99 @@
+package io.sandrift.server.monitoring.trend;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.partition.PackedMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The space that the volumes and their copies take once they are full. Running totals: a change
+ * costs the same however many volumes there are. Safe for all threads.
+ */
+public final class Promises implements VolumeListener {
+  private final Function<VolumeId, Optional<PackedMap>> maps;
+  private final Map<VolumeId, Promise> byLineage = new HashMap<>();
+  private final Map<ServerId, Long> byServer = new HashMap<>();
+  private long totalBytes;
+
+  /** What one lineage counts for. Its map is null until it is placed. */
+  private record Promise(long bytes, int partitions, @Nullable PackedMap map) {}
+
+  /**
+   * @param maps of a lineage, from memory
+   */
+  public Promises(Function<VolumeId, Optional<PackedMap>> maps) {
+    this.maps = maps;
+  }
+
+  /** Sizes times the copies that volumes should have, whether those are made yet or not. */
+  public synchronized long totalBytes() {
+    return totalBytes;
+  }
+
+  /** A server's share, by the partitions that it holds. */
+  public synchronized long bytesAt(ServerId server) {
+    return byServer.getOrDefault(server, 0L);
+  }
+
+  @Override
+  public synchronized void added(Volume volume) {
+    count(volume, volume.sizeBytes());
+  }
+
+  @Override
+  public synchronized void changed(Volume before, Volume now) {
+    removed(before);
+    added(now);
+  }
+
+  @Override
+  public synchronized void removed(Volume volume) {
+    count(volume, -volume.sizeBytes());
+  }
+
+  /** A lineage's partitions were placed or moved. */
+  public synchronized void placed(PackedMap map) {
+    Promise before = byLineage.get(map.volume());
+    if (before != null) {
+      replace(map.volume(), new Promise(before.bytes(), before.partitions(), map));
+    }
+  }
+
+  private void count(Volume volume, long moreBytes) {
+    totalBytes += moreBytes * volume.live().replicas();
+    Promise before = byLineage.get(volume.lineage());
+    replace(
+        volume.lineage(),
+        new Promise(
+            moreBytes + (before == null ? 0 : before.bytes()),
+            volume.fixed().partitions(),
+            maps.apply(volume.lineage()).orElse(null)));
+  }
+
+  private void replace(VolumeId lineage, Promise promise) {
+    Promise before =
+        promise.bytes() == 0 ? byLineage.remove(lineage) : byLineage.put(lineage, promise);
+    if (before != null) {
+      spread(before, -1);
+    }
+    spread(promise, 1);
+  }
+
+  private void spread(Promise promise, int sign) {
+    PackedMap map = promise.map();
+    if (map != null) {
+      long partitionBytes = promise.bytes() / promise.partitions();
+      map.servers()
+          .forEach(
+              server ->
+                  byServer.merge(
+                      server, sign * partitionBytes * map.replicasAt(server), Long::sum));
+    }
+  }
+}

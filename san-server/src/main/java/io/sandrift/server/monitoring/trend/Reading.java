@@ -1,0 +1,89 @@
+package io.sandrift.server.monitoring.trend;
+
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/** All quantities over one stretch of time. Immutable. */
+public final class Reading {
+  /** Encoded: its end, its length, and a float for each quantity. */
+  public static final int BYTES = Long.BYTES + Float.BYTES * (1 + Quantity.ALL.size());
+
+  private final long epochSecond;
+  private final double seconds;
+  private final Map<Quantity, Double> values = new EnumMap<>(Quantity.class);
+
+  /**
+   * @param epochSecond when the stretch ended
+   * @param seconds how much of it was measured
+   * @param value asked once for each quantity, in their order
+   */
+  public Reading(long epochSecond, double seconds, ToDoubleFunction<Quantity> value) {
+    this.epochSecond = epochSecond;
+    this.seconds = seconds;
+    for (Quantity quantity : Quantity.ALL) {
+      values.put(quantity, value.applyAsDouble(quantity));
+    }
+  }
+
+  /** Several servers at one time, as one. */
+  static Reading together(List<Reading> servers) {
+    Reading first = servers.get(0);
+    return new Reading(
+        first.epochSecond,
+        first.seconds,
+        quantity -> combine(servers, quantity, quantity.overServers));
+  }
+
+  /** This stretch and a later one, as one. */
+  Reading followedBy(Reading later) {
+    List<Reading> both = List.of(this, later);
+    return new Reading(
+        later.epochSecond,
+        seconds + later.seconds,
+        quantity -> combine(both, quantity, quantity.overTime));
+  }
+
+  public long epochSecond() {
+    return epochSecond;
+  }
+
+  public double get(Quantity quantity) {
+    return values.getOrDefault(quantity, 0.0);
+  }
+
+  public double seconds() {
+    return seconds;
+  }
+
+  public void encode(ByteBuffer out) {
+    out.putLong(epochSecond).putFloat((float) seconds);
+    values.values().forEach(value -> out.putFloat(value.floatValue()));
+  }
+
+  public static Reading decode(ByteBuffer in) {
+    return new Reading(in.getLong(), in.getFloat(), quantity -> in.getFloat());
+  }
+
+  private static double combine(List<Reading> readings, Quantity quantity, Quantity.Rule rule) {
+    double result = 0;
+    double weights = 0;
+    for (Reading reading : readings) {
+      double value = reading.get(quantity);
+      double weight =
+          reading.seconds * (rule == Quantity.Rule.MEAN ? 1 : reading.get(Quantity.OPERATIONS));
+      weights += weight;
+      result =
+          switch (rule) {
+            case LAST -> value;
+            case SUM -> result + value;
+            case MAX -> Math.max(result, value);
+            case MEAN, BY_OPERATIONS ->
+                weight > 0 ? result + (value - result) * weight / weights : result;
+          };
+    }
+    return result;
+  }
+}

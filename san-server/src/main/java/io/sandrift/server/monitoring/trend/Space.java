@@ -1,0 +1,25 @@
+package io.sandrift.server.monitoring.trend;
+
+import java.util.Collection;
+
+/** The space of one server, or of several together. */
+public record Space(long capacityBytes, long usedBytes, long promisedBytes) {
+  public static Space total(Collection<Space> servers, long promisedBytes) {
+    return new Space(
+        servers.stream().mapToLong(Space::capacityBytes).sum(),
+        servers.stream().mapToLong(Space::usedBytes).sum(),
+        promisedBytes);
+  }
+
+  public long freeBytes() {
+    return Math.max(0, capacityBytes - usedBytes);
+  }
+
+  double usedPercent() {
+    return capacityBytes == 0 ? 100 : 100.0 * usedBytes / capacityBytes;
+  }
+
+  double promisedPercent() {
+    return 100.0 * promisedBytes / Math.max(1, capacityBytes);
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * Sockets for iSCSI and for other servers: how they listen, the memory budget for their data in
+ * flight, and the trace ids that tie log lines of several servers together.
+ *
+ * <p>Used on event loops. Imports only Netty.
+ */
+@NullMarked
+package io.sandrift.server.net;
+
+import org.jspecify.annotations.NullMarked;

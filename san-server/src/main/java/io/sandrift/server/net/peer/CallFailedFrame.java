@@ -1,0 +1,73 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.net.peer.PeerException.Reason;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Answers a CALL that wasn't carried out; its data are the sentence. Version 1 hasn't got it, and
+ * says the same with an ANSWER.
+ *
+ * <pre>
+ *   1  reason
+ * </pre>
+ *
+ * @param sentence for people
+ */
+record CallFailedFrame(int id, Reason reason, String sentence) implements PeerFrame {
+
+  /** By their number on the wire; the other reasons are found by the caller itself. */
+  static final List<Reason> REASONS =
+      List.of(Reason.REFUSED, Reason.UNKNOWN_TOPIC, Reason.FAILED, Reason.OLDER_VERSION);
+
+  static CallFailedFrame read(ByteBuf header, int at, ByteBuf data) {
+    int reason = header.getUnsignedByte(at + 1);
+    CallFailedFrame frame =
+        new CallFailedFrame(
+            FrameHeader.id(header, at),
+            // One that a newer version has added says no as well.
+            reason < REASONS.size() ? REASONS.get(reason) : Reason.REFUSED,
+            data.toString(StandardCharsets.UTF_8));
+    data.release();
+    return frame;
+  }
+
+  /** What an ANSWER to a CALL says that isn't OK; lets its data go. */
+  static CallFailedFrame ofVersion1(AnswerFrame answer) {
+    CallFailedFrame frame =
+        new CallFailedFrame(
+            answer.id(),
+            answer.status() == IoStatus.UNAVAILABLE ? Reason.UNKNOWN_TOPIC : Reason.REFUSED,
+            answer.data().toString(StandardCharsets.UTF_8));
+    answer.data().release();
+    return frame;
+  }
+
+  /** The same for a connection of that version. */
+  PeerFrame in(int version) {
+    if (version >= kind().since()) {
+      return this;
+    }
+    return reason == Reason.UNKNOWN_TOPIC
+        ? AnswerFrame.of(id, IoStatus.UNAVAILABLE)
+        : AnswerFrame.of(id, IoStatus.MISCOMPARE, takeData());
+  }
+
+  @Override
+  public FrameKind kind() {
+    return FrameKind.CALL_FAILED;
+  }
+
+  @Override
+  public void putFields(ByteBuf header, int at) {
+    header.setByte(at + 1, REASONS.indexOf(reason));
+  }
+
+  @Override
+  public ByteBuf takeData() {
+    return Unpooled.copiedBuffer(sentence, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,157 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerException.Reason;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.server.Handler;
+
+/**
+ * Calls, over connections of their own: on an event loop that carries no block requests, so that
+ * neither holds the other up.
+ */
+public final class CallLinks implements PeerCalls {
+
+  private final PeerServer server;
+  private final PeerLinks links;
+  private final EventLoop loop;
+  private final int version;
+
+  /**
+   * @param server where this server's handlers are kept
+   * @param loop carries the calls; the caller's to end
+   */
+  public CallLinks(PeerServer server, PeerLinks links, EventLoop loop) {
+    this(server, links, loop, PeerVersions.OURS.oldest());
+  }
+
+  /**
+   * @param version that both servers have to speak
+   */
+  private CallLinks(PeerServer server, PeerLinks links, EventLoop loop, int version) {
+    this.server = server;
+    this.links = links;
+    this.loop = loop;
+    this.version = version;
+  }
+
+  @Override
+  public PeerCalls since(int wanted) {
+    return new CallLinks(server, links, loop, wanted);
+  }
+
+  @Override
+  public void serve(String topic, Handler handler) {
+    server
+        .topics()
+        .serve(
+            topic,
+            version,
+            (from, request) -> {
+              byte[] bytes = ByteBufUtil.getBytes(request);
+              request.release();
+              return handler.handle(from, bytes);
+            });
+  }
+
+  @Override
+  public CompletableFuture<byte[]> call(
+      ServerId to, String topic, byte[] bytes, Duration deadline) {
+    int length = bytes.length;
+    if (length > MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "a call of " + length + " bytes; " + MAX_BYTES + " are the limit");
+    }
+    ByteBuf request = Unpooled.wrappedBuffer(bytes);
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    try {
+      Future<?> timer =
+          loop.schedule(
+              () ->
+                  answer.completeExceptionally(
+                      new PeerException(
+                          Reason.NO_ANSWER,
+                          "no answer of server "
+                              + to
+                              + " to "
+                              + topic
+                              + " within "
+                              + deadline.toMillis()
+                              + " ms")),
+              deadline.toMillis(),
+              TimeUnit.MILLISECONDS);
+      answer.whenComplete((answered, failure) -> timer.cancel(false));
+      loop.execute(() -> begin(to, topic, request, answer));
+    } catch (RejectedExecutionException e) {
+      request.release();
+      answer.completeExceptionally(
+          new PeerException(Reason.UNREACHABLE, "this server is stopping"));
+    }
+    return answer;
+  }
+
+  private void begin(ServerId to, String topic, ByteBuf request, CompletableFuture<byte[]> answer) {
+    if (answer.isDone()) {
+      request.release();
+      return;
+    }
+    Outcome outcome = new Outcome(to, topic, answer);
+    if (to.equals(links.self())) {
+      server.topics().answer(to, version, topic, request, outcome);
+      return;
+    }
+    PeerConnection connection = links.find(loop, to);
+    if (connection == null) {
+      request.release();
+      answer.completeExceptionally(unreachable(to, "it isn't registered, or was lost just now"));
+      return;
+    }
+    connection.whenOpen(
+        stands -> {
+          if (stands && connection.version() >= version && !answer.isDone()) {
+            connection.call(topic, request, outcome);
+            return;
+          }
+          request.release();
+          if (!stands) {
+            answer.completeExceptionally(unreachable(to, connection.reason()));
+          } else if (connection.version() < version) {
+            outcome.failed(Reason.OLDER_VERSION, Topics.tooOld(to, links.self()));
+          }
+        });
+  }
+
+  /** Passes on a call's result, unless it has timed out. */
+  private record Outcome(ServerId to, String topic, CompletableFuture<byte[]> answer)
+      implements PendingCall.Listener {
+
+    @Override
+    public void answered(byte[] bytes) {
+      answer.complete(bytes);
+    }
+
+    @Override
+    public void failed(Reason reason, String sentence) {
+      String message =
+          switch (reason) {
+            case UNKNOWN_TOPIC ->
+                "server " + to + " has no answer to " + topic + "; it may still be starting";
+            case NO_ANSWER ->
+                "the connection to server " + to + " was lost with " + topic + " under way";
+            case UNREACHABLE, REFUSED, FAILED, OLDER_VERSION -> sentence;
+          };
+      answer.completeExceptionally(new PeerException(reason, message));
+    }
+  }
+
+  private static PeerException unreachable(ServerId server, String why) {
+    return new PeerException(Reason.UNREACHABLE, "server " + server + " can't be reached: " + why);
+  }
+}

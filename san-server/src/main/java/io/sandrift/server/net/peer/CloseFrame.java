@@ -1,0 +1,28 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+
+/**
+ * A nexus has left. No answer.
+ *
+ * <pre>
+ *   8  handle
+ * </pre>
+ */
+record CloseFrame(int handle) implements PeerFrame {
+
+  static CloseFrame read(ByteBuf header, int at, ByteBuf data) {
+    data.release();
+    return new CloseFrame(header.getInt(at + 8));
+  }
+
+  @Override
+  public FrameKind kind() {
+    return FrameKind.CLOSE;
+  }
+
+  @Override
+  public void putFields(ByteBuf header, int at) {
+    header.setInt(at + 8, handle);
+  }
+}

@@ -1,0 +1,380 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.sandrift.load.idle.Rounds;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to another server, from its first attempt to its end. Confined to its event loop.
+ *
+ * <pre>
+ *   CONNECTING ──▶ GREETED ──▶ PROVEN ──READY──▶ OPEN ──▶ CLOSED
+ *       └──────────────┴──────────┴───────────────────────┘
+ * </pre>
+ *
+ * <p>A peer that owes answers and says nothing for a while is asked whether it is there, and then
+ * given up: all that is under way ends with CUT_OFF. So a request that a stopped peer has in its
+ * socket can never be followed by a later one of the same nexus over this connection, and over
+ * another one the nexus must be opened anew, which waits for the end of what came over this one.
+ */
+final class PeerConnection extends ChannelInboundHandlerAdapter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
+  private static final Duration TICK = Duration.ofMillis(250);
+
+  /**
+   * How long a peer that is {@linkplain #suspect suspected} may be silent, or take for a request.
+   */
+  private static final long SUSPECT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+  private enum State {
+    CONNECTING,
+    GREETED,
+    PROVEN,
+    OPEN,
+    CLOSED
+  }
+
+  private final ServerId peer;
+  private final Handshake handshake;
+  private final PeerLimits limits;
+  private final Channel channel;
+  private final PeerFrameDecoder decoder;
+  private final FrameSender sender;
+  private final UnderWay underWay;
+  private final List<Consumer<Boolean>> waiting = new ArrayList<>();
+
+  private final HelloFrame hello;
+  private final ScheduledFuture<?> handshakeTimer;
+  private final Rounds ticks;
+  private State state = State.CONNECTING;
+  private int version;
+  private long lastHeardNanos = System.nanoTime();
+  private long suspectedUntil = lastHeardNanos;
+  private boolean isPingUnderWay;
+
+  private String reason = "";
+
+  /**
+   * @param lane of {@link Lanes}; empty for none
+   */
+  PeerConnection(
+      ServerId peer, String lane, Handshake handshake, PeerLimits limits, Channel channel) {
+    this.peer = peer;
+    this.handshake = handshake;
+    this.limits = limits;
+    this.channel = channel;
+    this.hello = handshake.hello(lane);
+    this.underWay = new UnderWay(limits);
+    this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
+    this.sender = new FrameSender(channel);
+    this.ticks = new Rounds(channel.eventLoop(), TICK, this::tick);
+    this.handshakeTimer =
+        channel
+            .eventLoop()
+            .schedule(
+                this::handshakeTooLong, limits.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** To be in the channel's pipeline before this. */
+  PeerFrameDecoder decoder() {
+    return decoder;
+  }
+
+  boolean isOpen() {
+    return state == State.OPEN;
+  }
+
+  boolean isClosed() {
+    return state == State.CLOSED;
+  }
+
+  /** Why it failed or was lost. */
+  String reason() {
+    return reason;
+  }
+
+  /** Calls back once it is open (true) or has failed (false), perhaps at once. */
+  void whenOpen(Consumer<Boolean> listener) {
+    switch (state) {
+      case OPEN -> listener.accept(true);
+      case CLOSED -> listener.accept(false);
+      case CONNECTING, GREETED, PROVEN -> waiting.add(listener);
+    }
+  }
+
+  /** Ends it, or the attempt at it; what is under way is cut off. */
+  void close(String why) {
+    end(why, state == State.OPEN);
+  }
+
+  /** The same for one whose end is no news. */
+  void closeQuietly(String why) {
+    end(why, false);
+  }
+
+  /** Whether it is open, and was not used for so long. */
+  boolean isIdleFor(Duration time) {
+    return isOpen() && underWay.isEmpty() && System.nanoTime() - lastHeardNanos > time.toNanos();
+  }
+
+  private void end(String why, boolean isLoss) {
+    if (state == State.CLOSED) {
+      return;
+    }
+    state = State.CLOSED;
+    reason = why;
+    handshakeTimer.cancel(false);
+    // TLS says goodbye first, and what comes meanwhile would go into buffers that are others' by
+    // then: whoever is cut off asks again for the same ones.
+    decoder.stop();
+    channel.close();
+    if (isLoss) {
+      LOG.info("connection to {} is lost: {}", peer, why);
+    } else {
+      LOG.debug("no connection to {}: {}", peer, why);
+    }
+    List<Consumer<Boolean>> told = List.copyOf(waiting);
+    waiting.clear();
+    told.forEach(listener -> listener.accept(false));
+    underWay.takeAll().forEach(Pending::cutOff);
+  }
+
+  /**
+   * Other servers have given the peer up. For a while it has less time to answer, and pings don't
+   * excuse a request that could go elsewhere: a server whose disk hangs still answers those.
+   */
+  void suspect() {
+    if (state == State.OPEN) {
+      suspectedUntil = System.nanoTime() + SUSPICION_NANOS;
+      tick();
+    } else {
+      close("others have given it up");
+    }
+  }
+
+  /** The version of the protocol that it uses; only while open. */
+  int version() {
+    return version;
+  }
+
+  // ---- Requests; only while open.
+
+  /**
+   * Opens a nexus; the listener gets its handle, or why not.
+   *
+   * @param opening grows with each time that this is asked of the peer for the same epoch
+   */
+  void open(VolumeId volume, NexusLogin login, int opening, PendingOpen.Listener listener) {
+    int id = enter(new PendingOpen(listener));
+    sender.send(new OpenFrame(id, volume, login, opening));
+  }
+
+  /** The nexus has left. */
+  void closeHandle(int handle) {
+    if (state == State.OPEN) {
+      sender.send(new CloseFrame(handle));
+    }
+  }
+
+  /** Sends a block request, or ends it with UNAVAILABLE when too much is under way. */
+  void submit(int handle, BlockRequest request) {
+    PendingIo io = new PendingIo(request);
+    if (!underWay.hasRoom(io)) {
+      request.end(IoStatus.UNAVAILABLE);
+      return;
+    }
+    int id = enter(io);
+    int out = request.bytesOut();
+    sender.send(
+        new IoFrame(
+            id,
+            handle,
+            request.operation(),
+            request.epoch(),
+            request.unit(),
+            request.offset(),
+            request.length(),
+            out == 0 ? Unpooled.EMPTY_BUFFER : request.buffer().retainedSlice(request.index(), out),
+            request.ticket()));
+  }
+
+  /** Sends a call, and takes the reference to the request. */
+  void call(String topic, ByteBuf request, PendingCall.Listener listener) {
+    int id = enter(new PendingCall(listener));
+    sender.send(new CallFrame(id, topic, request));
+  }
+
+  private int enter(Pending request) {
+    if (underWay.isEmpty()) {
+      lastHeardNanos = System.nanoTime();
+      ticks.wake();
+    }
+    return underWay.add(request);
+  }
+
+  // ---- What comes in.
+
+  private void received(PeerFrame frame) {
+    if (frame instanceof AnswerFrame answer && state == State.OPEN) {
+      answered(answer);
+    } else if (frame instanceof CallFailedFrame failure && state == State.OPEN) {
+      Pending call = underWay.take(failure.id());
+      if (call != null) {
+        call.failed(failure);
+      }
+    } else if (frame instanceof WelcomeFrame welcome && state == State.GREETED) {
+      welcomed(welcome);
+    } else if (frame instanceof ReadyFrame && state == State.PROVEN) {
+      ready();
+    } else if (frame instanceof RefusedFrame refused) {
+      close("it refuses: " + refused.sentence());
+    } else {
+      frame.release();
+      if (state != State.CLOSED) {
+        throw new MalformedFrameException(frame.kind() + " while the connection is " + state);
+      }
+    }
+  }
+
+  private void greet() {
+    if (state == State.CONNECTING) {
+      state = State.GREETED;
+      sender.send(hello);
+    }
+  }
+
+  private void welcomed(WelcomeFrame welcome) {
+    String objection = handshake.objection(peer, hello, welcome);
+    if (objection != null) {
+      close(objection);
+      return;
+    }
+    version = welcome.version();
+    state = State.PROVEN;
+    sender.send(handshake.proof(hello, welcome));
+  }
+
+  private void ready() {
+    state = State.OPEN;
+    decoder.use(version);
+    sender.use(version);
+    handshakeTimer.cancel(false);
+    LOG.debug("connected to {} by version {} of the protocol", peer, version);
+    List<Consumer<Boolean>> told = List.copyOf(waiting);
+    waiting.clear();
+    told.forEach(listener -> listener.accept(true));
+  }
+
+  private void answered(AnswerFrame answer) {
+    Pending request = underWay.take(answer.id());
+    if (request == null) {
+      // A PING's.
+      answer.release();
+      isPingUnderWay = false;
+    } else {
+      request.answered(answer);
+    }
+  }
+
+  private void handshakeTooLong() {
+    if (state != State.OPEN) {
+      close("no connection within " + limits.connectTimeout().toMillis() + " ms");
+    }
+  }
+
+  /** Returns whether the peer still owes answers. */
+  private boolean tick() {
+    if (underWay.isEmpty()) {
+      isPingUnderWay = false;
+      return false;
+    }
+    if (overdue() != null) {
+      // This thread may have stood still itself. Unlike execute, this has it read its sockets
+      // first.
+      channel.eventLoop().schedule(this::closeIfOverdue, 0, TimeUnit.NANOSECONDS);
+    } else if (!isPingUnderWay
+        && System.nanoTime() - lastHeardNanos
+            > Math.min(limits.silence().toNanos(), SUSPECT_LIMIT_NANOS) / 3) {
+      isPingUnderWay = true;
+      sender.send(new PingFrame(0));
+    }
+    return true;
+  }
+
+  /** Why the peer is to be given up; null if it isn't. */
+  private @Nullable String overdue() {
+    long now = System.nanoTime();
+    long silence = now - lastHeardNanos;
+    long waited = underWay.longestWait(now);
+    boolean isSuspected = suspectedUntil - now > 0;
+    if (silence > limits.silence().toNanos()
+        || (isSuspected && isPingUnderWay && silence > SUSPECT_LIMIT_NANOS)) {
+      return "it has been silent for " + TimeUnit.NANOSECONDS.toMillis(silence) + " ms";
+    }
+    return isSuspected && waited > SUSPECT_LIMIT_NANOS
+        ? "others have given it up, and a request has waited for "
+            + TimeUnit.NANOSECONDS.toMillis(waited)
+            + " ms"
+        : null;
+  }
+
+  private void closeIfOverdue() {
+    String why = underWay.isEmpty() ? null : overdue();
+    if (why != null) {
+      close(why);
+    }
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    greet();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    received((PeerFrame) message);
+  }
+
+  /** After each read of the socket: a part of long data is a sign of life, too. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    lastHeardNanos = System.nanoTime();
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    close("the connection ended");
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (PeerSecurity.isRefusal(cause)) {
+      close("TLS with it fails (" + cause.getCause() + "); check peer.tls.* on both sides");
+    } else if (cause instanceof IOException || cause instanceof MalformedFrameException) {
+      close(String.valueOf(cause.getMessage()));
+    } else {
+      LOG.error("connection to {} is closed after an internal error", peer, cause);
+      close(cause.toString());
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.sandrift.load.membership.ServerId;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls of one topic for the data path, without a timer for each. They end with their connection.
+ * Safe for all threads.
+ *
+ * <p>They are answered on one of the {@link Lanes}. An event loop of sessions sends over a
+ * connection of its own to that lane, and gets the answer itself. It can't share the one of its
+ * block requests: those may be waiting for these messages, and stop it from being read.
+ */
+public final class PeerMessages {
+  private final PeerServer server;
+  private final PeerLinks links;
+  private final EventLoop loop;
+  private final String topic;
+  private final int version;
+
+  private final FastThreadLocal<Optional<PeerLinks.OfLoop>> ownLinks =
+      new FastThreadLocal<>() {
+        @Override
+        protected Optional<PeerLinks.OfLoop> initialValue() {
+          return sessionLoop().map(own -> links.toLane(own, loop));
+        }
+      };
+
+  /**
+   * @param loop one of the {@link Lanes}; the caller's to end
+   * @param version of the protocol that brought the topic
+   */
+  public PeerMessages(
+      PeerServer server, PeerLinks links, EventLoop loop, String topic, int version) {
+    this.server = server;
+    this.links = links;
+    this.loop = loop;
+    this.topic = topic;
+    this.version = version;
+  }
+
+  public EventLoop loop() {
+    return loop;
+  }
+
+  /** Whether the calling thread is an event loop of sessions. */
+  public boolean hasOwnConnections() {
+    return sessionLoop().isPresent();
+  }
+
+  /** The calling thread, if it is an event loop of sessions. */
+  public Optional<EventLoop> sessionLoop() {
+    for (EventExecutor each : server.eventLoops()) {
+      if (each.inEventLoop() && !loop.inEventLoop()) {
+        return Optional.of((EventLoop) each);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Answers from now on, on the loop. */
+  public void serve(PeerCalls.BufferHandler handler) {
+    server
+        .topics()
+        .serve(
+            topic,
+            version,
+            (from, request) -> {
+              if (loop.inEventLoop()) {
+                return handler.handle(from, request);
+              }
+              request.release();
+              throw new IllegalArgumentException(topic + " came over the wrong lane");
+            });
+  }
+
+  /**
+   * Sends a message, and takes the reference to it. It may overtake those of other threads. While a
+   * thread has no open connection of its own, the lane's is used.
+   *
+   * @param then gets the answer on an event loop, or null if there will be none; never within this
+   *     call
+   */
+  public void send(ServerId to, ByteBuf message, Consumer<byte @Nullable []> then) {
+    Outcome outcome = new Outcome(then);
+    PeerLinks.OfLoop own = ownLinks.get().orElse(null);
+    PeerConnection connection = own == null ? null : own.find(to);
+    if (connection != null && isUsable(connection)) {
+      connection.call(topic, message, outcome);
+    } else if (loop.inEventLoop()) {
+      sendByLane(to, message, outcome);
+    } else {
+      try {
+        loop.execute(() -> sendByLane(to, message, outcome));
+      } catch (RejectedExecutionException e) {
+        message.release();
+      }
+    }
+  }
+
+  private void sendByLane(ServerId to, ByteBuf message, Outcome outcome) {
+    PeerConnection connection = links.find(loop, to);
+    if (connection == null) {
+      message.release();
+      outcome.lost();
+      return;
+    }
+    connection.whenOpen(
+        stands -> {
+          if (isUsable(connection)) {
+            connection.call(topic, message, outcome);
+          } else {
+            message.release();
+            outcome.lost();
+          }
+        });
+  }
+
+  private boolean isUsable(PeerConnection connection) {
+    return connection.isOpen() && connection.version() >= version;
+  }
+
+  private final class Outcome implements PendingCall.Listener {
+    private final Consumer<byte @Nullable []> then;
+
+    Outcome(Consumer<byte @Nullable []> then) {
+      this.then = then;
+    }
+
+    @Override
+    public void answered(byte[] answer) {
+      then.accept(answer);
+    }
+
+    @Override
+    public void failed(PeerException.Reason reason, String sentence) {
+      lost();
+    }
+
+    void lost() {
+      if (!loop.isShuttingDown()) {
+        loop.execute(() -> then.accept(null));
+      }
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.net.DataInFlight;
+import io.sandrift.server.net.Listening;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Listens for other servers, and serves them this one's partitions and its calls. Started and
+ * closed by the node; its directories are safe for all threads.
+ */
+public final class PeerServer implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
+
+  /** Connections of all peers together: more than twice event loops times servers. */
+  private static final int MAX_CONNECTIONS = 16384;
+
+  private static final WriteBufferWaterMark SEND_MARKS = new WriteBufferWaterMark(4 << 20, 8 << 20);
+
+  private final PeerSecurity security;
+  private final Handshake handshake;
+  private final PeerLimits limits;
+  private final Lanes lanes;
+  private final EventLoopGroup eventLoops;
+  private final Class<? extends ServerChannel> channelType;
+  private final Map<VolumeId, OwnedVolume> volumes = new ConcurrentHashMap<>();
+  private final Topics topics;
+  private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger count = new AtomicInteger();
+  private volatile DataInFlight dataInFlight = new DataInFlight(DataInFlight.limit(0));
+  private volatile Function<VolumeId, CompletableFuture<?>> opener =
+      id -> CompletableFuture.completedFuture(null);
+  private @Nullable Channel listening;
+  private volatile boolean isClosed;
+
+  /**
+   * @param lanes where what other servers set apart is served
+   * @param eventLoops where everything else is; of the caller, who ends them after this is closed
+   * @param channelType that goes with them
+   */
+  public PeerServer(
+      ServerId self,
+      PeerSecurity security,
+      PeerLimits limits,
+      Lanes lanes,
+      EventLoopGroup eventLoops,
+      Class<? extends ServerChannel> channelType) {
+    this(self, security, limits, lanes, eventLoops, channelType, PeerVersions.OURS);
+  }
+
+  /**
+   * @param versions that it speaks
+   */
+  PeerServer(
+      ServerId self,
+      PeerSecurity security,
+      PeerLimits limits,
+      Lanes lanes,
+      EventLoopGroup eventLoops,
+      Class<? extends ServerChannel> channelType,
+      PeerVersions versions) {
+    this.security = security;
+    this.handshake = new Handshake(self, security.secret(), versions);
+    this.topics = new Topics(self);
+    this.limits = limits;
+    this.lanes = lanes;
+    this.eventLoops = eventLoops;
+    this.channelType = channelType;
+  }
+
+  /** Sets the memory budget for peers' requests. Called before listening. */
+  public void countIn(DataInFlight all) {
+    dataInFlight = all;
+  }
+
+  DataInFlight dataInFlight() {
+    return dataInFlight;
+  }
+
+  /**
+   * Begins to listen.
+   *
+   * @return the address, with the port that the system chose if {@code address} has port 0
+   * @throws IOException when it can't, saying why and what to do
+   */
+  public synchronized InetSocketAddress listen(InetSocketAddress address) throws IOException {
+    listening =
+        new Listening(eventLoops, channelType, SEND_MARKS, this::accept)
+            .on(address, "peer address", "peer.address");
+    // What is accepted inherits it, and is never paced as the system's own would have it.
+    limits.congestionControl().use(listening);
+    return (InetSocketAddress) listening.localAddress();
+  }
+
+  /** Serves this volume's partitions from now on. */
+  public void publish(VolumeId id, OwnedVolume volume) {
+    volumes.put(id, volume);
+  }
+
+  /** No longer. */
+  public void withdraw(VolumeId id) {
+    volumes.remove(id);
+  }
+
+  /**
+   * Has volumes opened that another server asks for.
+   *
+   * @param byId doesn't block; completes soon, once the volume is published or can't be
+   */
+  public void openBy(Function<VolumeId, CompletableFuture<?>> byId) {
+    opener = byId;
+  }
+
+  CompletableFuture<?> open(VolumeId id) {
+    return opener.apply(id);
+  }
+
+  Topics topics() {
+    return topics;
+  }
+
+  @Nullable OwnedVolume volume(VolumeId id) {
+    return volumes.get(id);
+  }
+
+  EventLoopGroup eventLoops() {
+    return eventLoops;
+  }
+
+  Lanes lanes() {
+    return lanes;
+  }
+
+  /** Stops listening, and closes what is connected. */
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    if (listening != null) {
+      listening.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+    }
+    connections.forEach(Channel::close);
+  }
+
+  private void accept(SocketChannel channel) {
+    if (isClosed || count.incrementAndGet() > MAX_CONNECTIONS) {
+      count.decrementAndGet();
+      LOG.warn(
+          "connection from {} is closed: {} of other servers are the limit",
+          channel.remoteAddress(),
+          MAX_CONNECTIONS);
+      channel.close();
+      return;
+    }
+    connections.add(channel);
+    channel
+        .closeFuture()
+        .addListener(
+            closed -> {
+              connections.remove(channel);
+              count.decrementAndGet();
+            });
+    if (security.accepting() != null) {
+      channel.pipeline().addLast(security.accepting().newHandler(channel.alloc()));
+    }
+    PeerFrameDecoder decoder =
+        new PeerFrameDecoder((kind, header, at, length) -> null, Handshake.MAX_BYTES);
+    if (security.accepting() == null) {
+      decoder.sizeReceives(channel);
+    }
+    limits.congestionControl().use(channel);
+    channel
+        .pipeline()
+        .addLast(decoder, new ServingHandler(this, handshake, decoder, limits, channel));
+  }
+}

@@ -1,0 +1,64 @@
+package io.sandrift.server.net.peer;
+
+import io.sandrift.load.membership.Member;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Versions of the peer protocol that a server speaks. Each connection uses the highest that both
+ * sides do, which decides what may be sent over it: which frames ({@link FrameKind#since}) and
+ * which calls ({@link PeerCalls#since}). What one version has, all later ones have.
+ *
+ * @param newest at least {@code oldest}
+ */
+public record PeerVersions(int oldest, int newest) {
+
+  /** What this server speaks: all that servers of the neighbouring versions do. */
+  public static final PeerVersions OURS = new PeerVersions(1, 2);
+
+  /** The version of the {@link Handshake}'s own frames. */
+  static final int BEFORE_AGREEMENT = 1;
+
+  private static final String ABILITY = "peer-";
+
+  public PeerVersions {
+    if (newest < oldest) {
+      throw new IllegalArgumentException("there are no versions " + oldest + " to " + newest);
+    }
+  }
+
+  /** The highest that both speak; 0 if there is none. */
+  int highestCommon(PeerVersions other) {
+    int highest = Math.min(newest, other.newest);
+    return highest >= Math.max(oldest, other.oldest) ? highest : 0;
+  }
+
+  boolean contains(int version) {
+    return oldest <= version && version <= newest;
+  }
+
+  /**
+   * The abilities that a {@link Member} announces; version 1 is implied.
+   *
+   * @param more what else it is able to do
+   */
+  public Set<String> abilities(String... more) {
+    return Stream.concat(
+            IntStream.rangeClosed(2, newest).mapToObj(version -> ABILITY + version),
+            Stream.of(more))
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether a member knows what that version brought. */
+  public static boolean knows(Member member, int version) {
+    return version <= 1 || member.abilities().contains(ABILITY + version);
+  }
+
+  /** As in "version 1" or "versions 1 to 2". */
+  @Override
+  public String toString() {
+    return oldest == newest ? "version " + oldest : "versions " + oldest + " to " + newest;
+  }
+}

@@ -1,0 +1,40 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBufUtil;
+import io.sandrift.server.block.IoStatus;
+
+/** A call under way. */
+record PendingCall(Listener listener) implements Pending {
+
+  /** Receives its end. */
+  interface Listener {
+
+    void answered(byte[] answer);
+
+    /**
+     * @param sentence for people; may be empty
+     */
+    void failed(PeerException.Reason reason, String sentence);
+  }
+
+  @Override
+  public void answered(AnswerFrame answer) {
+    if (answer.status() == IoStatus.OK) {
+      byte[] bytes = ByteBufUtil.getBytes(answer.data());
+      answer.data().release();
+      listener.answered(bytes);
+    } else {
+      failed(CallFailedFrame.ofVersion1(answer));
+    }
+  }
+
+  @Override
+  public void failed(CallFailedFrame failure) {
+    listener.failed(failure.reason(), failure.sentence());
+  }
+
+  @Override
+  public void cutOff() {
+    listener.failed(PeerException.Reason.NO_ANSWER, "the connection was lost");
+  }
+}

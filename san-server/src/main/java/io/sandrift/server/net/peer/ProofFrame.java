@@ -1,0 +1,30 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.HexFormat;
+
+/**
+ * The first side's answer to WELCOME; its data are the bytes of the proof.
+ *
+ * @param proof that it knows the cluster's secret, in hexadecimal
+ */
+record ProofFrame(String proof) implements PeerFrame {
+
+  static ProofFrame read(ByteBuf header, int at, ByteBuf data) {
+    ProofFrame frame = new ProofFrame(ByteBufUtil.hexDump(data));
+    data.release();
+    return frame;
+  }
+
+  @Override
+  public FrameKind kind() {
+    return FrameKind.PROOF;
+  }
+
+  @Override
+  public ByteBuf takeData() {
+    return Unpooled.wrappedBuffer(HexFormat.of().parseHex(proof));
+  }
+}

@@ -1,0 +1,93 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerException.Reason;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What this server answers to calls, its own among them. Safe for all threads. */
+final class Topics {
+
+  private record Topic(int since, PeerCalls.BufferHandler handler) {}
+
+  private final ServerId self;
+  private final Map<String, Topic> topics = new ConcurrentHashMap<>();
+
+  Topics(ServerId self) {
+    this.self = self;
+  }
+
+  /**
+   * Answers a topic from now on; see {@link PeerCalls#serve}.
+   *
+   * @param since the version of the protocol that a caller has to speak
+   */
+  void serve(String name, int since, PeerCalls.BufferHandler handler) {
+    if (topics.putIfAbsent(name, new Topic(since, handler)) != null) {
+      throw new IllegalStateException("topic " + name + " has a handler already");
+    }
+  }
+
+  /**
+   * Has the topic's handler answer.
+   *
+   * @param version that the caller's connection uses
+   * @param request let go here, or by the handler
+   * @param listener told on any thread
+   */
+  void answer(
+      ServerId from, int version, String name, ByteBuf request, PendingCall.Listener listener) {
+    Topic topic = topics.get(name);
+    if (topic == null) {
+      request.release();
+      listener.failed(Reason.UNKNOWN_TOPIC, "");
+    } else if (version < topic.since) {
+      request.release();
+      listener.failed(Reason.OLDER_VERSION, tooOld(from, self));
+    } else {
+      handle(topic.handler, from, request)
+          .whenComplete(
+              (answer, failure) -> {
+                if (failure == null) {
+                  listener.answered(answer);
+                } else {
+                  failed(failure, listener);
+                }
+              });
+    }
+  }
+
+  /** What the handler throws is its answer, too. */
+  private static CompletableFuture<byte[]> handle(
+      PeerCalls.BufferHandler handler, ServerId from, ByteBuf request) {
+    try {
+      return handler.handle(from, request);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /**
+   * A handler's {@link PeerException} is reported as a refusal, since its reason concerns a third
+   * server.
+   */
+  private static void failed(Throwable failure, PendingCall.Listener listener) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof PeerException) {
+      listener.failed(Reason.REFUSED, String.valueOf(cause.getMessage()));
+    } else {
+      listener.failed(Reason.FAILED, cause.toString());
+    }
+  }
+
+  /** Why two servers don't do what only the newer one knows. */
+  static String tooOld(ServerId older, ServerId newer) {
+    return "server " + older + " has an older version than server " + newer + "; upgrade it first";
+  }
+}

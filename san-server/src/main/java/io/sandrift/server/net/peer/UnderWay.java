@@ -1,0 +1,99 @@
+package io.sandrift.server.net.peer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import io.sandrift.server.block.IoStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that one connection's peer owes an answer to, by their number. Confined to the
+ * connection's event loop.
+ */
+final class UnderWay implements PeerFrameDecoder.Destination {
+
+  private final PeerLimits limits;
+  private final IntObjectMap<Pending> pending = new IntObjectHashMap<>();
+  private int lastId;
+  private long cost;
+
+  /** What the answers to all that is pending will have, as far as is known. */
+  private long owedBytes;
+
+  /** The requests up to this number were sent by {@link #markedAt}. */
+  private int markedId;
+
+  private long markedAt;
+
+  UnderWay(PeerLimits limits) {
+    this.limits = limits;
+  }
+
+  boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
+  /** Whether another request may be sent now. */
+  boolean hasRoom(Pending request) {
+    return pending.size() < limits.requests() && cost + request.cost() <= limits.bytes();
+  }
+
+  /** Takes a request in, and gives it its number. */
+  int add(Pending request) {
+    do {
+      lastId++;
+    } while (lastId == 0 || pending.containsKey(lastId));
+    pending.put(lastId, request);
+    cost += request.cost();
+    owedBytes += FrameHeader.BYTES + request.answerBytes();
+    return lastId;
+  }
+
+  /** The request whose answer has come; null if none of that number is under way. */
+  @Nullable Pending take(int id) {
+    Pending request = pending.remove(id);
+    if (request != null) {
+      cost -= request.cost();
+      owedBytes -= FrameHeader.BYTES + request.answerBytes();
+    }
+    return request;
+  }
+
+  /**
+   * How long the oldest request of a replicated partition has waited at least. It is as exact as
+   * this is called often, and spares each request a look at the clock.
+   */
+  long longestWait(long now) {
+    if (pending.entrySet().stream()
+        .noneMatch(each -> each.getKey() - markedId <= 0 && each.getValue().isReplicated())) {
+      markedId = lastId;
+      markedAt = now;
+    }
+    return now - markedAt;
+  }
+
+  /** All that were under way; none is any more. */
+  List<Pending> takeAll() {
+    List<Pending> all = new ArrayList<>(pending.values());
+    pending.clear();
+    cost = 0;
+    owedBytes = 0;
+    return all;
+  }
+
+  @Override
+  public @Nullable ByteBuf forData(FrameKind kind, ByteBuf header, int at, int length) {
+    if (kind != FrameKind.ANSWER || AnswerFrame.status(header, at) != IoStatus.OK) {
+      return null;
+    }
+    Pending request = pending.get(FrameHeader.id(header, at));
+    return request == null ? null : request.destination(length);
+  }
+
+  @Override
+  public long expectedBytes() {
+    return owedBytes;
+  }
+}

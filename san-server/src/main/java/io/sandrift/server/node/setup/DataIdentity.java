@@ -1,0 +1,102 @@
+package io.sandrift.server.node.setup;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.reconcile.KnownVersions;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.DeletionMarks;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Which data directory a server's partitions are in: a znode for each server, that stays when it
+ * stops. A server that starts with another directory (an empty one, because a disk isn't mounted)
+ * would find nothing there and answer with zeros; it is refused instead.
+ */
+public final class DataIdentity {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DataIdentity.class);
+
+  private DataIdentity() {}
+
+  /**
+   * Makes sure that this is the directory that the cluster knows of this server.
+   *
+   * @return what was lost, in words, if this start replaces another directory
+   * @throws SetupException if it is another one and the settings don't say that it replaces that,
+   *     or ZooKeeper doesn't answer
+   */
+  public static Optional<String> verify(
+      CuratorFramework zookeeper, ServerId server, UUID dataId, NodeSettings settings)
+      throws SetupException {
+    String path = DeletionMarks.SERVERS + "/" + server;
+    byte[] ours = dataId.toString().getBytes(StandardCharsets.US_ASCII);
+    try {
+      try {
+        zookeeper.create().creatingParentsIfNeeded().forPath(path, ours);
+        return Optional.empty();
+      } catch (KeeperException.NodeExistsException e) {
+        // It has been here before.
+      }
+      String known = new String(zookeeper.getData().forPath(path), StandardCharsets.US_ASCII);
+      if (known.equals(dataId.toString())) {
+        return Optional.empty();
+      }
+      String loss = DirectoryLoss.of(server, zookeeper);
+      if (!settings.get(ServerSettings.STORE_REPLACES).equals(known)) {
+        boolean isRegistered =
+            zookeeper.checkExists().forPath(Membership.SERVERS + "/" + server) != null;
+        throw new SetupException(
+            (isRegistered
+                    ? "server.id '"
+                        + server
+                        + "' is taken by a server that is registered now: give this one another, or"
+                        + " stop that one. If they are the same: "
+                    : "")
+                + "server '"
+                + server
+                + "' had its partitions in data directory "
+                + known
+                + ", and this is "
+                + dataId
+                + "; is its disk mounted, and data-dir right? If the old directory is lost for"
+                + " good, set store.replaces="
+                + known
+                + " to begin anew: "
+                + loss);
+      }
+      zookeeper.setData().forPath(path, ours);
+      String words = "server " + server + " begins anew with another data directory: " + loss;
+      LOG.warn("{}", words);
+      return Optional.of(words);
+    } catch (SetupException e) {
+      throw e;
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new SetupException(
+          "the record of this server's data at " + path + " can't be read (" + e + ")", e);
+    }
+  }
+
+  /**
+   * Notes there that this server knows replicas. At once, since a start that fails later must not
+   * leave a server that looks like an older one.
+   */
+  public static void noteVersion(CuratorFramework zookeeper, ServerId server)
+      throws SetupException {
+    try {
+      KnownVersions.note(zookeeper, server);
+    } catch (Exception e) {
+      throw new SetupException(
+          "this server's version can't be noted (" + e + "); check that ZooKeeper runs", e);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.sandrift.server.node.setup;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.curator.framework.CuratorFramework;
+
+/** What the volumes lose with one server's data directory. */
+final class DirectoryLoss {
+
+  private final ServerId server;
+  private final List<VolumeName> zeroed = new ArrayList<>();
+  private final List<VolumeName> stale = new ArrayList<>();
+
+  DirectoryLoss(ServerId server) {
+    this.server = server;
+  }
+
+  /** In words. Blocks on ZooKeeper. */
+  static String of(ServerId server, CuratorFramework zookeeper) {
+    DirectoryLoss loss = new DirectoryLoss(server);
+    try (CatalogMirror catalog = new CatalogMirror(zookeeper)) {
+      catalog.start();
+      for (Volume volume : catalog.volumes()) {
+        catalog
+            .map(volume.lineage())
+            .map(PackedMap::distinctEntries)
+            .ifPresent(entries -> loss.add(volume.name(), entries));
+      }
+      return catalog.unreadable().isEmpty() ? loss.words() : unknown();
+    } catch (CatalogException e) {
+      return unknown();
+    }
+  }
+
+  void add(VolumeName volume, List<PartitionEntry> entries) {
+    List<PartitionEntry> lost =
+        entries.stream().filter(entry -> entry.inSync().equals(List.of(server))).toList();
+    if (lost.stream().anyMatch(entry -> !entry.isReplicated())) {
+      zeroed.add(volume);
+    } else if (!lost.isEmpty()) {
+      stale.add(volume);
+    }
+  }
+
+  String words() {
+    List<String> words = new ArrayList<>();
+    if (!zeroed.isEmpty()) {
+      words.add("parts of " + Words.listed(zeroed) + " are lost, and read as zeros");
+    }
+    if (!stale.isEmpty()) {
+      words.add(
+          "the last good copy of parts of %s is lost, see 'sandrift volume recover'"
+              .formatted(Words.listed(stale)));
+    }
+    return words.isEmpty()
+        ? "no data are lost, as long as the other servers have their disks"
+        : String.join("; ", words);
+  }
+
+  private static String unknown() {
+    return "data that had their only copy there are lost, and may read as zeros";
+  }
+}

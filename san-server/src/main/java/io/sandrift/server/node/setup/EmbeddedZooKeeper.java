@@ -1,0 +1,193 @@
+package io.sandrift.server.node.setup;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.server.embedded.ExitHandler;
+import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A ZooKeeper of one member inside this process, for the server that has no ensemble: on the
+ * loopback interface only, without its admin server and four-letter words, its transactions synced
+ * to disk. Started and closed by the node's thread.
+ *
+ * <p>ZooKeeper ends when it can't write, such as on a disk that somebody has filled. {@code
+ * zookeeper-inside}, a thread of its own, starts it again where it was, once there is room.
+ */
+public final class EmbeddedZooKeeper implements AutoCloseable {
+
+  private static final Duration START_LIMIT = Duration.ofSeconds(20);
+
+  private static final Duration LOOK = Duration.ofSeconds(2);
+
+  private static final Logger log = LoggerFactory.getLogger(EmbeddedZooKeeper.class);
+
+  private final Path directory;
+  private final int port;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread worker = new Thread(task, "zookeeper-inside");
+            worker.setDaemon(true);
+            return worker;
+          });
+
+  /** Guarded by this. */
+  private ZooKeeperServerEmbedded server;
+
+  /** Guarded by this. */
+  private boolean isClosed;
+
+  private EmbeddedZooKeeper(Path directory, int port, ZooKeeperServerEmbedded server) {
+    this.directory = directory;
+    this.port = port;
+    this.server = server;
+  }
+
+  /**
+   * Starts it.
+   *
+   * @param directory where it keeps its data; made if missing
+   * @param port 0 for any free one
+   * @throws SetupException if the port is taken, or its data can't be read
+   */
+  public static EmbeddedZooKeeper start(Path directory, int port) throws SetupException {
+    ZooKeeperServerEmbedded server = run(directory, port);
+    EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server);
+    started.thread.scheduleWithFixedDelay(
+        started::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+    return started;
+  }
+
+  private static ZooKeeperServerEmbedded run(Path directory, int port) throws SetupException {
+    Properties configuration = new Properties();
+    configuration.setProperty("dataDir", directory.resolve("data").toString());
+    configuration.setProperty("clientPort", Integer.toString(port));
+    configuration.setProperty("clientPortAddress", "127.0.0.1");
+    configuration.setProperty("tickTime", "1000");
+    configuration.setProperty("minSessionTimeout", "2000");
+    configuration.setProperty("maxSessionTimeout", "120000");
+    configuration.setProperty("maxClientCnxns", "0");
+    configuration.setProperty("admin.enableServer", "false");
+    configuration.setProperty("4lw.commands.whitelist", "none");
+    configuration.setProperty("autopurge.snapRetainCount", "3");
+    configuration.setProperty("autopurge.purgeInterval", "24");
+    // The log grows in steps of 64 MiB otherwise; a catalog needs a few hundred KiB.
+    System.setProperty("zookeeper.preAllocSize", "1024");
+    // It has few clients, and handing their requests to further threads costs more than reading
+    // them.
+    System.setProperty("zookeeper.nio.numWorkerThreads", "0");
+    try {
+      requireFree(port);
+      PrivateFile.createDirectory(directory);
+      removeOldConfigurations(directory);
+      ZooKeeperServerEmbedded server =
+          ZooKeeperServerEmbedded.builder()
+              .baseDir(directory)
+              .configuration(configuration)
+              .exitHandler(ExitHandler.LOG_ONLY)
+              .build();
+      try {
+        server.start(START_LIMIT.toMillis());
+      } catch (Exception e) {
+        server.close();
+        throw e;
+      }
+      return server;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SetupException("interrupted while the ZooKeeper inside started", e);
+    } catch (Exception e) {
+      throw new SetupException(
+          "the ZooKeeper inside couldn't start on 127.0.0.1:"
+              + port
+              + " with its data in "
+              + directory
+              + " ("
+              + e
+              + "); if the port is taken, choose another zookeeper.embedded-port, 0 is any free"
+              + " one",
+          e);
+    }
+  }
+
+  /**
+   * ZooKeeper writes its configuration into a new file at each start, and leaves the old ones
+   * there.
+   */
+  private static void removeOldConfigurations(Path directory) throws IOException {
+    try (DirectoryStream<Path> old =
+        Files.newDirectoryStream(directory, "zookeeper.configuration*.properties")) {
+      for (Path file : old) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  /** ZooKeeper itself notices a taken port only by never becoming ready. */
+  private static void requireFree(int port) throws IOException {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+  }
+
+  private static int portOf(ZooKeeperServerEmbedded server) throws SetupException {
+    try {
+      return server.getClientPort();
+    } catch (Exception e) {
+      server.close();
+      throw new SetupException("the ZooKeeper inside doesn't tell its port: " + e, e);
+    }
+  }
+
+  /** Starts it again if it has ended. */
+  private synchronized void look() {
+    if (isClosed || isListening()) {
+      return;
+    }
+    try {
+      DataDirectory.requireFree(directory, directory.toFile().getUsableSpace());
+      server.close();
+      server = run(directory, port);
+      log.info("The ZooKeeper inside had ended, and runs again");
+    } catch (SetupException | RuntimeException e) {
+      log.debug("The ZooKeeper inside can't run yet", e);
+    }
+  }
+
+  private boolean isListening() {
+    try {
+      requireFree(port);
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /** Where clients connect: {@code 127.0.0.1:port}. */
+  public String connectString() {
+    return "127.0.0.1:" + port;
+  }
+
+  /** Stops it. May be called twice. */
+  @Override
+  public void close() {
+    thread.shutdown();
+    synchronized (this) {
+      isClosed = true;
+      server.close();
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.sandrift.server.node.setup;
+
+import io.sandrift.load.ensemble.Ensemble;
+import java.nio.file.Path;
+
+/**
+ * The ZooKeeper of a server's data directory, run apart from that server, for several on this
+ * machine. They reach it by {@link ZooKeeperAccess#flagsForInside}.
+ */
+public final class LocalZooKeeper implements AutoCloseable {
+
+  private final EmbeddedZooKeeper server;
+  private final Ensemble ensemble;
+
+  private LocalZooKeeper(EmbeddedZooKeeper server, Ensemble ensemble) {
+    this.server = server;
+    this.ensemble = ensemble;
+  }
+
+  /**
+   * Starts it, on any free port of the loopback address.
+   *
+   * @param dataDir exists; the caller sees to it that nobody else runs its ZooKeeper
+   */
+  public static LocalZooKeeper start(Path dataDir) throws SetupException {
+    EmbeddedZooKeeper server =
+        EmbeddedZooKeeper.start(dataDir.toAbsolutePath().resolve("zookeeper"), 0);
+    try {
+      return new LocalZooKeeper(
+          server,
+          ZooKeeperAccess.inside(
+              server.connectString(), dataDir.resolve(ZooKeeperAccess.PASSWORD_FILE)));
+    } catch (SetupException e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  /** How this process speaks to it. */
+  public Ensemble ensemble() {
+    return ensemble;
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

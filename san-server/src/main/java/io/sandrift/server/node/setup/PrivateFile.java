@@ -1,0 +1,89 @@
+package io.sandrift.server.node.setup;
+
+import io.sandrift.volume.files.SecretFile;
+import io.sandrift.volume.files.TextFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Files and directories that hold secrets: nobody but their owner may read them. */
+public final class PrivateFile {
+
+  private PrivateFile() {}
+
+  /**
+   * The password or token in the file's first line.
+   *
+   * @param setting the key of the setting that names it, for the message
+   * @throws SetupException if it can't be read, or others can read it
+   */
+  public static String firstLine(String setting, Path path) throws SetupException {
+    try {
+      return SecretFile.token(path);
+    } catch (IOException e) {
+      throw refused(setting, e);
+    }
+  }
+
+  /**
+   * As {@link #firstLine}, with the byte-order mark that an editor may have put before it: where
+   * only our own processes compare it, it has been part of the password from the first start on.
+   */
+  static String exactFirstLine(String setting, Path path) throws SetupException {
+    requirePrivate(setting, path);
+    try {
+      return TextFile.firstLine(TextFile.exact(path)).strip();
+    } catch (IOException e) {
+      throw refused(setting, e);
+    }
+  }
+
+  /**
+   * Makes a file with one line. Written beside and moved, so that a crash leaves none or all of it.
+   *
+   * @throws IOException if it can't be written
+   */
+  static void create(Path path, String line) throws IOException {
+    Path temporary = path.resolveSibling(path.getFileName() + ".new");
+    Files.deleteIfExists(temporary);
+    Files.createFile(
+        temporary,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8)));
+      channel.force(true);
+    }
+    Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /**
+   * Makes a directory, and closes it to others, also one that was there and open.
+   *
+   * @throws IOException if it can't be made, or is another user's
+   */
+  static void createDirectory(Path path) throws IOException {
+    Files.createDirectories(path);
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /**
+   * @throws SetupException if the file isn't there, or others can read it
+   */
+  static void requirePrivate(String setting, Path path) throws SetupException {
+    try {
+      SecretFile.requirePrivate(path);
+    } catch (IOException e) {
+      throw refused(setting, e);
+    }
+  }
+
+  private static SetupException refused(String setting, IOException cause) {
+    return new SetupException(setting + ": " + cause.getMessage(), cause);
+  }
+}

@@ -1,0 +1,117 @@
+package io.sandrift.server.replication.ledger;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The ledger's files in a real directory. */
+final class DiskFiles implements LedgerFiles {
+
+  private final Path directory;
+  private final List<FileChannel> channels = new ArrayList<>();
+
+  DiskFiles(Path directory) {
+    this.directory = directory;
+  }
+
+  @Override
+  public File open(String name) throws IOException {
+    if (channels.isEmpty()) {
+      Files.createDirectories(directory);
+      syncDirectory(directory.resolve(".."));
+    }
+    Path path = directory.resolve(name);
+    FileChannel channel =
+        FileChannel.open(
+            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    channels.add(channel);
+    if (channel.size() == 0) {
+      syncDirectory(directory);
+    }
+    return new DiskFile(path, channel);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (FileChannel channel : channels) {
+      channel.close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
+  }
+
+  private static void syncDirectory(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  private static final class DiskFile implements File {
+
+    private final Path path;
+    private final FileChannel channel;
+    private final List<MappedByteBuffer> mappings = new ArrayList<>();
+
+    DiskFile(Path path, FileChannel channel) {
+      this.path = path;
+      this.channel = channel;
+    }
+
+    @Override
+    public long size() throws IOException {
+      return channel.size();
+    }
+
+    @Override
+    public byte[] read(long position, int lengthBytes) throws IOException {
+      ByteBuffer buffer = ByteBuffer.allocate(lengthBytes);
+      while (buffer.hasRemaining()) {
+        if (channel.read(buffer, position + buffer.position()) < 0) {
+          return Arrays.copyOf(buffer.array(), buffer.position());
+        }
+      }
+      return buffer.array();
+    }
+
+    @Override
+    public void write(long position, byte[] bytes) throws IOException {
+      ByteBuffer buffer = ByteBuffer.wrap(bytes);
+      while (buffer.hasRemaining()) {
+        channel.write(buffer, position + buffer.position());
+      }
+    }
+
+    @Override
+    public void sync() throws IOException {
+      channel.force(false);
+    }
+
+    @Override
+    public ByteBuffer map(long position, int lengthBytes) throws IOException {
+      MappedByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, position, lengthBytes);
+      mappings.add(mapping);
+      return mapping;
+    }
+
+    @Override
+    public void syncMapped() throws IOException {
+      try {
+        mappings.forEach(MappedByteBuffer::force);
+      } catch (UncheckedIOException e) {
+        throw new IOException(path + " can't be synced", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.server.store.file.BootId;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The records and marks of all replicas in one store. Safe for all threads, but for its own: what
+ * is handed to a {@link PartitionLedger} must not call a method here that blocks.
+ */
+public final class Ledger implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
+
+  private final LedgerFiles files;
+  private final Tables tables;
+  private final LedgerWriter writer;
+  private final Map<VolumeId, VolumeLedger> volumes;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /**
+   * The store that a ledger describes.
+   *
+   * @param id what was written under another id counts for nothing
+   * @param volumes those that it has at the start; the ledgers of others are dropped
+   * @param isHealthy false from its first failed sync on
+   */
+  public record Store(String id, Set<VolumeId> volumes, BooleanSupplier isHealthy) {}
+
+  private Ledger(
+      LedgerFiles files, Tables tables, LedgerWriter writer, Map<VolumeId, VolumeLedger> volumes) {
+    this.files = files;
+    this.tables = tables;
+    this.writer = writer;
+    this.volumes = new ConcurrentHashMap<>(volumes);
+  }
+
+  /**
+   * Opens the ledger in a directory, or makes one; before anything is written to the store.
+   *
+   * @throws IOException if the disk fails, or a newer version wrote it
+   */
+  public static Ledger open(Path directory, Store store) throws IOException {
+    return open(new DiskFiles(directory), store, BootId.current());
+  }
+
+  static Ledger open(LedgerFiles files, Store store, String bootId) throws IOException {
+    try {
+      Tables tables = Tables.open(files, store.id());
+      RunRow run = RunRow.running(bootId);
+      LedgerWriter writer = new LedgerWriter(tables, run.boot(), store.isHealthy());
+      Map<VolumeId, VolumeLedger> volumes = new Recovery(tables, writer, store.volumes()).run(run);
+      writer.start();
+      return new Ledger(files, tables, writer, volumes);
+    } catch (IOException | RuntimeException e) {
+      try (files) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * A volume's ledger: the same object until it is deleted. It takes no space before something is
+   * saved or marked. Blocks only to finish a deletion of the same volume.
+   *
+   * @throws UncheckedIOException if that fails, or the ledger is closed
+   */
+  public VolumeLedger volume(VolumeId id, int partitions) {
+    VolumeLedger known = volumes.get(id);
+    if (known != null && known.isRetired()) {
+      erase(id, known);
+    }
+    VolumeLedger volume = volumes.computeIfAbsent(id, key -> new VolumeLedger(key, writer));
+    if (isClosed.get()) {
+      throw new UncheckedIOException(new IOException("the ledger is closed"));
+    }
+    volume.setPartitions(partitions);
+    return volume;
+  }
+
+  /** A volume's ledger, if it has one. Never blocks. */
+  public Optional<VolumeLedger> find(VolumeId id) {
+    return Optional.ofNullable(volumes.get(id));
+  }
+
+  /**
+   * Shrinks the memory of a volume that was closed. Its partitions' ledgers have to be asked for
+   * again. Blocks.
+   */
+  public void pack(VolumeId id) {
+    VolumeLedger volume = volumes.get(id);
+    if (volume != null) {
+      volume.release();
+      try {
+        writer.call(() -> volume.pack(tables));
+      } catch (IOException e) {
+        LOG.warn("the ledger of volume {} keeps rows that it doesn't need: {}", id, e.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Erases a volume's records and marks durably, if it has any. Blocks. Its partitions' ledgers
+   * then act as on a failed disk: no save ends, and no mark becomes durable.
+   *
+   * @throws UncheckedIOException if the disk fails; it may be called again
+   */
+  public void delete(VolumeId id) {
+    VolumeLedger volume = volumes.get(id);
+    if (volume != null) {
+      erase(id, volume);
+    }
+  }
+
+  /** False while something can't be written, on a disk that has failed or is full. */
+  public boolean isHealthy() {
+    return writer.isHealthy();
+  }
+
+  /**
+   * Closes once the store has closed. If both were healthy, the next start trusts records and piece
+   * marks, in whichever boot.
+   */
+  public void closeAfterStore() {
+    closeWith(writer::noteClosedInOrder);
+  }
+
+  /** Closes without vouching for the store: to the next start it is like a kill. */
+  @Override
+  public void close() {
+    closeWith(() -> {});
+  }
+
+  private void erase(VolumeId id, VolumeLedger volume) {
+    try {
+      writer.call(
+          () -> {
+            volume.erase(tables);
+            volumes.remove(id, volume);
+          });
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "volume " + id + " can't be erased from the ledger in " + files + ": " + e.getMessage(),
+          e);
+    }
+  }
+
+  private void closeWith(LedgerWriter.Task last) {
+    if (isClosed.getAndSet(true)) {
+      return;
+    }
+    try {
+      writer.call(
+          () -> {
+            try (files) {
+              writer.stop();
+              volumes.values().forEach(VolumeLedger::retire);
+              last.run();
+            }
+          });
+    } catch (IOException e) {
+      LOG.error("the ledger in {} could not be closed in order; check its disk", files, e);
+    }
+  }
+}

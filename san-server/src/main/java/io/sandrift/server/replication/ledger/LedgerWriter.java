@@ -1,0 +1,182 @@
+package io.sandrift.server.replication.ledger;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ledger's thread. It commits what waits, tries again what failed, and watches the store. */
+final class LedgerWriter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LedgerWriter.class);
+
+  /** How soon a failed commit is tried again, and a failed store is noticed. */
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /** The same until a replica uses the ledger. */
+  private static final Duration UNUSED_TICK = Duration.ofSeconds(10);
+
+  /** How long a caller waits for a disk that hangs. */
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+
+  private final Tables tables;
+  private final UUID boot;
+  private final BooleanSupplier isStoreHealthy;
+  private final GroupCommit records;
+  private final GroupCommit regions;
+  private final AtomicBoolean isWoken = new AtomicBoolean();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          work -> {
+            Thread made = new Thread(work, "ledger");
+            made.setDaemon(true);
+            return made;
+          });
+  private volatile boolean isHealthy = true;
+  private boolean isStarted;
+  private boolean isUsed;
+  private boolean isStoreFailureNoted;
+
+  /** Work with the files. */
+  interface Task {
+    void run() throws IOException;
+  }
+
+  LedgerWriter(Tables tables, UUID boot, BooleanSupplier isStoreHealthy) {
+    this.tables = tables;
+    this.boot = boot;
+    this.isStoreHealthy = isStoreHealthy;
+    this.records = new GroupCommit(tables.records(), this::wake);
+    this.regions = new GroupCommit(tables.regions(), this::wake);
+  }
+
+  synchronized void start() {
+    isStarted = true;
+    commitEvery(isUsed ? TICK : UNUSED_TICK);
+  }
+
+  private synchronized void use() {
+    if (isStarted && !isUsed) {
+      commitEvery(TICK);
+    }
+    isUsed = true;
+  }
+
+  private void commitEvery(Duration pause) {
+    try {
+      var unused =
+          thread.scheduleWithFixedDelay(
+              this::commit, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The ledger is closed.
+    }
+  }
+
+  StoredPartition newPartition(PartitionKey key) {
+    use();
+    return new StoredPartition(
+        new PartitionRecord(key, records), new PartitionMarks(key, regions, tables.pieces()));
+  }
+
+  boolean isHealthy() {
+    return isHealthy;
+  }
+
+  /** Runs a task on the ledger's thread, where no interrupt can close a file, and waits for it. */
+  void call(Task task) throws IOException {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    try {
+      thread.execute(
+          () -> {
+            try {
+              task.run();
+              done.complete(true);
+            } catch (IOException | RuntimeException e) {
+              done.completeExceptionally(e);
+            }
+          });
+      done.orTimeout(CALL_LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    } catch (RejectedExecutionException e) {
+      throw new IOException("the ledger is closed", e);
+    } catch (CompletionException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Makes the last commit. For the ledger's thread. */
+  void stop() {
+    commit();
+    thread.shutdown();
+  }
+
+  /**
+   * Notes that nothing written is lost, if that is so. For the ledger's thread, after all marks.
+   */
+  void noteClosedInOrder() throws IOException {
+    if (!isHealthy || !isStoreHealthy.getAsBoolean()) {
+      return;
+    }
+    try {
+      tables.pieces().sync();
+    } catch (IOException e) {
+      tables.note(new RunRow(RunRow.State.SYNC_FAILED, boot));
+      throw e;
+    }
+    tables.note(new RunRow(RunRow.State.CLOSED_IN_ORDER, boot));
+  }
+
+  private void wake() {
+    if (isWoken.compareAndSet(false, true)) {
+      try {
+        thread.execute(this::commit);
+      } catch (RejectedExecutionException e) {
+        // The ledger is closing, and retires whoever waits.
+      }
+    }
+  }
+
+  private void commit() {
+    if (thread.isShutdown()) {
+      return;
+    }
+    isWoken.set(false);
+    boolean isDone = attempt(this::watchStore);
+    isDone &= attempt(records::run);
+    isDone &= attempt(regions::run);
+    if (isDone && !isHealthy) {
+      isHealthy = true;
+      LOG.info("the ledger can be written again");
+    }
+  }
+
+  private void watchStore() throws IOException {
+    if (!isStoreFailureNoted && !isStoreHealthy.getAsBoolean()) {
+      tables.note(new RunRow(RunRow.State.SYNC_FAILED, boot));
+      isStoreFailureNoted = true;
+    }
+  }
+
+  private boolean attempt(Task task) {
+    try {
+      task.run();
+      return true;
+    } catch (IOException | RuntimeException e) {
+      if (isHealthy) {
+        isHealthy = false;
+        LOG.error(
+            "the ledger can't be written, so replicas on this server may fall out of sync; it keeps trying. Check the data directory's disk and its free space",
+            e);
+      }
+      return false;
+    }
+  }
+}

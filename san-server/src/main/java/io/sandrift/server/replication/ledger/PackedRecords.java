@@ -1,0 +1,58 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The saved records of one volume's partitions, in 8 bytes each: equal records are kept once.
+ * Guarded by its {@link VolumeLedger}.
+ */
+final class PackedRecords {
+
+  /** Number of partitions searched for an equal record. */
+  private static final int SEARCHED = 64;
+
+  private int[] rows = {};
+  private @Nullable ReplicaRecord[] records = {};
+
+  void put(int partition, int row, ReplicaRecord record) {
+    if (partition >= rows.length) {
+      rows = Arrays.copyOf(rows, Math.max(8, 2 * Integer.highestOneBit(partition)));
+      records = Arrays.copyOf(records, rows.length);
+    }
+    rows[partition] = row;
+    records[partition] = shared(record);
+  }
+
+  void remove(int partition) {
+    if (partition < rows.length) {
+      rows[partition] = Table.NO_ROW;
+      records[partition] = null;
+    }
+  }
+
+  /** No partition from this one on has a record. */
+  int limit() {
+    return rows.length;
+  }
+
+  int row(int partition) {
+    return partition < rows.length ? rows[partition] : Table.NO_ROW;
+  }
+
+  ReplicaRecord record(int partition) {
+    ReplicaRecord record = partition < rows.length ? records[partition] : null;
+    return record == null ? ReplicaRecord.NONE : record;
+  }
+
+  private ReplicaRecord shared(ReplicaRecord record) {
+    for (int partition = 0; partition < Math.min(SEARCHED, records.length); partition++) {
+      ReplicaRecord other = records[partition];
+      if (other != null && other.equals(record)) {
+        return other;
+      }
+    }
+    return record;
+  }
+}

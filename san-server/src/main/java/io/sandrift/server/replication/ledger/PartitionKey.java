@@ -1,0 +1,21 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/** Whose a row is: the volume's id (16 bytes), the partition's number plus one (4). */
+record PartitionKey(VolumeId volume, int partition) {
+
+  static PartitionKey read(ByteBuffer row) {
+    return new PartitionKey(new VolumeId(new UUID(row.getLong(), row.getLong())), row.getInt() - 1);
+  }
+
+  /** A row's content that begins with this key, and so is never all zeros. */
+  ByteBuffer newRow() {
+    return Table.content()
+        .putLong(volume.value().getMostSignificantBits())
+        .putLong(volume.value().getLeastSignificantBits())
+        .putInt(partition + 1);
+  }
+}

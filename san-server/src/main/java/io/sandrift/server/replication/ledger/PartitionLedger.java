@@ -1,0 +1,50 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import java.util.BitSet;
+import java.util.function.Consumer;
+
+/**
+ * What this server's disk says of one replica: its record, and which of its pieces have changed.
+ * Called by one thread at a time, an event loop, and never waits for the disk; what is handed in is
+ * run on any thread.
+ */
+public interface PartitionLedger {
+
+  /** What one mark stands for. */
+  int PIECE_BYTES = 64 * 1024;
+
+  /** As last saved; {@link ReplicaRecord#NONE} if it never was. */
+  ReplicaRecord record();
+
+  /**
+   * Replaces the record. Saves take effect in their order.
+   *
+   * @param then run once it is durable; not while the disk fails
+   */
+  void save(ReplicaRecord record, Runnable then);
+
+  /**
+   * Marks pieces before they are written.
+   *
+   * @param first counted within the partition
+   * @return whether they may be written at once; else see {@link #whenDurable}
+   */
+  boolean mark(int first, int count);
+
+  /**
+   * Waits until all marks that were made so far would be found after a kill or a power cut.
+   *
+   * @param then gets false if the disk has failed
+   */
+  void whenDurable(Consumer<Boolean> then);
+
+  /** The pieces that are marked; the caller's to change. */
+  BitSet marks();
+
+  /** From now on pieces are marked in a second set. */
+  void turnMarks();
+
+  /** Drops the marks from before {@link #turnMarks}. */
+  void dropMarks();
+}

@@ -1,0 +1,79 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import java.io.IOException;
+import java.util.function.IntConsumer;
+
+/** A partition's record on its way to the disk. Its lock is never held while the disk works. */
+final class PartitionRecord implements Change {
+
+  private final PartitionKey key;
+  private final GroupCommit commits;
+  private final Waiters waiters = new Waiters();
+  private volatile ReplicaRecord record = ReplicaRecord.NONE;
+  private volatile boolean isRetired;
+
+  /** Owned by the ledger's thread. */
+  private int row = Table.NO_ROW;
+
+  PartitionRecord(PartitionKey key, GroupCommit commits) {
+    this.key = key;
+    this.commits = commits;
+  }
+
+  void restore(int savedRow, ReplicaRecord saved) {
+    row = savedRow;
+    record = saved;
+  }
+
+  ReplicaRecord get() {
+    return record;
+  }
+
+  boolean isDurable() {
+    return waiters.isEmpty();
+  }
+
+  synchronized void save(ReplicaRecord next, Runnable then) {
+    if (!isRetired) {
+      record = next;
+      waiters.add(isDurable -> then.run());
+      commits.submit(this);
+    }
+  }
+
+  @Override
+  public void stage(Table table) throws IOException {
+    if (isRetired) {
+      return;
+    }
+    if (row == Table.NO_ROW) {
+      row = table.freeRow();
+    }
+    synchronized (this) {
+      waiters.stage();
+      table.put(row, new RecordRow(key, record).content());
+    }
+  }
+
+  @Override
+  public void committed() {
+    if (!isRetired) {
+      waiters.answer(true);
+    }
+  }
+
+  @Override
+  public void failed() {
+    // They wait on, for a commit that succeeds.
+  }
+
+  /** Saves nothing from now on, and gives up its row. */
+  synchronized void retire(IntConsumer rows) {
+    if (!isRetired && row != Table.NO_ROW) {
+      rows.accept(row);
+    }
+    isRetired = true;
+    record = ReplicaRecord.NONE;
+  }
+}

@@ -1,0 +1,50 @@
+package io.sandrift.server.replication.ledger;
+
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+
+/**
+ * The piece marks of one span, in words of 32. Each word shares eight aligned bytes with its check,
+ * and one store changes both. So a page is whole wherever a kill comes, and damage still shows.
+ */
+final class PiecePage {
+
+  static final int BYTES = 4096;
+  static final int WORDS = BYTES / Long.BYTES;
+
+  private final ByteBuffer bytes;
+  private final int number;
+
+  PiecePage(ByteBuffer bytes, int number) {
+    this.bytes = bytes;
+    this.number = number;
+  }
+
+  /** For a span that has no page in the file yet. */
+  static PiecePage onHeap() {
+    return new PiecePage(ByteBuffer.allocate(BYTES), 0);
+  }
+
+  int get(int word) {
+    return (int) bytes.getLong(word * Long.BYTES);
+  }
+
+  /** Leaves the page clean if nothing changes. */
+  void set(int word, int marks) {
+    long checked = checked(marks);
+    if (bytes.getLong(word * Long.BYTES) != checked) {
+      bytes.putLong(word * Long.BYTES, checked);
+    }
+  }
+
+  boolean isWhole() {
+    return IntStream.range(0, WORDS)
+        .allMatch(word -> bytes.getLong(word * Long.BYTES) == checked(get(word)));
+  }
+
+  /** The factor is odd, so no two words have one check. Zeros don't pass, nor another page. */
+  private long checked(int marks) {
+    int check = marks * 0x9e3779b1 + number;
+    return ((long) check << Integer.SIZE) | Integer.toUnsignedLong(marks);
+  }
+}

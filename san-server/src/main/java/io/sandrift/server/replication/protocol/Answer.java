@@ -1,0 +1,55 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+
+/** What comes back for a {@link Message}. */
+public sealed interface Answer {
+
+  /** Answers without particulars. */
+  enum Plain implements Answer {
+    DONE,
+    /** The link isn't the one that the receiver follows, or its epoch is over. */
+    REFUSED,
+    /** The receiver's store has failed, or is full. */
+    FAILED,
+    /** The connection has broken; the message may have arrived. */
+    LOST
+  }
+
+  /**
+   * To {@link Message.AskLease}: a lease on all partitions where the receiver follows the sender.
+   *
+   * @param process tells this process of the answering server from others
+   * @param left the links that it has left, until the other one has heard of that
+   */
+  record Granted(long process, Map<PartitionId, Link> left) implements Answer {}
+
+  /**
+   * To {@link Message.Open}.
+   *
+   * @param record what the disk says of the copy
+   * @param marks pieces that it has changed; all that it has, if the primary's marks don't reach
+   *     back far enough
+   */
+  record Opened(long process, ReplicaRecord record, BitSet marks) implements Answer {}
+
+  /** To {@link Message.AskSalvage}. */
+  record Salvaged(Salvage salvage) implements Answer {}
+
+  /** To {@link Message.AskStanding}. */
+  enum Standing implements Answer {
+    SURE,
+    UNSURE,
+    /** A disk that knows nothing of the partition. */
+    NONE
+  }
+
+  /**
+   * To {@link Message.Settle}.
+   *
+   * @param unfinished what the old primary has sent and perhaps not to everybody
+   */
+  record Settled(List<Range> unfinished) implements Answer {}
+}

@@ -1,0 +1,82 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Whether a replica may lead, as far as its data go. Only members of the set have all that was
+ * acknowledged. One that may have lost writes leads only if no other member can have kept them:
+ * each says that it is unsure itself, or has an empty disk.
+ */
+final class Candidacy {
+
+  /** Between two questions to the same member. */
+  private static final long PAUSE = Duration.ofMillis(500).toNanos();
+
+  private final Replica replica;
+  private final Set<ServerId> noBetter = new HashSet<>();
+  private long epoch;
+  private long askAt;
+
+  Candidacy(Replica replica) {
+    this.replica = replica;
+    this.askAt = replica.now();
+  }
+
+  /** Asks the other members if need be; to be called again until it is true. */
+  boolean mayLead(long now) {
+    PartitionEntry entry = replica.entry();
+    ReplicaRecord record = replica.copy().record();
+    if (!entry.inSync().contains(replica.self()) && replica.rules().has(Rule.ONLY_MEMBERS_LEAD)) {
+      return false;
+    }
+    if (record.isNone()) {
+      return !replica.rules().has(Rule.EMPTY_DISKS_DONT_LEAD);
+    }
+    if (!record.isUnsure() || !replica.rules().has(Rule.UNSURE_COPIES_WAIT)) {
+      return true;
+    }
+    if (epoch != entry.epoch()) {
+      epoch = entry.epoch();
+      noBetter.clear();
+    }
+    Set<ServerId> unknown = new HashSet<>(entry.inSync());
+    unknown.remove(replica.self());
+    unknown.removeAll(noBetter);
+    if (!unknown.isEmpty() && now - askAt >= 0) {
+      askAt = now + PAUSE;
+      unknown.forEach(server -> ask(server, entry));
+    }
+    return unknown.isEmpty();
+  }
+
+  private void ask(ServerId server, PartitionEntry entry) {
+    long asked = entry.epoch();
+    replica
+        .around()
+        .send(
+            server,
+            new Message.AskStanding(replica.partition(), entry),
+            answer -> {
+              if (epoch == asked
+                  && (answer == Answer.Standing.UNSURE || answer == Answer.Standing.NONE)) {
+                noBetter.add(server);
+              }
+            });
+  }
+
+  /** What this replica says when another member asks. */
+  Answer standing(long asked) {
+    ReplicaRecord record = replica.copy().record();
+    if (asked != replica.entry().epoch()) {
+      return Answer.Plain.REFUSED;
+    }
+    if (record.isNone()) {
+      return Answer.Standing.NONE;
+    }
+    return record.isUnsure() ? Answer.Standing.UNSURE : Answer.Standing.SURE;
+  }
+}

@@ -1,0 +1,10 @@
+package io.sandrift.server.replication.protocol;
+
+/** What is read or written. Replicas hand it on and never look at it. */
+public interface Content {
+
+  /** Of a {@linkplain LocalCopy#readToCopy copy}: whether no further part follows. */
+  default boolean isLastPart() {
+    return true;
+  }
+}

@@ -1,0 +1,103 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+
+/**
+ * What this server has been granted by others, and has promised them. One lease with each server
+ * covers all partitions that this one leads and the other one follows.
+ *
+ * <pre>
+ *   primary     asks ├──────── may serve ────────┤  1.0 s
+ *   secondary      answers ├──────── takes nothing over ────────┤  1.5 s
+ * </pre>
+ *
+ * So the promise outlasts the lease as long as no clock is more than half as fast again as another.
+ */
+final class Leases {
+
+  static final long SERVE = Duration.ofSeconds(1).toNanos();
+  static final long PROMISE = Duration.ofMillis(1500).toNanos();
+  static final long RENEW = Duration.ofMillis(250).toNanos();
+
+  private final long process;
+  private final Rule.Book rules;
+  private final Map<Run, Term> granted = new HashMap<>();
+  private final Map<Run, Term> promised = new HashMap<>();
+
+  /** Links of the primary's that this server has left, until the primary has heard of it. */
+  private final Map<ServerId, Map<PartitionId, Link>> left = new HashMap<>();
+
+  /** What the other server has left, by its last answer. */
+  private final Map<ServerId, Map<PartitionId, Link>> heard = new HashMap<>();
+
+  /**
+   * @param process this run of the server
+   */
+  Leases(long process, Rule.Book rules) {
+    this.process = process;
+    this.rules = rules;
+  }
+
+  /** How a primary asks for a lease, or for more of it. */
+  Message.AskLease ask(ServerId server) {
+    return new Message.AskLease(process, heard.getOrDefault(server, Map.of()));
+  }
+
+  /** A secondary promises; the promise begins with this answer. */
+  Answer.Granted answer(ServerId primary, Message.AskLease ask, long now) {
+    Map<PartitionId, Link> toTell = left.computeIfAbsent(primary, by -> new HashMap<>());
+    ask.heard().forEach(toTell::remove);
+    // Kept beyond its end, for those who let others take over first.
+    promised.values().removeIf(term -> !term.holds(now - PROMISE));
+    promised
+        .computeIfAbsent(new Run(primary, ask.process()), by -> new Term(now))
+        .extend(now + PROMISE);
+    boolean tells = rules.has(Rule.LEASES_NAME_WHAT_WAS_LEFT);
+    return new Answer.Granted(process, tells ? new LinkedHashMap<>(toTell) : Map.of());
+  }
+
+  /**
+   * The primary's lease begins when it asked.
+   *
+   * @param renewal the number that {@link Renewals} gave it
+   * @param askedAt on this server's clock
+   */
+  void granted(ServerId secondary, Answer.Granted answer, long renewal, long askedAt) {
+    Term lease = from(new Run(secondary, answer.process()), askedAt);
+    lease.extend(askedAt + SERVE);
+    lease.renewedBy(renewal);
+    heard.put(secondary, answer.left());
+  }
+
+  /** The lease that a run of a secondary grants; renewed for as long as that run goes on. */
+  Term from(Run secondary, long now) {
+    if (!granted.containsKey(secondary)) {
+      granted
+          .entrySet()
+          .removeIf(
+              old ->
+                  old.getKey().server().equals(secondary.server()) && !old.getValue().holds(now));
+    }
+    return granted.computeIfAbsent(secondary, by -> new Term(now));
+  }
+
+  /** Until when a run of a primary counts on this server; in the past if it doesn't. */
+  long promisedTo(Run primary, long now) {
+    Term term = promised.get(primary);
+    return term == null ? now : term.until();
+  }
+
+  /**
+   * This server follows no longer; from now on answers say so. The newest link counts: a replica
+   * that was opened again may have accepted an older one that came late.
+   */
+  void left(ServerId primary, PartitionId partition, Link link) {
+    left.computeIfAbsent(primary, by -> new HashMap<>())
+        .merge(partition, link, BinaryOperator.maxBy(Link::compareTo));
+  }
+}

@@ -1,0 +1,19 @@
+package io.sandrift.server.replication.protocol;
+
+/** Bytes of a partition, one after the other. */
+public record Range(long offset, long length) {
+
+  public Range {
+    if (offset < 0 || length < 1) {
+      throw new IllegalArgumentException("a range of " + length + " bytes at " + offset);
+    }
+  }
+
+  public long end() {
+    return offset + length;
+  }
+
+  boolean overlaps(Range other) {
+    return offset < other.end() && other.offset < end();
+  }
+}

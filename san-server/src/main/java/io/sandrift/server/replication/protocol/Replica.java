@@ -1,0 +1,424 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This server's copy of one partition, and its part in the set.
+ *
+ * <pre>
+ *            link accepted              promise over, in the set
+ *   OUT ───────────────────▶ FOLLOWING ───────────────────▶ TAKING_OVER ──entry written──▶ LEADING
+ *    │ ▲                        │                             ▲      │                        │
+ *    │ └────────────────────────┴──another leads, or failed───┼──────┴────────────────────────┘
+ *    └──────────────────promise over, in the set──────────────┘
+ * </pre>
+ */
+public final class Replica {
+
+  /** What this server is in the set. */
+  public enum Role {
+    /** It has just started, or waits for a primary. */
+    OUT,
+    /** It carries out what its primary sends, in the set or on the way into it. */
+    FOLLOWING,
+    TAKING_OVER,
+    LEADING
+  }
+
+  /** Time for the other members to open the volume, or for a takeover. */
+  private static final long STARTING = Duration.ofSeconds(5).toNanos();
+
+  private final long openedAt;
+  private final PartitionId partition;
+  private final Host host;
+  private final LocalCopy store;
+  private final OwnCopy copy;
+  private final Secondary secondary;
+  private final Candidacy candidacy;
+  private final RequestIds ids = new RequestIds();
+  private PartitionEntry entry;
+
+  /** Until when this server has promised not to take over, whomever it follows now. */
+  private long promisedUntil;
+
+  /** Whether the ids match the copy: this process was whole under the primary that it replaces. */
+  private boolean knowsIds;
+
+  private @Nullable Takeover takeover;
+  private volatile @Nullable Leading leading;
+  private boolean isClosed;
+
+  /**
+   * @param entry as read after this process has started
+   */
+  Replica(PartitionId partition, Host host, LocalCopy store, PartitionEntry entry) {
+    this.partition = partition;
+    this.host = host;
+    this.store = store;
+    this.entry = entry;
+    this.copy = new OwnCopy(store, host.rules());
+    this.secondary = new Secondary(this, copy);
+    this.candidacy = new Candidacy(this);
+    this.openedAt = now();
+    this.promisedUntil = now();
+    if (rules().has(Rule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
+      promise();
+    }
+    if (!rules().has(Rule.A_RESTART_IS_A_TAKEOVER)) {
+      goOn();
+    }
+  }
+
+  /** What must not be: a restarted primary that goes on where it was. */
+  private void goOn() {
+    if (entry.primary().equals(self()) && candidacy.mayLead(now())) {
+      Map<ServerId, List<Range>> others = new HashMap<>();
+      entry.inSync().forEach(server -> others.put(server, List.of()));
+      others.remove(self());
+      lead(others, false);
+    }
+  }
+
+  /** To be called several times a second. */
+  public void tick() {
+    long now = now();
+    if (leading != null) {
+      leading.tick(now);
+    } else if (takeover != null) {
+      takeover.tick(now);
+    } else if (!hasPromised(now - headStartOfOthers()) && candidacy.mayLead(now)) {
+      takeOver(null, "the primary is silent");
+    }
+  }
+
+  /** Secondaries try in the order of the set: two at once couldn't settle, and one would be out. */
+  private long headStartOfOthers() {
+    return Math.max(0, entry.inSync().indexOf(self()) - 1) * Takeover.SETTLING;
+  }
+
+  private boolean hasPromised(long now) {
+    Following following = secondary.following();
+    return promisedUntil - now > 0
+        || (following != null && host.leases().promisedTo(following.primary, now) - now > 0);
+  }
+
+  /** An entry was read, or another server has told it. */
+  public void learn(PartitionEntry newer) {
+    if (newer.epoch() <= entry.epoch()) {
+      return;
+    }
+    PartitionEntry before = entry;
+    entry = newer;
+    Following following = secondary.following();
+    if (leading != null) {
+      if (newer.primary().equals(self())) {
+        leading.adopt(before, newer);
+      } else {
+        leadNoMore(newer.primary() + " leads");
+      }
+    } else if (takeover != null) {
+      if (takeover.hasWritten(newer)) {
+        prepare(takeover);
+      } else {
+        takeover = null;
+        become(Role.OUT, "another change came first");
+      }
+    } else if (following != null && !newer.primary().equals(following.primary.server())) {
+      leave(newer.primary() + " leads");
+    }
+  }
+
+  /**
+   * Begins to take over.
+   *
+   * @param released the old primary, if it has given the lead away in order
+   */
+  void takeOver(@Nullable ServerId released, String reason) {
+    List<Range> unfinished = secondary.unfinished();
+    knowsIds = unfinished != null;
+    secondary.leave(reason);
+    become(Role.TAKING_OVER, reason);
+    takeover = new Takeover(this, unfinished, released);
+    takeover.tick(now());
+  }
+
+  /**
+   * Leads again at once and with the same set, if this server is the primary and its copy has no
+   * marks. No promise is in the way: if the compare-and-set succeeds, nobody else has led since.
+   * Unmarked copies are equal; a member that turns out to have marks is taken out, and joins again.
+   */
+  public void resume() {
+    if (mayFollow()
+        && secondary.following() == null
+        && entry.primary().equals(self())
+        && isSureMember()
+        && store.marks().isEmpty()) {
+      knowsIds = false;
+      become(Role.TAKING_OVER, "resumes");
+      takeover = Takeover.resuming(this);
+      takeover.tick(now());
+    }
+  }
+
+  /** Stops leading without a change of the set, so that the secondaries can be closed. */
+  public void pause() {
+    leadNoMore("pauses");
+  }
+
+  public Readiness readiness() {
+    // A new replica would not know of a failed sync, and could record the copy as sure.
+    if (copy.hasFailed() || takeover != null || (leading != null && !leading.isIdle())) {
+      return Readiness.BUSY;
+    }
+    if (store.marks().isEmpty()) {
+      return Readiness.READY;
+    }
+    boolean canBeCleared =
+        entry.inSync().size() == entry.replicas().size()
+            && (leading != null || secondary.following() != null);
+    if (canBeCleared) {
+      return Readiness.MARKED;
+    }
+    // Closed with marks, the set would shrink to one copy at the next opening.
+    return entry.inSync().size() > 1 && isSureMember() ? Readiness.BUSY : Readiness.READY;
+  }
+
+  private boolean isSureMember() {
+    return entry.inSync().contains(self()) && !copy.record().isNone() && !copy.record().isUnsure();
+  }
+
+  /** Whether it was opened a moment ago, and still waits for the links of its set. */
+  public boolean isStarting() {
+    Following following = secondary.following();
+    boolean isLinked =
+        leading != null
+            ? leading.membership().members().stream()
+                .allMatch(member -> !member.isCounted || member.step == Member.Step.COMPLETE)
+            : following != null && following.isWhole;
+    return !isLinked && isSureMember() && now() - openedAt < STARTING;
+  }
+
+  /** Has the marks of all copies cleared now, if this server leads. */
+  public void clearMarks() {
+    if (leading != null) {
+      leading.clearMarks();
+    }
+  }
+
+  /** ZooKeeper names this server: what the old primary had brought ends, then it opens. */
+  private void prepare(Takeover mine) {
+    secondary.reigns(entry.epoch());
+    copy.whenQuiet(step(mine, () -> recordLead(mine)));
+  }
+
+  /**
+   * Only an unsure copy waits for its disk: to others a lost record costs a longer join at worst.
+   */
+  private void recordLead(Takeover mine) {
+    Runnable open =
+        step(
+            mine,
+            () ->
+                around()
+                    .fence(partition, step(mine, () -> lead(mine.settled(), mine.isResumed()))));
+    if (copy.record().isUnsure()) {
+      copy.inSync(entry.epoch(), 0, open);
+    } else {
+      copy.inSync(entry.epoch(), 0, () -> {});
+      open.run();
+    }
+  }
+
+  /** A step that is taken only if that takeover is still under way. */
+  private Runnable step(Takeover mine, Runnable step) {
+    return () -> {
+      if (takeover == mine) {
+        step.run();
+      }
+    };
+  }
+
+  private void lead(Map<ServerId, List<Range>> settled, boolean isResumed) {
+    takeover = null;
+    secondary.reigns(entry.epoch());
+    if (!knowsIds) {
+      ids.beginAt(entry.epoch());
+    }
+    become(Role.LEADING, "");
+    leading = new Leading(this, settled, isResumed);
+  }
+
+  /** Another replica leads, or is about to. */
+  void leadNoMore(String reason) {
+    Leading old = leading;
+    if (old != null) {
+      leading = null;
+      promise();
+      become(Role.OUT, reason);
+      old.end();
+    }
+  }
+
+  /** Gives the lead to another member, once all that is under way has ended; false if none can. */
+  public boolean handOver() {
+    return leading != null && leading.handOver();
+  }
+
+  /**
+   * Takes no part any more.
+   *
+   * @param quiet run once nothing is being written
+   */
+  void close(Runnable quiet) {
+    isClosed = true;
+    takeover = null;
+    leadNoMore("is closed");
+    leave("is closed");
+    copy.whenQuiet(quiet);
+  }
+
+  boolean mayFollow() {
+    return !isClosed && leading == null && takeover == null;
+  }
+
+  void follow(ServerId primary) {
+    // Until the primary asks for its first lease.
+    promise();
+    become(Role.FOLLOWING, "accepts a link of " + primary);
+  }
+
+  void leave(String reason) {
+    secondary.leave(reason);
+  }
+
+  /** A link is shut; what was promised to its primary still holds. */
+  void left(Following old, String reason) {
+    long until = host.leases().promisedTo(old.primary, now());
+    if (until - promisedUntil > 0) {
+      promisedUntil = until;
+    }
+    host.leases().left(old.primary.server(), partition, old.link);
+    become(Role.OUT, reason);
+  }
+
+  /** Promises not to take over, for as long as a lease may last. */
+  void promise() {
+    promisedUntil = now() + Leases.PROMISE;
+  }
+
+  private void become(Role role, String reason) {
+    around().changed(partition, role, entry.epoch(), reason);
+  }
+
+  /** Another server says something. */
+  void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
+    if (!(message instanceof Message.AskMending ask)) {
+      secondary.handle(from, message, reply);
+    } else if (leading != null) {
+      leading.mend(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
+    } else {
+      reply.accept(Answer.Plain.REFUSED);
+    }
+  }
+
+  /**
+   * Has the primary mend a range in all copies.
+   *
+   * @param then run when that was tried
+   */
+  public void mend(Range range, long view, Runnable then) {
+    Following following = secondary.following();
+    if (leading != null) {
+      leading.mend(range, view, outcome -> then.run());
+    } else if (following != null) {
+      around()
+          .send(
+              following.primary.server(),
+              new Message.AskMending(partition, range, view),
+              answer -> then.run());
+    } else {
+      then.run();
+    }
+  }
+
+  /** Makes durable what was acknowledged; every member of the set is asked. */
+  public void flush(long epoch, Reply reply) {
+    if (leading != null) {
+      leading.flush(epoch, reply);
+    } else {
+      secondary.flush(epoch, reply);
+    }
+  }
+
+  /** The primary's side, for requests; null if this server doesn't lead. On any thread. */
+  public @Nullable Leading leading() {
+    return leading;
+  }
+
+  Answer standing(long epoch) {
+    return candidacy.standing(epoch);
+  }
+
+  PartitionId partition() {
+    return partition;
+  }
+
+  public PartitionEntry entry() {
+    return entry;
+  }
+
+  OwnCopy copy() {
+    return copy;
+  }
+
+  LocalCopy store() {
+    return store;
+  }
+
+  RequestIds ids() {
+    return ids;
+  }
+
+  ServerId self() {
+    return host.self();
+  }
+
+  long process() {
+    return host.process();
+  }
+
+  Surroundings around() {
+    return host.around();
+  }
+
+  Leases leases() {
+    return host.leases();
+  }
+
+  Renewals renewals() {
+    return host.renewals();
+  }
+
+  long clearEvery() {
+    return host.clearEvery();
+  }
+
+  boolean hasLeases() {
+    return host.hasLeases();
+  }
+
+  Rule.Book rules() {
+    return host.rules();
+  }
+
+  long now() {
+    return host.around().now();
+  }
+}

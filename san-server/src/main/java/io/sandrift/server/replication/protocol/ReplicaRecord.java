@@ -1,0 +1,41 @@
+package io.sandrift.server.replication.protocol;
+
+/**
+ * What a replica's disk says of it.
+ *
+ * @param member the last epoch at which it is known to have been in sync; 0 if it never was, as on
+ *     a new disk
+ * @param cleared the epoch at which its marks were last cleared
+ * @param isUnsure whether writes that it has answered may be missing, after a power cut or a failed
+ *     sync; until it has joined again
+ */
+public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
+
+  /** Of a store that knows nothing of the partition. */
+  public static final ReplicaRecord NONE = new ReplicaRecord(0, 0, false);
+
+  public boolean isNone() {
+    return member == 0;
+  }
+
+  /** Whether marks that were cleared at this epoch name all that this copy has missed. */
+  boolean isCoveredBy(long othersCleared) {
+    return !isNone() && othersCleared <= member;
+  }
+
+  /**
+   * @param sourceCleared of the copy that this one was made equal to: its marks reach back no
+   *     further
+   */
+  ReplicaRecord inSync(long epoch, long sourceCleared) {
+    return new ReplicaRecord(Math.max(member, epoch), Math.max(cleared, sourceCleared), false);
+  }
+
+  ReplicaRecord cleared(long epoch) {
+    return new ReplicaRecord(epoch, epoch, isUnsure);
+  }
+
+  public ReplicaRecord unsure() {
+    return new ReplicaRecord(member, cleared, true);
+  }
+}

@@ -1,0 +1,112 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All replicas of one run of a server, and the leases that they share. Whoever drives it calls
+ * {@link #tick} several times a second, and hands in what other servers send, one call at a time.
+ */
+public final class Replicas {
+
+  private final Host host;
+  private final Map<PartitionId, Replica> replicas = new HashMap<>();
+
+  /** Replicas that go by all rules, and clear their marks once a minute. */
+  public Replicas(ServerId self, long process, Surroundings around, boolean hasLeases) {
+    this(self, process, around, hasLeases, Duration.ofMinutes(1), Rule.Book.ALL);
+  }
+
+  /**
+   * @param process a number that no other run of this server has
+   * @param hasLeases whether clocks can be relied on
+   * @param clearEvery how often marks are cleared
+   */
+  Replicas(
+      ServerId self,
+      long process,
+      Surroundings around,
+      boolean hasLeases,
+      Duration clearEvery,
+      Rule.Book rules) {
+    Leases leases = new Leases(process, rules);
+    Renewals renewals = new Renewals(self, around, leases, replicas);
+    this.host =
+        new Host(self, process, around, leases, renewals, hasLeases, clearEvery.toNanos(), rules);
+  }
+
+  /**
+   * Takes up a partition that has a replica here.
+   *
+   * @param entry as read after this process has started
+   */
+  public Replica add(PartitionId partition, LocalCopy copy, PartitionEntry entry) {
+    Replica replica = new Replica(partition, host, copy, entry);
+    replicas.put(partition, replica);
+    return replica;
+  }
+
+  /**
+   * Gives a replica up.
+   *
+   * @param quiet run once nothing is being written to its copy
+   */
+  public void remove(Replica replica, Runnable quiet) {
+    replicas.remove(replica.partition(), replica);
+    replica.close(quiet);
+  }
+
+  public @Nullable Replica replica(PartitionId partition) {
+    return replicas.get(partition);
+  }
+
+  public int size() {
+    return replicas.size();
+  }
+
+  /** Gives the lead away wherever another member can have it; returns those replicas. */
+  public List<Replica> handOverAll() {
+    return replicas.values().stream().filter(Replica::handOver).toList();
+  }
+
+  /**
+   * Time has gone on.
+   *
+   * @param isWell whether this server's store answers reads and writes within a second; otherwise
+   *     it neither asks for leases nor grants any, and the others go on without it
+   */
+  public void tick(boolean isWell) {
+    host.renewals().tick(isWell);
+    if (isWell) {
+      replicas.values().forEach(Replica::tick);
+    }
+  }
+
+  /** See {@link Renewals#meet}. */
+  public void meet(PartitionEntry entry) {
+    host.renewals().meet(entry);
+  }
+
+  /** Another server says something. */
+  public void handle(ServerId from, Message message, Consumer<Answer> reply) {
+    if (message instanceof Message.AskLease ask) {
+      reply.accept(
+          host.renewals().isWell()
+              ? host.leases().answer(from, ask, host.around().now())
+              : Answer.Plain.FAILED);
+    } else if (message instanceof Message.OfPartition of) {
+      Replica replica = replicas.get(of.partition());
+      if (replica == null) {
+        reply.accept(Answer.Plain.REFUSED);
+      } else {
+        replica.handle(from, of, reply);
+      }
+    }
+  }
+}

@@ -1,0 +1,7 @@
+package io.sandrift.server.replication.protocol;
+
+/** Told once how a request ended. */
+@FunctionalInterface
+public interface Reply {
+  void end(Outcome outcome);
+}

@@ -1,0 +1,74 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The last executed at-most-once requests of each nexus. They are written with the data, so that a
+ * new primary knows them too.
+ */
+public final class RequestIds {
+
+  /**
+   * What one replica tells another.
+   *
+   * @param since the epoch from which on none is missing
+   */
+  public record Known(long since, List<RequestId> ids) {}
+
+  /** More of one nexus aren't under way at a time. */
+  static final int EACH = 64;
+
+  /** Beyond these, the nexus that has been silent longest is forgotten. */
+  static final int NEXUSES = 1024;
+
+  private final Map<String, Set<RequestId>> byNexus = new LinkedHashMap<>(16, 0.75f, true);
+
+  private long since;
+
+  void add(RequestId id) {
+    Set<RequestId> ids = byNexus.computeIfAbsent(id.nexus(), nexus -> new LinkedHashSet<>());
+    ids.add(id);
+    if (ids.size() > EACH) {
+      ids.remove(ids.iterator().next());
+    }
+    if (byNexus.size() > NEXUSES) {
+      byNexus.remove(byNexus.keySet().iterator().next());
+    }
+  }
+
+  boolean contains(RequestId id) {
+    Set<RequestId> ids = byNexus.get(id.nexus());
+    return ids != null && ids.contains(id);
+  }
+
+  /**
+   * Whether a request that was first sent at this epoch would be known if it had been carried out.
+   */
+  boolean reachesBackTo(long epoch) {
+    return since <= epoch;
+  }
+
+  /** This server begins to lead, and knows nothing of what was before. */
+  void beginAt(long epoch) {
+    byNexus.clear();
+    since = epoch;
+  }
+
+  /** For a replica that joins: the oldest first. */
+  Known known() {
+    List<RequestId> all = new ArrayList<>();
+    byNexus.values().forEach(all::addAll);
+    return new Known(since, all);
+  }
+
+  /** What the primary knows, besides what it has sent since. */
+  void add(Known known) {
+    since = known.since();
+    known.ids().forEach(this::add);
+  }
+}

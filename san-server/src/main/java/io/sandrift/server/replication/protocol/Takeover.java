@@ -1,0 +1,139 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of the set becomes its primary: it settles with the members that still follow the old
+ * one, writes the entry by which the set is itself and those, and ends what the old primary had
+ * brought. Nothing is opened before all of that.
+ */
+final class Takeover {
+
+  /**
+   * Timeout for the other members to answer. A member that doesn't is removed from the set, and
+   * rejoins.
+   */
+  static final long SETTLING = Duration.ofMillis(300).toNanos();
+
+  /** Between two attempts to write the entry. */
+  private static final long PAUSE = Duration.ofMillis(100).toNanos();
+
+  private final Replica replica;
+  private final Set<Range> unfinished = new LinkedHashSet<>();
+  private final Map<ServerId, List<Range>> settled = new HashMap<>();
+  private final Set<ServerId> asked = new LinkedHashSet<>();
+  private final long settleUntil;
+  private boolean isResumed;
+  private boolean isChanging;
+  private long changeFrom;
+  private @Nullable PartitionEntry wanted;
+
+  /**
+   * @param unfinished what the old primary had sent here, and perhaps not to others; null if this
+   *     server can't know, and so settles with nobody
+   * @param released the old primary, if it has given the lead away in order
+   */
+  Takeover(Replica replica, @Nullable List<Range> unfinished, @Nullable ServerId released) {
+    this.replica = replica;
+    this.settleUntil = replica.now() + SETTLING;
+    this.changeFrom = replica.now();
+    if (released != null) {
+      settled.put(released, List.of());
+    }
+    if (unfinished != null) {
+      this.unfinished.addAll(unfinished);
+      settle(released);
+    }
+  }
+
+  /** Of a primary that keeps its set; see {@link Replica#resume}. */
+  static Takeover resuming(Replica replica) {
+    Takeover takeover = new Takeover(replica, null, null);
+    takeover.isResumed = true;
+    replica.entry().inSync().stream()
+        .skip(1)
+        .forEach(server -> takeover.settled.put(server, List.of()));
+    return takeover;
+  }
+
+  boolean isResumed() {
+    return isResumed;
+  }
+
+  private void settle(@Nullable ServerId released) {
+    PartitionEntry entry = replica.entry();
+    for (ServerId server : entry.inSync()) {
+      if (!server.equals(replica.self())
+          && !server.equals(released)
+          && !server.equals(entry.primary())) {
+        asked.add(server);
+      }
+    }
+    for (ServerId server : List.copyOf(asked)) {
+      replica
+          .around()
+          .send(
+              server,
+              new Message.Settle(replica.partition(), entry),
+              answer -> {
+                if (asked.remove(server) && answer instanceof Answer.Settled with) {
+                  settled.put(server, with.unfinished());
+                  unfinished.addAll(with.unfinished());
+                }
+              });
+    }
+  }
+
+  void tick(long now) {
+    if (asked.isEmpty() || now - settleUntil >= 0) {
+      asked.clear();
+      change(now);
+    }
+  }
+
+  private void change(long now) {
+    if (isChanging || replica.entry().equals(wanted) || now - changeFrom < 0) {
+      return;
+    }
+    PartitionEntry entry = replica.entry();
+    List<ServerId> set = new ArrayList<>(List.of(replica.self()));
+    entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
+    wanted = entry.next(set);
+    isChanging = true;
+    replica
+        .around()
+        .change(
+            replica.partition(),
+            entry,
+            wanted,
+            found -> {
+              isChanging = false;
+              changeFrom = replica.now() + PAUSE;
+              found.ifPresent(replica::learn);
+            });
+  }
+
+  /** Whether this is what the takeover has written, and not another one's entry. */
+  boolean hasWritten(PartitionEntry entry) {
+    return entry.equals(wanted);
+  }
+
+  /** The other members, each with what may differ there. */
+  Map<ServerId, List<Range>> settled() {
+    Map<ServerId, List<Range>> others = new HashMap<>();
+    boolean sends = replica.rules().has(Rule.UNFINISHED_WRITES_ARE_SETTLED);
+    for (ServerId server : settled.keySet()) {
+      others.put(server, sends ? List.copyOf(unfinished) : List.of());
+    }
+    return others;
+  }
+}

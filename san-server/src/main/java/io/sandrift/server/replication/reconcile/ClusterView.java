@@ -1,0 +1,26 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import java.util.List;
+
+/** What the reconciler knows of the servers. Asked on its thread. */
+public interface ClusterView {
+
+  /** Those that are registered now. */
+  List<Member> members();
+
+  /** Whether a server is being emptied, or was; it needn't be registered. */
+  boolean isDraining(ServerId server);
+
+  /** Whether it is being emptied for good, and not for maintenance. */
+  boolean isRemoved(ServerId server);
+
+  /** Whether all servers, absent ones included, have a version that knows replicas. */
+  boolean isUpgraded();
+
+  /** Whether this server has found damaged blocks, and is still asking other copies for them. */
+  default boolean isMending() {
+    return false;
+  }
+}

@@ -1,0 +1,128 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
+import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks other servers to take new replicas, and remembers what they said. Used by one thread. */
+final class Destinations {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Destinations.class);
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final long RENEWAL_NANOS = Admission.LAPSE_NANOS / 5;
+  private static final long ROOM_KNOWN_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
+
+  /**
+   * @param held how many transfers of this server it counts
+   * @param isBusy whether it has turned a wish down
+   */
+  private record Heard(long roomBytes, int held, boolean isBusy, long at, long validNanos) {}
+
+  private final PeerCalls calls;
+  private final LongSupplier nanoTime;
+  private final Map<ServerId, Heard> heard = new HashMap<>();
+
+  Destinations(PeerCalls calls, LongSupplier nanoTime) {
+    this.calls = calls;
+    this.nanoTime = nanoTime;
+  }
+
+  /** False if it has lately said that it hasn't, or has said nothing. */
+  boolean mayHaveRoom(ServerId server, long bytes) {
+    Heard last = heard.get(server);
+    return last == null || Admission.fits(bytes, last.roomBytes());
+  }
+
+  /** Whether it has lately said that it uses its reserve. */
+  boolean isOverfull(ServerId server) {
+    Heard last = heard.get(server);
+    return last != null && last.roomBytes() < 0;
+  }
+
+  /** Whether it has just turned a wish down: those for other servers get their turn meanwhile. */
+  boolean isBusy(ServerId server) {
+    Heard last = heard.get(server);
+    return last != null && last.isBusy() && age(last) < BUSY_NANOS;
+  }
+
+  /**
+   * Tells each server what is new for it, and waits for the answers.
+   *
+   * @return of each server that was asked, the indexes of the wishes that it admits
+   */
+  Map<ServerId, BitSet> ask(
+      Map<ServerId, List<Transfer>> underWay, Map<ServerId, List<Transfer>> wished) {
+    heard.values().removeIf(last -> age(last) >= last.validNanos());
+    long began = nanoTime.getAsLong();
+    Set<ServerId> servers = new HashSet<>(heard.keySet());
+    servers.addAll(underWay.keySet());
+    servers.addAll(wished.keySet());
+    record Call(ServerId server, Request request, CompletableFuture<Answer> answer) {}
+    List<Call> made = new ArrayList<>();
+    for (ServerId server : servers) {
+      Request request =
+          new Request(
+              underWay.getOrDefault(server, List.of()), wished.getOrDefault(server, List.of()));
+      if (isDue(server, request)) {
+        made.add(new Call(server, request, call(server, request)));
+      }
+    }
+    Map<ServerId, BitSet> admitted = new HashMap<>();
+    for (Call call : made) {
+      Answer answer = call.answer().join();
+      int taken = answer.admitted().cardinality();
+      long now = nanoTime.getAsLong();
+      // One that restarts, or is full, is soon asked again; one that hangs seldom, as all wait for
+      // it.
+      long valid = answer.roomBytes() <= 0 ? BUSY_NANOS + 2 * (now - began) : ROOM_KNOWN_NANOS;
+      heard.put(
+          call.server(),
+          new Heard(
+              answer.roomBytes(),
+              call.request().underWay().size() + taken,
+              taken < call.request().wished().size(),
+              now,
+              valid));
+      admitted.put(call.server(), answer.admitted());
+    }
+    return admitted;
+  }
+
+  private boolean isDue(ServerId server, Request request) {
+    Heard last = heard.get(server);
+    return last == null
+        || !request.wished().isEmpty()
+        || request.underWay().size() != last.held()
+        || (last.held() > 0 && age(last) >= RENEWAL_NANOS);
+  }
+
+  private CompletableFuture<Answer> call(ServerId server, Request request) {
+    return calls
+        .call(server, AdmissionMessages.TOPIC, request.encode(), ANSWER_LIMIT)
+        .thenApply(Answer::decode)
+        .exceptionally(
+            failure -> {
+              LOG.debug("server {} doesn't say whether it takes replicas", server, failure);
+              return new Answer(0, new BitSet());
+            });
+  }
+
+  private long age(Heard last) {
+    return nanoTime.getAsLong() - last.at();
+  }
+}

@@ -1,0 +1,128 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.DeletionMarks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.curator.framework.CuratorFramework;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether all servers know replicas. One that is away can't say, so each leaves a note beneath its
+ * lasting znode; without it, a restart while another server is dead would stop all rebuilding. Used
+ * by one thread; blocks on ZooKeeper until the answer is yes.
+ */
+public final class KnownVersions {
+
+  private static final Logger LOG = LoggerFactory.getLogger(KnownVersions.class);
+
+  private static final long ASK_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final CuratorFramework zookeeper;
+  private final Predicate<ServerId> hasLeft;
+  private final LongSupplier nanoTime;
+  private long askAt;
+  private boolean areAllNew;
+  private List<ServerId> awaited = List.of();
+
+  /**
+   * @param hasLeft whether a server that is away was emptied for good
+   */
+  public KnownVersions(
+      CuratorFramework zookeeper, Predicate<ServerId> hasLeft, LongSupplier nanoTime) {
+    this.zookeeper = zookeeper;
+    this.hasLeft = hasLeft;
+    this.nanoTime = nanoTime;
+    this.askAt = nanoTime.getAsLong();
+  }
+
+  /** Notes that a server knows replicas; its lasting znode is there. */
+  public static void note(CuratorFramework zookeeper, ServerId server) throws Exception {
+    zookeeper.create().orSetData().forPath(path(server), new byte[0]);
+  }
+
+  /**
+   * Whether all do, as of a second ago.
+   *
+   * @param members those that are registered now
+   */
+  public boolean areAllNew(List<Member> members) {
+    List<ServerId> older =
+        members.stream()
+            .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))
+            .map(Member::id)
+            .toList();
+    areAllNew &= older.isEmpty();
+    if (!areAllNew && nanoTime.getAsLong() - askAt >= 0) {
+      askAt = nanoTime.getAsLong() + ASK_EVERY_NANOS;
+      try {
+        await(older.isEmpty() ? absentWithoutNote(members) : withdrawNotes(older));
+      } catch (Exception e) {
+        LOG.debug("the servers' versions can't be read now", e);
+      }
+    }
+    return areAllNew;
+  }
+
+  /**
+   * The servers that are away, and may return with an older version. Asks ZooKeeper; on any thread.
+   */
+  public List<ServerId> absentAndOlder(List<Member> members) {
+    try {
+      return absentWithoutNote(members);
+    } catch (Exception e) {
+      throw new CatalogException(
+          "the servers' versions can't be read (" + e + "); check that ZooKeeper runs, then repeat",
+          e);
+    }
+  }
+
+  /** The same of one server that is away. */
+  public boolean mayReturnOlder(ServerId absent) {
+    return absentAndOlder(List.of()).contains(absent);
+  }
+
+  private void await(List<ServerId> servers) {
+    if (!servers.isEmpty() && !servers.equals(awaited)) {
+      LOG.info("no replicas are made until {} run this version or are removed", servers);
+    }
+    awaited = servers;
+    areAllNew = servers.isEmpty();
+  }
+
+  /** They may have gone back to the older version. */
+  private List<ServerId> withdrawNotes(List<ServerId> older) throws Exception {
+    for (ServerId server : older) {
+      if (!awaited.contains(server)) {
+        zookeeper.delete().quietly().forPath(path(server));
+      }
+    }
+    return older;
+  }
+
+  private List<ServerId> absentWithoutNote(List<Member> members) throws Exception {
+    List<ServerId> found = new ArrayList<>();
+    for (String name : new TreeSet<>(zookeeper.getChildren().forPath(DeletionMarks.SERVERS))) {
+      ServerId server = new ServerId(name);
+      if (members.stream().noneMatch(member -> member.id().equals(server))
+          && zookeeper.checkExists().forPath(path(server)) == null
+          && !hasLeft.test(server)) {
+        found.add(server);
+      }
+    }
+    return found;
+  }
+
+  private static String path(ServerId server) {
+    return DeletionMarks.SERVERS + "/" + server + "/peer-" + ReplicaControl.PROTOCOL;
+  }
+}

@@ -1,0 +1,157 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.placement.Topology;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a primary has seen of a partition that isn't at rest: since when its entry is the same, and
+ * for how long each replica has been out of the set without catching up. Used by one thread.
+ */
+final class LedPartition {
+
+  /** How long an entry must stay unchanged before the lead returns. */
+  static final long STEADY_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** What a server that is there gets at least to show progress; longer than a rest in copying. */
+  static final long STALL_NANOS = Duration.ofSeconds(15).toNanos();
+
+  /** Retry interval for a request that had no effect. */
+  private static final long REPEAT_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** Delay before an aborted move is retried. By then its plan has been told the reason. */
+  private static final long SETBACK_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /** A replica that isn't in the set. */
+  private static final class Straggler {
+    long idleNanos;
+
+    /** The part of that in which its server was there. */
+    long stalledNanos;
+
+    /** Only a new low is progress: a full disk takes the same bytes again and again. */
+    long leastToCopy = Long.MAX_VALUE;
+  }
+
+  private final Map<ServerId, Straggler> stragglers = new HashMap<>();
+  private Map<ServerId, Long> toCopy = Map.of();
+  private PartitionEntry entry;
+  private long changedAt;
+  private long seenAt;
+  private long repeatAt;
+  private String setback = "";
+  private long setBackAt;
+
+  LedPartition(PartitionEntry entry, long now) {
+    this.entry = entry;
+    this.changedAt = now;
+    this.seenAt = now;
+    this.repeatAt = now;
+  }
+
+  /**
+   * Takes note of how things are now.
+   *
+   * @param bytesToCopy what each replica that is joining lacks
+   * @param isCopying whether some join of this server gets on, so that others may await their turn
+   * @return whether a join of this partition has got on
+   */
+  boolean observe(
+      PartitionEntry current,
+      Map<ServerId, Long> bytesToCopy,
+      Topology servers,
+      boolean isCopying,
+      long now) {
+    if (current.epoch() != entry.epoch()) {
+      entry = current;
+      changedAt = now;
+      repeatAt = now;
+    }
+    toCopy = bytesToCopy;
+    long passed = now - seenAt;
+    seenAt = now;
+    List<ServerId> out = new ArrayList<>(entry.replicas());
+    out.removeAll(entry.inSync());
+    stragglers.keySet().retainAll(out);
+    boolean hasGotOn = false;
+    for (ServerId server : out) {
+      Straggler straggler = stragglers.computeIfAbsent(server, id -> new Straggler());
+      Long left = toCopy.get(server);
+      if (!servers.isPresent(server)) {
+        straggler.idleNanos += passed;
+        straggler.stalledNanos = 0;
+        straggler.leastToCopy = Long.MAX_VALUE;
+      } else if (left != null && left > 0 && left < straggler.leastToCopy) {
+        straggler.idleNanos = 0;
+        straggler.stalledNanos = 0;
+        straggler.leastToCopy = left;
+        hasGotOn = true;
+      } else if (left == null || (left > 0 && !isCopying)) {
+        // With nothing left it is being flushed, which may take long.
+        straggler.idleNanos += passed;
+        straggler.stalledNanos += passed;
+      }
+    }
+    return hasGotOn;
+  }
+
+  PartitionEntry entry() {
+    return entry;
+  }
+
+  /** The replicas that aren't waited for any more. */
+  Set<ServerId> overdue(Duration rebuildAfter, Topology servers) {
+    return stragglers.entrySet().stream()
+        .filter(straggler -> straggler.getValue().idleNanos >= rebuildAfter.toNanos())
+        .map(Map.Entry::getKey)
+        .filter(server -> isStuck(server, servers))
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether a replica is out of the set, and isn't catching up. */
+  boolean isStuck(ServerId server, Topology servers) {
+    Straggler straggler = stragglers.get(server);
+    return straggler != null
+        && (!servers.isPresent(server) || straggler.stalledNanos >= STALL_NANOS);
+  }
+
+  /** What a replica lacks; empty if it isn't joining. */
+  Optional<Long> bytesToCopy(ServerId server) {
+    return Optional.ofNullable(toCopy.get(server));
+  }
+
+  boolean isSteady() {
+    return seenAt - changedAt >= STEADY_NANOS;
+  }
+
+  /** A change of the entry was asked for. */
+  void asked(long now) {
+    repeatAt = now + REPEAT_NANOS;
+  }
+
+  /** Whether that change may still come. */
+  boolean isChanging() {
+    return seenAt - repeatAt < 0;
+  }
+
+  /** Its move is broken off, for this reason. */
+  void setBack(String reason) {
+    setback = reason;
+    setBackAt = seenAt;
+  }
+
+  /** Why its move was broken off, until that may begin again. */
+  Optional<String> setback() {
+    return setback.isEmpty() || seenAt - setBackAt >= SETBACK_NANOS
+        ? Optional.empty()
+        : Optional.of(setback);
+  }
+}

@@ -1,0 +1,80 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.repartition.Move;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Where plans and the reconciler meet. Plans post their moves and read how far they are. Safe for
+ * all threads.
+ */
+public final class MoveOrders {
+
+  private final BooleanSupplier isHeldBack;
+  private final Runnable onEnded;
+  private volatile Runnable onPosted = () -> {};
+  private volatile Map<VolumeId, List<Move>> posted = Map.of();
+  private volatile Map<VolumeId, Double> rates = Map.of();
+  private volatile Map<Move, MoveStatus> statuses = Map.of();
+
+  /**
+   * @param isHeldBack whether moves wait for their pace just now
+   * @param onEnded told when this server has done its part of some move; must not block
+   */
+  public MoveOrders(BooleanSupplier isHeldBack, Runnable onEnded) {
+    this.isHeldBack = isHeldBack;
+    this.onEnded = onEnded;
+  }
+
+  /**
+   * These are the moves of all plans that run. One that is left out is broken off.
+   *
+   * @param limits of each move, in bytes a second; 0 for none
+   */
+  public void post(Map<Move, Double> limits) {
+    Map<VolumeId, Double> byVolume = new HashMap<>();
+    limits.forEach((move, limit) -> byVolume.put(move.volumeId(), limit));
+    rates = byVolume;
+    posted = limits.keySet().stream().collect(Collectors.groupingBy(Move::volumeId));
+    onPosted.run();
+  }
+
+  /** Empty unless the move is pending, and of a partition that this server leads. */
+  public Optional<MoveStatus> status(Move move) {
+    return Optional.ofNullable(statuses.get(move));
+  }
+
+  void onPosted(Runnable listener) {
+    onPosted = listener;
+  }
+
+  boolean isHeldBack() {
+    return isHeldBack.getAsBoolean();
+  }
+
+  /** The most that a volume's moves copy each second; 0 for no limit. */
+  double rate(VolumeId volume) {
+    return rates.getOrDefault(volume, 0.0);
+  }
+
+  Map<VolumeId, List<Move>> all() {
+    return posted;
+  }
+
+  List<Move> moves(VolumeId volume) {
+    return posted.getOrDefault(volume, List.of());
+  }
+
+  void tell(Map<Move, MoveStatus> current) {
+    boolean hasEnded = !current.keySet().containsAll(statuses.keySet());
+    statuses = current;
+    if (hasEnded) {
+      onEnded.run();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.Move;
+
+/**
+ * How far a move of a replica is, at the partition's primary.
+ *
+ * @param isBegun whether a replacement is among the replicas
+ * @param copiedBytes to the replacement
+ * @param obstacle what holds it up, in words; empty if nothing does
+ */
+public record MoveStatus(boolean isBegun, long copiedBytes, String obstacle) {
+
+  /**
+   * @param hasNoRoom whether the partition needs a new replica that no candidate takes
+   */
+  static MoveStatus of(
+      Move move, LedPartition led, int wanted, Topology servers, boolean hasNoRoom) {
+    if (led.setback().isPresent()) {
+      return new MoveStatus(false, 0, led.setback().get());
+    }
+    PartitionEntry entry = led.entry();
+    if (entry.replicas().indexOf(move.from()) < wanted) {
+      return new MoveStatus(false, 0, obstacle(move, entry, servers, hasNoRoom));
+    }
+    long left = 0;
+    for (ServerId server : entry.replicas().subList(0, wanted)) {
+      if (led.isStuck(server, servers)) {
+        String why = servers.isPresent(server) ? "is its disk full?" : "the server is not alive";
+        return new MoveStatus(true, 0, "its replica at " + server + " doesn't get in sync; " + why);
+      }
+      if (!entry.inSync().contains(server)) {
+        left = Math.max(left, led.bytesToCopy(server).orElse(move.bytes()));
+      }
+    }
+    return new MoveStatus(true, Math.max(0, move.bytes() - left), "");
+  }
+
+  private static String obstacle(
+      Move move, PartitionEntry entry, Topology servers, boolean hasNoRoom) {
+    if (entry.replicas().contains(move.to())) {
+      boolean hasOther =
+          servers.present().keySet().stream()
+              .anyMatch(id -> servers.isAvailable(id) && !entry.replicas().contains(id));
+      return hasOther && !hasNoRoom
+          ? ""
+          : "server " + move.to() + " has a replica of it by now, and no other can take one";
+    }
+    if (!servers.isPresent(move.to())) {
+      return "server " + move.to() + " is not alive";
+    }
+    return hasNoRoom ? "server " + move.to() + " has no room, or doesn't answer" : "";
+  }
+}

@@ -1,0 +1,185 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.ReplicaControl;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Owns the threads: one polls {@link Reconciliation}, one answers other primaries, one sweeps. */
+public final class Reconciler implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
+
+  private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** One step is soon followed by the next, so the pause begins short after each, and doubles. */
+  private static final long SHORTEST_PAUSE_NANOS = Duration.ofMillis(30).toNanos();
+
+  private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long RESTING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long LONGEST_SWEEPING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private final ClusterView cluster;
+  private final Sweeper sweeper;
+  private final PeerCalls calls;
+  private final LongSupplier roomBytes;
+  private final Reconciliation reconciliation;
+  private final Admission admission = new Admission();
+  private final Thread polling = daemon(this::run, "reconcile");
+  private final Thread sweeping = daemon(this::sweep, "reconcile-sweep");
+  private final AtomicBoolean isCalled = new AtomicBoolean();
+
+  /** Not the polling one: two servers may ask each other at the same time. */
+  private final ExecutorService answering =
+      Executors.newSingleThreadExecutor(task -> daemon(task, "reconcile-admit"));
+
+  /** Not while an older server may still move a partition here, which no map shows. */
+  private volatile boolean maySweep;
+
+  private volatile boolean isClosed;
+  private volatile Consumer<Outlook> onOutlook = outlook -> {};
+
+  /**
+   * @param roomBytes what new replicas may take of this server's store; may block
+   * @param rebuildAfter for how long a replica is waited for
+   */
+  public Reconciler(
+      ServerId self,
+      HostedVolumes volumes,
+      ClusterView cluster,
+      ReplicaControl control,
+      PeerCalls calls,
+      MoveOrders orders,
+      LongSupplier roomBytes,
+      Duration rebuildAfter) {
+    this.calls = calls.since(ReplicaControl.PROTOCOL);
+    this.roomBytes = roomBytes;
+    Builds builds = new Builds(control, this.calls, System::nanoTime);
+    this.reconciliation =
+        new Reconciliation(self, volumes, cluster, control, orders, builds, rebuildAfter);
+    this.cluster = cluster;
+    this.sweeper = new Sweeper(volumes);
+    control.onChange(this::call);
+    orders.onPosted(this::call);
+    volumes.known().watch(id -> call());
+  }
+
+  /**
+   * @param listener told after each poll; must not block
+   */
+  public void tellOutlook(Consumer<Outlook> listener) {
+    onOutlook = listener;
+  }
+
+  /** Takes new replicas from now on. Others ask as soon as this server is a member. */
+  public void listen() {
+    calls.serve(
+        AdmissionMessages.TOPIC,
+        (from, request) -> CompletableFuture.supplyAsync(() -> admit(from, request), answering));
+  }
+
+  /** Looks after the partitions that this server leads from now on. */
+  public void start() {
+    polling.start();
+    sweeping.start();
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    LockSupport.unpark(polling);
+    LockSupport.unpark(sweeping);
+    answering.shutdown();
+    try {
+      // Not interrupted: they may be asking the store.
+      polling.join(TimeUnit.SECONDS.toMillis(3));
+      sweeping.join(TimeUnit.SECONDS.toMillis(3));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private byte[] admit(ServerId from, byte[] bytes) {
+    AdmissionMessages.Request request = AdmissionMessages.Request.decode(bytes);
+    return admission.admit(from, request, roomBytes.getAsLong(), System.nanoTime()).encode();
+  }
+
+  private void run() {
+    long pause = PAUSE_NANOS;
+    while (!isClosed) {
+      long began = System.nanoTime();
+      try {
+        boolean wasCalled = isCalled.getAndSet(false);
+        maySweep = cluster.isUpgraded();
+        pause =
+            reconciliation.poll(began) || wasCalled
+                ? SHORTEST_PAUSE_NANOS
+                : Math.min(
+                    reconciliation.isAtRest() ? RESTING_PAUSE_NANOS : PAUSE_NANOS, pause * 2);
+        onOutlook.accept(reconciliation.outlook());
+        LockSupport.unpark(sweeping);
+      } catch (RuntimeException e) {
+        LOG.error("replicas can't be placed for a reason that should not be; trying again", e);
+        pause = LONGEST_PAUSE_NANOS;
+      }
+      // Thousands of partitions that wait are no reason to take a whole processor.
+      long rest = Math.min(LONGEST_PAUSE_NANOS, 3 * (System.nanoTime() - began));
+      park(rest, () -> false);
+      park(pause - rest, isCalled::get);
+    }
+  }
+
+  /**
+   * A step has ended, or plans or servers have changed: the next step needn't wait for its poll.
+   */
+  public void call() {
+    if (!isCalled.getAndSet(true)) {
+      LockSupport.unpark(polling);
+    }
+  }
+
+  private void sweep() {
+    long pause = PAUSE_NANOS;
+    while (!isClosed) {
+      try {
+        pause =
+            !maySweep || sweeper.sweep()
+                ? PAUSE_NANOS
+                : Math.min(LONGEST_SWEEPING_PAUSE_NANOS, pause * 2);
+      } catch (RuntimeException e) {
+        LOG.error("leftovers can't be freed for a reason that should not be; trying again", e);
+        pause = LONGEST_SWEEPING_PAUSE_NANOS;
+      }
+      park(pause, () -> false);
+      if (!isClosed) {
+        LockSupport.parkNanos(RESTING_PAUSE_NANOS); // until the next poll
+      }
+    }
+  }
+
+  private void park(long nanos, BooleanSupplier isOver) {
+    long end = System.nanoTime() + nanos;
+    while (!isClosed && !isOver.getAsBoolean() && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(end - System.nanoTime());
+    }
+  }
+
+  private static Thread daemon(Runnable task, String name) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+}

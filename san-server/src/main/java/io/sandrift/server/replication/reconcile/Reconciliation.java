@@ -1,0 +1,307 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.ReplicaStanding;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.ReplicaPolicy;
+import io.sandrift.volume.placement.Shares;
+import io.sandrift.volume.placement.Situation;
+import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.Move;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the policy about each partition that isn't at rest, and acts. Polled by one thread. */
+final class Reconciliation {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
+
+  /** What one poll gathers. */
+  private static final class Round {
+    final long now;
+    final Set<LedPartition> watched = new HashSet<>();
+    final List<Builds.Wish> wishes = new ArrayList<>();
+    final Map<Move, MoveStatus> statuses = new HashMap<>();
+    int withoutRoom;
+    boolean hasActed;
+
+    Round(long now) {
+      this.now = now;
+    }
+  }
+
+  private final ServerId self;
+  private final HostedVolumes volumes;
+  private final ClusterView cluster;
+  private final ReplicaControl control;
+  private final MoveOrders orders;
+  private final Builds builds;
+  private final Duration rebuildAfter;
+  private final Absences absences;
+  private final Map<VolumeId, WatchedVolume> known = new HashMap<>();
+  private final Set<ServerId> holders = new HashSet<>();
+  private Topology servers = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
+
+  /** When a join last got on. */
+  private OptionalLong copiedAt = OptionalLong.empty();
+
+  private boolean hasWarnedOfRoom;
+  private boolean isAtRest;
+  private volatile Outlook outlook = Outlook.NONE;
+
+  Reconciliation(
+      ServerId self,
+      HostedVolumes volumes,
+      ClusterView cluster,
+      ReplicaControl control,
+      MoveOrders orders,
+      Builds builds,
+      Duration rebuildAfter) {
+    this.self = self;
+    this.volumes = volumes;
+    this.cluster = cluster;
+    this.control = control;
+    this.orders = orders;
+    this.builds = builds;
+    this.rebuildAfter = rebuildAfter;
+    this.absences = new Absences(rebuildAfter);
+  }
+
+  /** As of the last poll. On any thread. */
+  Outlook outlook() {
+    return outlook;
+  }
+
+  /** Whether the last poll found no open volume with replicas or moves, and no server away. */
+  boolean isAtRest() {
+    return isAtRest;
+  }
+
+  /** Returns whether it has asked for a change. */
+  boolean poll(long now) {
+    isAtRest = false;
+    if (!cluster.isUpgraded()) {
+      return false;
+    }
+    followVolumes();
+    followServers();
+    if (!servers.isPresent(self)) {
+      // Its session with ZooKeeper has ended: what it knows of the others can't be trusted.
+      return false;
+    }
+    outlook = new Outlook(servers, absences.overdueAmong(servers.away(), now), orders.all());
+    Round round = new Round(now);
+    known.values().forEach(volume -> lookAt(volume, round));
+    orders.tell(round.statuses);
+    warnOfRoom(round);
+    isAtRest =
+        round.watched.isEmpty()
+            && servers.away().isEmpty()
+            && known.values().stream().allMatch(volume -> volume.wanted() == 1);
+    return builds.begin(round.wishes, round.watched, servers) || round.hasActed;
+  }
+
+  private void followVolumes() {
+    List<HostedVolume> all = volumes.allHosted();
+    boolean hasOtherHolders = false;
+    for (HostedVolume hosted : all) {
+      VolumeId id = hosted.volume().id();
+      WatchedVolume volume = known.computeIfAbsent(id, key -> new WatchedVolume(hosted));
+      hasOtherHolders |= volume.follow(hosted, orders.moves(id));
+    }
+    if (known.size() > all.size()) {
+      hasOtherHolders |= known.keySet().removeIf(id -> volumes.hosted(id).isEmpty());
+    }
+    if (hasOtherHolders) {
+      holders.clear();
+      known.values().forEach(volume -> holders.addAll(volume.holders()));
+    }
+  }
+
+  private void followServers() {
+    Map<ServerId, Topology.Site> present = new HashMap<>();
+    for (Member member : cluster.members()) {
+      present.put(member.id(), new Topology.Site(member.zone(), member.weight()));
+    }
+    Set<ServerId> away = new HashSet<>(holders);
+    away.addAll(volumes.known().holders());
+    away.removeAll(present.keySet());
+    Set<ServerId> draining =
+        Stream.concat(present.keySet().stream(), away.stream())
+            .filter(cluster::isDraining)
+            .collect(Collectors.toSet());
+    Set<ServerId> removed =
+        draining.stream().filter(cluster::isRemoved).collect(Collectors.toSet());
+    Topology current = new Topology(present, away, draining, removed);
+    if (current.equals(servers)) {
+      return;
+    }
+    if (current.isOutage() && !servers.isOutage()) {
+      LOG.warn(
+          "a quarter of the servers is away, so no replicas are rebuilt: {}; start them, or"
+              + " 'sandrift server remove' those that are gone for good",
+          new TreeSet<>(away));
+    }
+    servers = current;
+    known.values().forEach(WatchedVolume::unsettle);
+  }
+
+  private void lookAt(WatchedVolume volume, Round round) {
+    Map<Integer, LedPartition> unsettled = volume.unsettled(self, round.now);
+    if (unsettled.isEmpty()) {
+      return;
+    }
+    PartitionMap map = volume.map();
+    Map<Integer, ReplicaStanding> standings = new HashMap<>();
+    control.standings(map.volume()).forEach(each -> standings.put(each.partition(), each));
+    Shares shares = new Shares(map, volume.wanted(), servers);
+    unsettled.forEach(
+        (partition, led) -> {
+          PartitionEntry entry = map.entry(partition);
+          ReplicaStanding standing = standings.get(partition);
+          observe(led, entry, standing == null ? Map.of() : standing.bytesToCopy(), round);
+          if (standing == null || standing.isLeading()) {
+            decide(volume, partition, led, shares, round);
+          }
+        });
+  }
+
+  private void observe(
+      LedPartition led, PartitionEntry entry, Map<ServerId, Long> bytesToCopy, Round round) {
+    boolean isCopying =
+        orders.isHeldBack()
+            || (copiedAt.isPresent()
+                && round.now - copiedAt.getAsLong() < LedPartition.STALL_NANOS);
+    if (led.observe(entry, bytesToCopy, servers, isCopying, round.now)) {
+      copiedAt = OptionalLong.of(round.now);
+    }
+    round.watched.add(led);
+  }
+
+  private void decide(
+      WatchedVolume volume, int partition, LedPartition led, Shares shares, Round round) {
+    PartitionEntry entry = led.entry();
+    List<Move> moves = volume.moves(partition);
+    boolean isBrokenOff = moves.stream().anyMatch(move -> breaksOff(move, led, volume.wanted()));
+    Set<ServerId> overdue = overdue(led, round.now);
+    Situation situation =
+        new Situation(
+            partition,
+            entry,
+            volume.wanted(),
+            overdue,
+            led.isSteady(),
+            isBrokenOff ? List.of() : moves);
+    PlacementStep step =
+        led.isChanging()
+            ? new PlacementStep.Wait()
+            : ReplicaPolicy.next(situation, servers, shares);
+    if (mayDropACopy(step, entry) && cluster.isMending()) {
+      // A join may just have copied the damage, and that copy be the only good one.
+      step = new PlacementStep.Wait();
+    }
+    boolean hasNoRoom = false;
+    if (step instanceof PlacementStep.Rest && !isBrokenOff) {
+      volume.settle(partition);
+    } else if (step instanceof PlacementStep.HandOver handOver) {
+      control.handOver(volume.map().volume(), partition, handOver.to());
+      asked(led, round);
+    } else if (step instanceof PlacementStep.Arrange arrange) {
+      control.place(volume.map().volume(), partition, entry.epoch(), arrange.replicas());
+      asked(led, round);
+    } else if (step instanceof PlacementStep.Build build) {
+      int copies = (int) entry.replicas().stream().filter(id -> !led.isStuck(id, servers)).count();
+      Transfer transfer =
+          Transfer.of(
+              volume.bytes(partition, round.now),
+              build.cause().isUrgent(),
+              orders.rate(volume.map().volume()));
+      Builds.Wish wish = new Builds.Wish(volume.volume(), partition, led, build, transfer, copies);
+      round.wishes.add(wish);
+      hasNoRoom = builds.destination(wish).isEmpty();
+      round.withoutRoom += hasNoRoom && build.cause().isUrgent() ? 1 : 0;
+    }
+    for (Move move : moves) {
+      if (move.isPending(entry)) {
+        round.statuses.put(move, MoveStatus.of(move, led, volume.wanted(), servers, hasNoRoom));
+      }
+    }
+  }
+
+  private Set<ServerId> overdue(LedPartition led, long now) {
+    Set<ServerId> overdue = new HashSet<>(led.overdue(rebuildAfter, servers));
+    for (ServerId server : led.entry().replicas()) {
+      if (led.isStuck(server, servers)
+          && (servers.isPresent(server)
+              ? absences.hasStalledTooLong(server, now)
+              : outlook.overdue().contains(server))) {
+        overdue.add(server);
+      }
+    }
+    return overdue;
+  }
+
+  /** Whether the destination can't finish its copy. The policy then drops that, as in a pause. */
+  private boolean breaksOff(Move move, LedPartition led, int wanted) {
+    PartitionEntry entry = led.entry();
+    ServerId to = move.to();
+    if (move.isPending(entry)
+        && entry.replicas().size() > wanted
+        && entry.replicas().contains(to)
+        && !entry.inSync().contains(to)) {
+      if (!servers.isPresent(to)) {
+        return true;
+      }
+      if (builds.isOverfull(to)) {
+        led.setBack("server " + to + " has no room any more");
+      } else if (led.isStuck(to, servers) && led.bytesToCopy(to).isEmpty()) {
+        led.setBack(
+            "its copy at "
+                + to
+                + " doesn't get in sync; is that disk full, or this one unreadable?");
+      }
+    }
+    return led.setback().isPresent();
+  }
+
+  private static boolean mayDropACopy(PlacementStep step, PartitionEntry entry) {
+    return step instanceof PlacementStep.HandOver
+        || (step instanceof PlacementStep.Arrange arrange
+            && !arrange.replicas().containsAll(entry.inSync()));
+  }
+
+  private static void asked(LedPartition led, Round round) {
+    led.asked(round.now);
+    round.hasActed = true;
+  }
+
+  private void warnOfRoom(Round round) {
+    if (round.wishes.isEmpty()) {
+      hasWarnedOfRoom = false;
+    } else if (round.withoutRoom > 0 && !hasWarnedOfRoom) {
+      hasWarnedOfRoom = true;
+      LOG.warn(
+          "{} partitions lack a replica, and no server that answers has room for it; add a server,"
+              + " or delete something",
+          round.withoutRoom);
+    }
+  }
+}

@@ -1,0 +1,404 @@
+package io.sandrift.server.replication.repartition;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.JoinPace;
+import io.sandrift.server.replication.reconcile.MoveOrders;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Carriers;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.repartition.ClusterStanding;
+import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.repartition.MoveReport;
+import io.sandrift.volume.repartition.Plan;
+import io.sandrift.volume.repartition.PlanRecord;
+import io.sandrift.volume.repartition.PlanRecords;
+import io.sandrift.volume.repartition.PlanRequest;
+import io.sandrift.volume.repartition.PlanState;
+import io.sandrift.volume.repartition.Planner;
+import io.sandrift.volume.repartition.Planning;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What people do with plans: make, run, watch, pause, resume, cancel and undo them. Any server does
+ * it for the cluster. Safe for all threads; blocks on ZooKeeper and on other servers.
+ */
+public final class Repartitioner implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Repartitioner.class);
+
+  /** How a request to run or change a plan ended. */
+  public sealed interface Answer {
+
+    /** It is done. */
+    record Done(PlanRecord record) implements Answer {}
+
+    /**
+     * It can't be done.
+     *
+     * @param reason why, and what to do
+     */
+    record Refused(String reason) implements Answer {}
+
+    /** There is no such plan. */
+    record Unknown() implements Answer {}
+  }
+
+  /**
+   * How far a plan is.
+   *
+   * @param movesMade of the plan's moves
+   * @param bytesMoved by these, and of the moves under way
+   * @param bytesPerSecond of all servers together, lately
+   */
+  public record Progress(
+      PlanRecord record,
+      int movesMade,
+      long bytesMoved,
+      double bytesPerSecond,
+      List<MoveReport> reports) {}
+
+  private final VolumeCatalog catalog;
+  private final PartitionMaps maps;
+  private volatile Optional<CatalogMirror> mirror = Optional.empty();
+  private final PlanRecords records;
+  private final InstantSource clock;
+  private final RepartitionAgent agent;
+  private final StandingSurvey survey;
+  private final ServerId self;
+  private final Supplier<List<Member>> members;
+  private final Supplier<Optional<String>> upgrade;
+  private final ScheduledExecutorService automatic =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread worker = new Thread(task, "auto-rebalance");
+            worker.setDaemon(true);
+            return worker;
+          });
+
+  /**
+   * @param members those that are registered now
+   * @param absentAndOlder the servers that are away, and may return with an older version
+   * @param isDraining whether a server is being emptied, so that nothing is to move there
+   * @param slowdown a server's current client latency relative to light load; 1 if unknown
+   */
+  public Repartitioner(
+      ServerId self,
+      VolumeCatalog catalog,
+      HostedVolumes volumes,
+      PeerCalls calls,
+      PartitionMaps maps,
+      PlanRecords records,
+      StoreRoom room,
+      Supplier<List<Member>> members,
+      Supplier<List<ServerId>> absentAndOlder,
+      Supplier<SystemLoad> load,
+      Predicate<ServerId> isDraining,
+      RepartitionAgent.Slowdown slowdown,
+      InstantSource clock) {
+    this.self = self;
+    this.members = members;
+    this.upgrade = () -> UpgradeUnderWay.obstacle(members.get(), absentAndOlder.get());
+    this.catalog = catalog;
+    this.maps = maps;
+    this.records = records;
+    this.clock = clock;
+    this.agent = new RepartitionAgent(self, volumes, maps, records, upgrade, slowdown, clock);
+    this.survey =
+        new StandingSurvey(
+            self, volumes, calls, room, members, load, isDraining, PartitionRates.INTERVAL);
+  }
+
+  /** Sets the number of this server's attempts at one move after which a plan fails. */
+  void giveUpAfter(int attempts) {
+    agent.giveUpAfter(attempts);
+  }
+
+  /** What plans ask of the reconciler. */
+  public MoveOrders orders() {
+    return agent.orders();
+  }
+
+  /** How fast replicas are to be copied, for plans and otherwise. */
+  public JoinPace joinPace() {
+    return agent.joinPace();
+  }
+
+  /** Begins to take part. */
+  public void start() {
+    survey.start();
+    agent.start();
+  }
+
+  /**
+   * Enables automatic plans; see {@link AutoRebalance}. Of the servers that enable them, the one
+   * with the first id acts. If two briefly both act, only one plan starts.
+   *
+   * @param interval between two looks
+   */
+  public void rebalanceAlone(Duration interval) {
+    AutoRebalance auto = new AutoRebalance();
+    automatic.scheduleWithFixedDelay(
+        () -> {
+          try {
+            boolean isFirst =
+                members.get().stream()
+                    .map(Member::id)
+                    .sorted()
+                    .findFirst()
+                    .equals(Optional.of(self));
+            if (isFirst) {
+              auto.look(standing(), history(), expectedRate(), clock.instant())
+                  .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
+            }
+          } catch (RuntimeException e) {
+            LOG.warn("whether partitions should move could not be found out: {}", e.getMessage());
+          }
+        },
+        interval.toMillis(),
+        interval.toMillis(),
+        TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    automatic.shutdown();
+    agent.close();
+    survey.close();
+    records.close();
+  }
+
+  /** The current input for planning. */
+  public ClusterStanding standing() {
+    return survey.take(Carriers.of(catalog.list()));
+  }
+
+  /** Makes a plan, and does nothing about it. A volume that it names stands for its lineage. */
+  public Planning plan(PlanRequest request) {
+    List<Volume> all = catalog.list();
+    return Planner.plan(survey.take(Carriers.of(all)), request.forCarriersOf(all), expectedRate());
+  }
+
+  /** The rate that copying reached when it last ran here; 0 if it never did. */
+  public double expectedRate() {
+    return agent.bytesPerSecond();
+  }
+
+  /**
+   * Runs a plan, unless it is out of date, doesn't fit, one of its volumes has another, or some
+   * servers are still to be upgraded.
+   *
+   * @param bytesPerSecond the most that all its moves together copy; 0 for no limit
+   */
+  public Answer run(Plan plan, long bytesPerSecond, String by) {
+    if (plan.moves().isEmpty()) {
+      return new Answer.Refused("the plan has no moves: all is as it should be");
+    }
+    Optional<String> obstacle =
+        upgrade
+            .get()
+            .or(() -> records.inTheWayOf(plan).map(Repartitioner::inTheWay))
+            .or(() -> PlanCheck.obstacle(plan, standing(), maps::find));
+    if (obstacle.isPresent()) {
+      return new Answer.Refused(obstacle.get());
+    }
+    PlanRecords.Beginning beginning = records.begin(plan, bytesPerSecond, by);
+    if (beginning instanceof PlanRecords.Beginning.Busy busy) {
+      return new Answer.Refused(inTheWay(busy.other()));
+    }
+    return new Answer.Done(((PlanRecords.Beginning.Begun) beginning).record());
+  }
+
+  private static String inTheWay(PlanRecord other) {
+    return "plan %d (%s) moves the same volumes; wait for its end, or cancel it"
+        .formatted(other.id(), other.plan().purpose());
+  }
+
+  /** Plans that ran or run, the newest first. */
+  public List<PlanRecord> history() {
+    return records.list();
+  }
+
+  /** Has the maps of a plan looked up in the mirror, instead of with a request for each. */
+  public void findMapsIn(CatalogMirror copy) {
+    mirror = Optional.of(copy);
+  }
+
+  public Optional<Progress> progress(long id) {
+    return records.find(id).map(this::progressOf);
+  }
+
+  private Progress progressOf(PlanRecord record) {
+    Plan plan = record.plan();
+    List<Move> made = moves(plan, (move, entry) -> !move.isPending(entry));
+    List<MoveReport> reports = record.state().isOver() ? List.of() : records.reports(record.id());
+    long moved = made.stream().mapToLong(Move::bytes).sum();
+    double rate = 0;
+    for (MoveReport report : reports) {
+      moved += Math.min(report.copiedBytes(), report.totalBytes());
+      rate += report.bytesPerSecond();
+    }
+    return new Progress(record, made.size(), Math.min(moved, plan.bytes()), rate, reports);
+  }
+
+  /** The moves that can be taken back. */
+  private List<Move> made(Plan plan) {
+    return moves(plan, Move::isReversible);
+  }
+
+  private List<Move> moves(Plan plan, BiPredicate<Move, PartitionEntry> counts) {
+    mirror.ifPresent(CatalogMirror::catchUp);
+    Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
+    List<Move> made = new ArrayList<>();
+    for (Move move : plan.moves()) {
+      Optional<PartitionMap> map = known.computeIfAbsent(move.volumeId(), id -> mapOf(move));
+      if (map.isPresent() && counts.test(move, map.get().entry(move.partition()))) {
+
+        made.add(move);
+      }
+    }
+    return made;
+  }
+
+  private Optional<PartitionMap> mapOf(Move move) {
+    return mirror
+        .map(copy -> copy.map(move.volumeId()).map(PackedMap::unpack))
+        .orElseGet(() -> maps.find(move.volume(), move.volumeId()));
+  }
+
+  /** Breaks off what is under way, and begins nothing more until the plan is resumed. */
+  public Answer pause(long id) {
+    return change(
+        id,
+        record -> record.state() == PlanState.RUNNING || record.state() == PlanState.PAUSED,
+        record -> record.as(PlanState.PAUSED, clock.instant(), record.note()),
+        "be paused");
+  }
+
+  public Answer resume(long id) {
+    return change(
+        id,
+        record -> record.state() == PlanState.RUNNING || record.state() == PlanState.PAUSED,
+        record -> record.as(PlanState.RUNNING, clock.instant(), record.note()),
+        "be resumed");
+  }
+
+  /** Sets the most that the plan copies each second; 0 for no limit. */
+  public Answer rate(long id, long bytesPerSecond) {
+    return change(
+        id, record -> !record.state().isOver(), record -> record.at(bytesPerSecond), "be changed");
+  }
+
+  /**
+   * Cancels an unfinished plan.
+   *
+   * @param keepsMoves whether what has moved stays where it is; else it goes back
+   */
+  public Answer cancel(long id, boolean keepsMoves) {
+    return change(
+        id,
+        record -> !record.state().isOver(),
+        record -> {
+          List<Move> made = made(record.plan());
+          boolean isGoingBack = record.state() == PlanState.GOING_BACK;
+          if (keepsMoves || (made.isEmpty() && !isGoingBack)) {
+            return record.as(
+                PlanState.CANCELLED,
+                clock.instant(),
+                moves(record.plan(), Move::hasArrived).size() + " moves were kept");
+          }
+          if (isGoingBack) {
+            return record;
+          }
+          Plan back =
+              new Plan(
+                      record.plan().purpose(),
+                      made,
+                      record.plan().leastBytes(),
+                      record.plan().effects())
+                  .reversed();
+          return record
+              .with(back)
+              .as(PlanState.GOING_BACK, clock.instant(), "cancelled; going back");
+        },
+        "be cancelled");
+  }
+
+  /** Reverses a completed plan. */
+  public Answer undo(long id, String by) {
+    Optional<PlanRecord> found = records.find(id);
+    if (found.isEmpty()) {
+      return new Answer.Unknown();
+    }
+    if (!found.get().state().isOver()) {
+      return new Answer.Refused(
+          "plan " + id + " isn't over; 'sandrift repartition cancel " + id + "' takes it back");
+    }
+    Plan plan = found.get().plan();
+    Plan made = new Plan(plan.purpose(), made(plan), plan.leastBytes(), plan.effects());
+    return run(made.reversed(), found.get().bytesPerSecond(), by);
+  }
+
+  private interface Condition {
+    boolean holds(PlanRecord record);
+  }
+
+  private Answer change(
+      long id, Condition condition, UnaryOperator<PlanRecord> change, String what) {
+    boolean[] isAllowed = {true};
+    Optional<PlanRecord> changed =
+        records.update(
+            id,
+            record -> {
+              isAllowed[0] = condition.holds(record);
+              return isAllowed[0] ? change.apply(record) : record;
+            });
+    if (changed.isEmpty()) {
+      return new Answer.Unknown();
+    }
+    return isAllowed[0]
+        ? new Answer.Done(changed.get())
+        : new Answer.Refused(
+            "plan "
+                + id
+                + " is "
+                + changed.get().state().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                + " and can't "
+                + what);
+  }
+
+  /** What passes through a volume's partitions, by number. */
+  public Map<Integer, PartitionRate> load(Volume volume) {
+    return survey.rates(volume.lineage());
+  }
+
+  /** The volume's map, as ZooKeeper has it. */
+  public Optional<PartitionMap> map(Volume volume) {
+    return maps.find(volume.name(), volume.lineage());
+  }
+}

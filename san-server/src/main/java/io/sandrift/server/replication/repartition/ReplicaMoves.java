@@ -1,0 +1,118 @@
+package io.sandrift.server.replication.repartition;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.replication.reconcile.MoveOrders;
+import io.sandrift.server.replication.reconcile.MoveStatus;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.repartition.MoveReport;
+import io.sandrift.volume.repartition.Plan;
+import io.sandrift.volume.repartition.PlanRecord;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The moves of all plans. The reconciler at the partition's current primary makes each move. This
+ * class gives it the moves and their rates, and describes its progress. Thread-safe.
+ */
+final class ReplicaMoves {
+
+  /** How often rates are shared anew, at most. */
+  private static final long SHARING_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final ServerId self;
+  private final HostedVolumes volumes;
+  private final MoveOrders orders;
+  private final ReplicaPace pace;
+
+  /** Guarded by this, like {@link #followedAt}. */
+  private List<PlanRecord> followed = List.of();
+
+  private long followedAt;
+
+  ReplicaMoves(ServerId self, HostedVolumes volumes, MoveOrders orders, ReplicaPace pace) {
+    this.self = self;
+    this.volumes = volumes;
+    this.orders = orders;
+    this.pace = pace;
+  }
+
+  /** Takes up the plans that aren't over. Repeated, as primaries change and share a rate anew. */
+  synchronized void follow(List<PlanRecord> plans) {
+    long now = System.nanoTime();
+    if (plans.equals(followed) && now - followedAt < SHARING_NANOS) {
+      return;
+    }
+    followed = plans;
+    followedAt = now;
+    Map<Move, Double> limits = new LinkedHashMap<>();
+    for (PlanRecord plan : plans) {
+      if (plan.state().isMoving()) {
+        double limit = limit(plan);
+        plan.plan().moves().forEach(move -> limits.put(move, limit));
+      }
+    }
+    pace.limit(limits);
+    orders.post(limits);
+  }
+
+  /** The share of a plan's rate for each server that still has data to send. */
+  private double limit(PlanRecord plan) {
+    if (plan.bytesPerSecond() == 0) {
+      return 0;
+    }
+    Set<ServerId> senders = new HashSet<>();
+    Map<VolumeId, Optional<PartitionMap>> maps = new HashMap<>();
+    for (Move move : plan.plan().moves()) {
+      maps.computeIfAbsent(move.volumeId(), volumes::mapOf)
+          .map(map -> map.entry(move.partition()))
+          .filter(entry -> move.isPending(entry) && !move.hasArrived(entry))
+          .ifPresent(entry -> senders.add(entry.primary()));
+    }
+    return plan.bytesPerSecond() / (double) Math.max(1, senders.size());
+  }
+
+  /** Whether this server gives something away, or has moves of the plan to make. */
+  boolean hasPart(Plan plan) {
+    return plan.moves().stream()
+        .anyMatch(move -> move.from().equals(self) || orders.status(move).isPresent());
+  }
+
+  /** What holds a move up; empty if nothing does. */
+  Optional<String> obstacle(Move move) {
+    return orders.status(move).map(MoveStatus::obstacle).filter(words -> !words.isEmpty());
+  }
+
+  /** The plan's moves that this server is copying for, by the name of the first. */
+  Optional<MoveReport> report(Plan plan) {
+    Map<Move, Long> copied = new LinkedHashMap<>();
+    for (Move move : plan.moves()) {
+      orders
+          .status(move)
+          .filter(status -> status.isBegun() && status.obstacle().isEmpty())
+          .ifPresent(status -> copied.put(move, status.copiedBytes()));
+    }
+    if (copied.isEmpty()) {
+      return Optional.empty();
+    }
+    Move first = copied.keySet().iterator().next();
+    String activity =
+        "partition %d of volume '%s' from %s to %s"
+            .formatted(first.partition(), first.volume(), first.from(), first.to());
+    return Optional.of(
+        new MoveReport(
+            self,
+            copied.size() == 1 ? activity : activity + ", and " + (copied.size() - 1) + " more",
+            copied.values().stream().mapToLong(Long::longValue).sum(),
+            copied.keySet().stream().mapToLong(Move::bytes).sum(),
+            pace.movedPerSecond()));
+  }
+}

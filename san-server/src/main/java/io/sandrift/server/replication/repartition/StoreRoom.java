@@ -1,0 +1,20 @@
+package io.sandrift.server.replication.repartition;
+
+import java.io.IOException;
+
+/** What this server's store can take. Safe for all threads. */
+public interface StoreRoom {
+
+  /** What it may hold in all, in bytes. */
+  long capacityBytes() throws IOException;
+
+  /** What new extents can still take, in bytes; space held in reserve isn't free. */
+  long freeBytes() throws IOException;
+
+  /**
+   * Space available to copies; 2% is reserved for writes. Negative when writes use that reserve.
+   */
+  default long unreservedBytes() throws IOException {
+    return freeBytes() - capacityBytes() / 50;
+  }
+}

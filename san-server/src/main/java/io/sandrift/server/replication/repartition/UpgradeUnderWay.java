@@ -1,0 +1,41 @@
+package io.sandrift.server.replication.repartition;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerVersions;
+import io.sandrift.server.replication.ReplicaControl;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Whether partitions have to stay where they are since some servers are older than others. While a
+ * cluster is upgraded, one server after the other, all else goes on. Pure.
+ */
+final class UpgradeUnderWay {
+
+  private UpgradeUnderWay() {}
+
+  /**
+   * Why nothing moves now, and what to do; empty if nothing stands in the way.
+   *
+   * @param members that are registered now
+   * @param absent that are away, and had an older version
+   */
+  static Optional<String> obstacle(Collection<Member> members, Collection<ServerId> absent) {
+    String older =
+        Stream.concat(
+                members.stream()
+                    .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))
+                    .map(member -> member.id().value()),
+                absent.stream().map(server -> server + " (not running)"))
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return older.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "partitions move only once all servers have the new version; still to be upgraded: "
+                + older);
+  }
+}

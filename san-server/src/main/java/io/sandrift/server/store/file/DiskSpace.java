@@ -1,0 +1,96 @@
+package io.sandrift.server.store.file;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether the file system has room beyond the reserve, which is there for the extent index, the
+ * ZooKeeper inside and the logs. Safe for all threads; time comes in as {@link System#nanoTime}.
+ *
+ * <p>Every write asks, so the answer is cached: for a second at most, and never long enough for
+ * writes to reach the reserve.
+ */
+public final class DiskSpace {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
+
+  /** Upper bound of the write rate, in bytes a nanosecond. */
+  private static final int FASTEST = 8;
+
+  private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Minimum time between checks, used near and within the reserve. */
+  private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final FileLayer layer;
+  private final Path directory;
+  private final long reserveBytes;
+  private final AtomicLong nextLook = new AtomicLong();
+
+  /** What there is beyond the reserve; less than 0 when that is in use itself. */
+  private volatile long roomBytes;
+
+  /** What the log says. */
+  private volatile boolean isSaidFull;
+
+  public DiskSpace(FileLayer layer, Path directory, long reserveBytes, long now) {
+    this.layer = layer;
+    this.directory = directory;
+    this.reserveBytes = reserveBytes;
+    look(now);
+  }
+
+  /** Whether something may be written that takes space. */
+  public boolean hasRoom(long now) {
+    return roomBytes(now) > 0;
+  }
+
+  /**
+   * Whether more than half of the reserve is there, for writes that can't be told to take space or
+   * not.
+   */
+  public boolean hasHalfTheReserve(long now) {
+    return roomBytes(now) > -reserveBytes / 2;
+  }
+
+  /** What {@link #hasRoom} has found last. */
+  public boolean hadRoom() {
+    return roomBytes > 0;
+  }
+
+  private long roomBytes(long now) {
+    long due = nextLook.get();
+    if (now - due >= 0 && nextLook.compareAndSet(due, now + LONGEST_NANOS)) {
+      look(now);
+    }
+    return roomBytes;
+  }
+
+  private void look(long now) {
+    long found;
+    try {
+      found = layer.usableBytes(directory) - reserveBytes;
+    } catch (IOException e) {
+      LOG.warn("the free space of {} is not known; it counts as full", directory, e);
+      found = 0;
+    }
+    roomBytes = found;
+    nextLook.set(now + Math.max(SHORTEST_NANOS, Math.min(LONGEST_NANOS, found / FASTEST)));
+    if (found <= 0 && !isSaidFull) {
+      isSaidFull = true;
+      LOG.warn(
+          "the disk of {} is full but for the reserve of {} MiB (store.reserve): what takes space"
+              + " is refused until there is more",
+          directory,
+          reserveBytes >> 20);
+    } else if (found > reserveBytes / 8 && isSaidFull) {
+      // Not at once, as it may go up and down by a few blocks many times a second.
+      isSaidFull = false;
+      LOG.info("the disk of {} has room again: {} MiB", directory, found >> 20);
+    }
+  }
+}

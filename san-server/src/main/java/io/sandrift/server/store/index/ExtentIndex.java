@@ -1,0 +1,241 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The extent map on disk. Safe for all threads.
+ *
+ * <p>{@link IndexKeys} lists its records.
+ *
+ * <p>Each change is in a log, and so in the operating system's hands, when the call returns: it
+ * survives the process. {@link #sync} makes it survive the machine.
+ */
+public final class ExtentIndex implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExtentIndex.class);
+
+  /**
+   * The entry of this file says that the checksums are kept up. Versions without checksums want the
+   * file to exist, and delete the entry durably at their start, before they write anything.
+   */
+  private static final String SUMS_KEPT = "lock";
+
+  /** The same for the summary. The entry's value is the summary's format. */
+  private static final String SUMMARY_KEPT = "store.json";
+
+  private static final long SUMMARY_FORMAT = 1;
+
+  /** An index up to this size is counted at every start, which takes a tenth of a second. */
+  private static final long SMALL_BYTES = 1 << 20;
+
+  private final IndexDatabase database;
+
+  // Set while the store is being opened.
+  private IndexSummary summary = new IndexSummary();
+  private IndexWriter writer;
+  private boolean isSummaryStored;
+
+  /** The files' entries. */
+  private final Map<String, Long> lengths = new ConcurrentHashMap<>();
+
+  private volatile boolean areSumsKept;
+
+  /** To be loaded, if there is one already, and then begun. */
+  public ExtentIndex(IndexDatabase database) {
+    this.database = database;
+    this.writer = new IndexWriter(database, summary);
+  }
+
+  /**
+   * Verifies all checksums and reads the summary. Changes nothing.
+   *
+   * @return the last synced generation of each volume that has one
+   * @throws IllegalArgumentException if records are damaged
+   */
+  public Map<VolumeId, Long> load() throws StoreException {
+    Map<VolumeId, Long> generations = new HashMap<>();
+    database.inspect(
+        entries -> {
+          IndexKeys.each(
+              entries,
+              IndexKeys.GENERATION,
+              (key, value) -> generations.put(IndexKeys.volumeOf(key), value.getLong()));
+          IndexKeys.each(
+              entries,
+              IndexKeys.FILE,
+              (key, value) -> lengths.put(IndexKeys.fileOf(key), value.getLong()));
+          areSumsKept = lengths.remove(SUMS_KEPT) != null;
+          isSummaryStored = Objects.equals(lengths.remove(SUMMARY_KEPT), SUMMARY_FORMAT);
+          summary = summarize(entries);
+          writer = new IndexWriter(database, summary);
+        });
+    return generations;
+  }
+
+  private IndexSummary summarize(RocksDB entries) throws RocksDBException {
+    if (!isSummaryStored) {
+      LOG.info(
+          "Another version has had the store. Its index is read once in full, about a second for each TiB");
+      return IndexCount.of(entries, this::layersOf);
+    }
+    IndexSummary stored = IndexSummary.read(entries);
+    if (entries.getLongProperty("rocksdb.live-sst-files-size")
+                + entries.getLongProperty("rocksdb.cur-size-all-mem-tables")
+            <= SMALL_BYTES
+        && !stored.agreesWith(IndexCount.of(entries, this::layersOf))) {
+      throw new IllegalArgumentException("the records of its index don't match their summary");
+    }
+    return stored;
+  }
+
+  public IndexSummary summary() {
+    return summary;
+  }
+
+  public IndexWriter writer() {
+    return writer;
+  }
+
+  /** How long each file was when it was last synced. */
+  public Map<String, Long> fileLengths() {
+    return Collections.unmodifiableMap(lengths);
+  }
+
+  /** Stores a summary that was made at this start. To be called before any other change. */
+  public void keepSummary() throws RocksDBException {
+    if (!isSummaryStored) {
+      try (WriteBatch batch = new WriteBatch()) {
+        summary.writeTo(batch);
+        batch.put(IndexKeys.file(SUMMARY_KEPT), IndexKeys.value(SUMMARY_FORMAT));
+        database.change((entries, unsynced) -> entries.write(unsynced, batch));
+      }
+      isSummaryStored = true;
+    }
+  }
+
+  /** Whether no version without checksums has had the store since {@link #noteSumsKept}. */
+  public boolean areSumsKept() {
+    return areSumsKept;
+  }
+
+  /** Notes durably that no checksum is outdated. */
+  public void noteSumsKept() throws RocksDBException {
+    if (!areSumsKept) {
+      put(IndexKeys.file(SUMS_KEPT), new byte[Long.BYTES]);
+      sync();
+      areSumsKept = true;
+    }
+  }
+
+  /** Opens the index for changes. */
+  public void begin() throws StoreException {
+    database.begin();
+  }
+
+  /** Whether RocksDB slows writes down or holds them back now. */
+  public boolean isStalled() {
+    return database.isStalled();
+  }
+
+  public LayerIndex layersOf(VolumeSummary volume) {
+    return new LayerIndex(database, writer, volume);
+  }
+
+  public VolumeSummary addVolume(VolumeId volume, int slotBytes) throws RocksDBException {
+    put(IndexKeys.of(IndexKeys.VOLUME, volume), ByteBuffer.allocate(4).putInt(slotBytes).array());
+    return summary.add(volume, slotBytes);
+  }
+
+  public void put(VolumeId id, long unit, long slot) throws RocksDBException {
+    VolumeSummary volume = summary.volume(id);
+    writer.write(volume, unit, batch -> batch.putExtent(volume, unit, slot));
+  }
+
+  /** Reads the slots of a range of units. */
+  public void readExtents(VolumeId volume, long first, long end, UnitMap.Sink sink)
+      throws RocksDBException {
+    database.read(
+        entries -> {
+          IndexKeys.each(
+              entries,
+              IndexKeys.extent(volume, first),
+              IndexKeys.extent(volume, end),
+              (key, value) -> sink.put(IndexKeys.unitOf(key), value.getLong()));
+          return sink;
+        });
+  }
+
+  /** Notes how long a file is; to be followed by {@link #sync}. */
+  public void putFile(String name, long length) throws RocksDBException {
+    put(IndexKeys.file(name), IndexKeys.value(length));
+    lengths.put(name, length);
+  }
+
+  /**
+   * Notes how long a file was when a sync of it began that has succeeded. The next sync of the
+   * index makes that durable; a file that grows has got extents, so there is one soon.
+   */
+  public void fileSynced(String name, long length) {
+    if (length > lengths.getOrDefault(name, 0L)) {
+      try {
+        putFile(name, length);
+      } catch (RocksDBException e) {
+        LOG.debug("the length of {} is noted at its next sync", name, e);
+      }
+    }
+  }
+
+  /** Lowers the files' noted lengths, durably, as the files are about to be cut off. */
+  public void lowerLengths(ToLongFunction<String> mostBytes) throws RocksDBException {
+    for (Map.Entry<String, Long> file : Map.copyOf(lengths).entrySet()) {
+      long most = mostBytes.applyAsLong(file.getKey());
+      if (most == 0) {
+        byte[] key = IndexKeys.file(file.getKey());
+        database.change((entries, unsynced) -> entries.delete(unsynced, key));
+        lengths.remove(file.getKey());
+      } else if (most < file.getValue()) {
+        putFile(file.getKey(), most);
+      }
+    }
+    sync();
+  }
+
+  /** Makes durable all that was changed before this call. */
+  public void sync() throws RocksDBException {
+    writer.drain();
+    database.sync();
+  }
+
+  /** Moves what the log holds into a table, and begins a new log. For tests. */
+  public void startNewLog() throws RocksDBException {
+    database.change(
+        (entries, unsynced) -> {
+          try (FlushOptions options = new FlushOptions()) {
+            entries.flush(options);
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    database.close();
+  }
+
+  private void put(byte[] key, byte[] value) throws RocksDBException {
+    database.change((entries, unsynced) -> entries.put(unsynced, key, value));
+  }
+}

@@ -1,0 +1,156 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.Layer;
+import io.sandrift.server.store.layer.LayerCodec;
+import io.sandrift.server.store.layer.LayerKey;
+import io.sandrift.server.store.layer.Patch;
+import io.sandrift.server.store.layer.UnitLayers;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/**
+ * One atomic change of extents and layers, and of the {@link IndexSummary} with them. Memory
+ * changes only after the index has taken the batch. The {@link IndexWriter} runs one at a time.
+ */
+public final class IndexBatch implements AutoCloseable {
+  private record Page(StoredBits bits, long number) {}
+
+  private final IndexSummary summary;
+  private final WriteBatch records = new WriteBatch();
+  private final Map<Page, BitSet> pages = new HashMap<>();
+  private final Map<VolumeSummary, VolumeSummary.Totals> totals = new HashMap<>();
+  private final List<VolumeSummary> removed = new ArrayList<>();
+
+  IndexBatch(IndexSummary summary) {
+    this.summary = summary;
+  }
+
+  public void putExtent(VolumeSummary volume, long unit, long slot) throws RocksDBException {
+    records.put(IndexKeys.extent(volume.id(), unit), IndexKeys.value(slot));
+    set(volume.units(), unit, true);
+    setOwned(volume, volume.unitBytes(), slot, true);
+  }
+
+  /** Slots that the layer no longer names must be {@linkplain #release released}. */
+  public void putLayer(VolumeSummary volume, long unit, Layer layer) throws RocksDBException {
+    records.put(IndexKeys.layer(volume.id(), unit, layer.key()), LayerCodec.encode(layer));
+    set(volume.units(), unit, true);
+    totals.put(volume, totalsOf(volume).with(layer));
+    StoredBits owned = summary.slots(Blocks.PIECE_BYTES);
+    for (int piece = 0; piece < layer.pieces(); piece++) {
+      Patch patch = layer.patch(piece);
+      if (patch.hasOwnSlot() && !owned.get(patch.slot())) {
+        setOwned(volume, Blocks.PIECE_BYTES, patch.slot(), true);
+      }
+    }
+  }
+
+  void deleteLayer(VolumeSummary volume, long unit, LayerKey layer) throws RocksDBException {
+    records.delete(IndexKeys.layer(volume.id(), unit, layer));
+  }
+
+  /** For a slot of 64 KiB that no layer names any more. */
+  void release(VolumeSummary volume, int slot) {
+    setOwned(volume, Blocks.PIECE_BYTES, slot, false);
+  }
+
+  /**
+   * @param home the unit's, or {@link UnitMap#NONE}
+   */
+  public void deleteUnit(VolumeSummary volume, long unit, long home, UnitLayers layers)
+      throws RocksDBException {
+    for (Layer layer : layers.layers()) {
+      deleteLayer(volume, unit, layer.key());
+    }
+    layers.ownSlots().forEach(slot -> release(volume, slot));
+    if (home != UnitMap.NONE) {
+      records.delete(IndexKeys.extent(volume.id(), unit));
+      setOwned(volume, volume.unitBytes(), home, false);
+    }
+    set(volume.units(), unit, false);
+  }
+
+  public void deleteVolume(VolumeSummary volume, BitSet homes, BitSet pieces)
+      throws RocksDBException {
+
+    VolumeId id = volume.id();
+    records.delete(IndexKeys.of(IndexKeys.VOLUME, id));
+    records.delete(IndexKeys.of(IndexKeys.GENERATION, id));
+    records.delete(IndexKeys.of(IndexKeys.TOTALS, id));
+    if (!homes.isEmpty()) {
+      records.deleteRange(IndexKeys.extent(id, 0), IndexKeys.extent(id, -1L));
+    }
+    if (volume.totals().hasLayers()) {
+      records.deleteRange(
+          IndexKeys.layer(id, 0, LayerKey.BASE), IndexKeys.layer(id, -1L, LayerKey.BASE));
+    }
+    volume.units().pageNumbers().forEach(number -> page(volume.units(), number).clear());
+    clear(summary.slots(volume.unitBytes()), homes);
+    clear(summary.slots(Blocks.PIECE_BYTES), pieces);
+    removed.add(volume);
+  }
+
+  void commit(IndexDatabase database) throws RocksDBException {
+    for (Map.Entry<Page, BitSet> change : pages.entrySet()) {
+      Page page = change.getKey();
+      if (change.getValue().isEmpty()) {
+        records.delete(page.bits.key(page.number));
+      } else if (!change.getValue().equals(page.bits.page(page.number))) {
+        records.put(page.bits.key(page.number), change.getValue().toByteArray());
+      }
+    }
+    for (VolumeSummary volume : totals.keySet()) {
+      records.put(IndexKeys.of(IndexKeys.TOTALS, volume.id()), totalsOf(volume).encode());
+    }
+    database.change((entries, unsynced) -> entries.write(unsynced, records));
+    totals.forEach(VolumeSummary::setTotals);
+    pages.forEach((page, bits) -> page.bits.putPage(page.number, bits));
+    removed.forEach(summary::remove);
+  }
+
+  @Override
+  public void close() {
+    records.close();
+  }
+
+  private void setOwned(VolumeSummary volume, int slotBytes, long slot, boolean isOwned) {
+    if (set(summary.slots(slotBytes), slot, isOwned)) {
+      totals.put(volume, totalsOf(volume).plus(isOwned ? slotBytes : -slotBytes));
+    }
+  }
+
+  /** Returns whether the bit has changed. */
+  private boolean set(StoredBits bits, long bit, boolean value) {
+    BitSet page = page(bits, bit / StoredBits.PAGE_BITS);
+    int within = (int) (bit % StoredBits.PAGE_BITS);
+    boolean before = page.get(within);
+    page.set(within, value);
+    return before != value;
+  }
+
+  private void clear(StoredBits bits, BitSet which) {
+    for (int bit = which.nextSetBit(0); bit >= 0; ) {
+      int number = bit / StoredBits.PAGE_BITS;
+      int end = (number + 1) * StoredBits.PAGE_BITS;
+      page(bits, number).andNot(which.get(end - StoredBits.PAGE_BITS, end));
+      bit = which.nextSetBit(end);
+    }
+  }
+
+  /** This batch's copy. */
+  private BitSet page(StoredBits bits, long number) {
+    return pages.computeIfAbsent(
+        new Page(bits, number), page -> bits.page(number).get(0, StoredBits.PAGE_BITS));
+  }
+
+  private VolumeSummary.Totals totalsOf(VolumeSummary volume) {
+    return totals.getOrDefault(volume, volume.totals());
+  }
+}

@@ -1,0 +1,522 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.Threads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.AbstractEventListener;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The RocksDB that the extent index is in. Safe for all threads once {@link #begin} has returned.
+ *
+ * <pre>
+ *   closed ──inspect──▶ closed ──begin──▶ open ──no space──▶ out of space ──room again──▶ open
+ * </pre>
+ *
+ * <p>What a power cut leaves of the log is replayed up to the first record that isn't whole: what
+ * comes later was never synced, or else the disk has damaged it. The two are told apart by numbers:
+ * each sync puts one into the log first, and into the {@link SyncRecord} afterwards. A log that
+ * ends before the recorded number has lost what was durable, and is refused.
+ *
+ * <p>When RocksDB finds no space for its log it takes no writes any more. All that it took is
+ * there, though, in its memory and its log; so it is closed and opened anew, once there is room.
+ */
+public final class IndexDatabase implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(IndexDatabase.class);
+
+  /** The key of the last sync's number. */
+  private static final byte[] SYNC = "s".getBytes(StandardCharsets.US_ASCII);
+
+  private static final long BLOCK_CACHE_BYTES = 16L * 1024 * 1024;
+  private static final long WRITE_BUFFER_BYTES = 16L * 1024 * 1024;
+
+  /** What opening takes of the disk, beside what the log holds. */
+  private static final long OPENING_BYTES = 1024 * 1024;
+
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Changes entries, with the options that such writes have. */
+  interface Change {
+    void apply(RocksDB database, WriteOptions unsynced) throws RocksDBException;
+  }
+
+  /** Reads entries. */
+  interface Inspection {
+    void read(RocksDB database) throws RocksDBException, StoreException;
+  }
+
+  /** Reads entries of the open database. */
+  interface Reading<T> {
+    T apply(RocksDB database) throws RocksDBException;
+  }
+
+  private final Path directory;
+  private final FileLayer layer;
+  private final SyncRecord record;
+  private final LRUCache cache;
+  private final WriteOptions unsynced;
+  private final Options options;
+
+  /** Exclusive to open or close the database, shared to use it. */
+  private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+
+  /** Guarded by the lock. */
+  private @Nullable RocksDB database;
+
+  /** Why there can be no changes now; null when there can. */
+  private volatile @Nullable RocksDBException outage;
+
+  /** Waits for space; null if there was always some. Guarded by this. */
+  private @Nullable Thread reopening;
+
+  /** How many changes the database had taken when it ran out of space. */
+  private long sequenceAtOutage;
+
+  private volatile boolean isClosed;
+
+  /** Held for a whole sync, so that the numbers are in order. */
+  private final Object syncing = new Object();
+
+  /** Its number. Used by whoever syncs, or has the lock alone. */
+  private long lastSync;
+
+  /**
+   * The database's sequence number up to which all is durable; -1 when that isn't known. Used like
+   * the one above.
+   */
+  private long durableSequence = -1;
+
+  /**
+   * @param listeners told of what RocksDB does; there are some in tests only
+   */
+  public IndexDatabase(
+      Path directory, Path recordFile, FileLayer layer, List<AbstractEventListener> listeners)
+      throws StoreException {
+    loadLibrary(directory);
+    this.directory = directory;
+    this.layer = layer;
+    this.record = new SyncRecord(layer, recordFile);
+    this.cache = new LRUCache(BLOCK_CACHE_BYTES);
+    this.unsynced = new WriteOptions();
+    this.options =
+        chained()
+            .setCreateIfMissing(true)
+            .setParanoidChecks(true)
+            .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+            .setWriteBufferSize(WRITE_BUFFER_BYTES)
+            .setMaxWriteBufferNumber(2)
+            .setMaxBackgroundJobs(2)
+            .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+            .setKeepLogFileNum(2)
+            .setMaxLogFileSize(1024 * 1024)
+            .setMaxManifestFileSize(4L * 1024 * 1024)
+            .setMaxTotalWalSize(64L * 1024 * 1024)
+            // It would take 20 MB ahead, which a disk that is full but for a reserve may not have.
+            .setAllowFAllocate(false)
+            .setMaxOpenFiles(128)
+            .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
+    if (!listeners.isEmpty()) {
+      options.setListeners(listeners);
+    }
+  }
+
+  /**
+   * Options with which each log says how the one before it ended. A power cut may take the end of
+   * one log and leave the next; without this, RocksDB would go on with that one as if nothing was
+   * missing between them. Its Java classes have no method for this option.
+   */
+  private static Options chained() {
+    Properties properties = new Properties();
+    properties.setProperty("track_and_verify_wals", "true");
+    try (DBOptions database = DBOptions.getDBOptionsFromProps(properties);
+        ColumnFamilyOptions entries = new ColumnFamilyOptions()) {
+      return new Options(database, entries);
+    }
+  }
+
+  /**
+   * Unpacks RocksDB's native library beside the index, where the next start replaces it: a process
+   * that is killed would leave its copy in the temporary directory for ever. Where nothing can be
+   * run from there, the temporary directory has to do.
+   */
+  private static void loadLibrary(Path directory) throws StoreException {
+    try {
+      Files.createDirectories(directory);
+      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+    } catch (IOException | RuntimeException e) {
+      throw new StoreException(
+          "RocksDB's native library can't be unpacked into " + directory + ": " + e.getMessage(),
+          e);
+    } catch (UnsatisfiedLinkError e) {
+      LOG.info(
+          "RocksDB's native library can't be run from {} ({}); the temporary directory is tried,"
+              + " where a server that is killed leaves a copy behind",
+          directory,
+          e.getMessage());
+    }
+    try {
+      RocksDB.loadLibrary();
+    } catch (UnsatisfiedLinkError e) {
+      throw new StoreException(
+          "RocksDB's native library can't be run from "
+              + directory
+              + " nor from the temporary directory: "
+              + e.getMessage()
+              + ". Mount either without noexec",
+          e);
+    }
+  }
+
+  /**
+   * Reads a database that exists, and changes nothing in it.
+   *
+   * @throws StoreException when any of it can't be read, or less is there than was synced
+   */
+  void inspect(Inspection inspection) throws StoreException {
+    checkLogs();
+    try (RocksDB readOnly = RocksDB.openReadOnly(options, directory.toString())) {
+      // Blocks too that no entry is read from, such as those of whole volumes' deletions.
+      readOnly.verifyChecksum();
+      byte[] number = readOnly.get(SYNC);
+      long found = number == null ? 0 : ByteBuffer.wrap(number).getLong();
+      long synced = record.read();
+      if (found < synced) {
+        throw damaged("its log lacks entries that were synced (" + found + " of " + synced + ")");
+      }
+      lastSync = found;
+      inspection.read(readOnly);
+    } catch (RocksDBException | IOException e) {
+      throw new StoreException(unreadable(e), e);
+    }
+  }
+
+  private void checkLogs() throws StoreException {
+    try {
+      for (Path log : logs()) {
+        long position = LogFrames.findEndless(log);
+        if (position >= 0) {
+          throw damaged(log.getFileName() + " has no record at byte " + position);
+        }
+      }
+    } catch (IOException e) {
+      throw new StoreException(unreadable(e), e);
+    }
+  }
+
+  private List<Path> logs() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(".log")).toList();
+    }
+  }
+
+  private StoreException damaged(String what) {
+    return new StoreException(
+        "the extent index in "
+            + directory
+            + " is damaged: "
+            + what
+            + ". Nothing was changed; restore the whole data directory from a backup");
+  }
+
+  private String unreadable(Exception e) {
+    return "the extent index in "
+        + directory
+        + " can't be opened: "
+        + e.getMessage()
+        + ". Nothing was changed. If the disk is full or a file's permissions are wrong, mend that"
+        + " and start again; if files are damaged, restore the whole data directory from a backup";
+  }
+
+  /** Opens the database for changes, or makes a new one. */
+  void begin() throws StoreException {
+    lock.writeLock().lock();
+    try {
+      database = RocksDB.open(options, directory.toString());
+      // Of a store that was removed, the record may have been left.
+      lastSync = Math.max(lastSync, record.read());
+    } catch (RocksDBException | IOException e) {
+      throw new StoreException(unreadable(e), e);
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  /**
+   * Changes entries. When this returns, the change is in the operating system's hands, and so
+   * survives the process.
+   *
+   * @throws RocksDBException which {@link #isNoSpace} tells from others
+   */
+  void change(Change change) throws RocksDBException {
+    requireNoOutage();
+    RocksDB used = null;
+    RocksDBException failure;
+    lock.readLock().lock();
+    try {
+      requireNoOutage();
+      used = opened();
+      change.apply(used, unsynced);
+      return;
+    } catch (RocksDBException e) {
+      if (isNoSpace(e)) {
+        ranOutOfSpace(e);
+        throw e;
+      }
+      failure = e;
+    } finally {
+      lock.readLock().unlock();
+    }
+    // Only one thread is told that there is no space; the others get "the writer has a previous
+    // error". So wait until that thread has noted the outage.
+    lock.writeLock().lock();
+    try {
+      throw outage != null || database != used ? noSpace(failure) : failure;
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  /** Reads entries, also while there is no space for changes. */
+  <T> T read(Reading<T> reading) throws RocksDBException {
+    lock.readLock().lock();
+    try {
+      if (database == null) {
+        requireNoOutage();
+      }
+      return reading.apply(opened());
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  private void requireNoOutage() throws RocksDBException {
+    RocksDBException reason = outage;
+    if (reason != null) {
+      throw isNoSpace(reason) ? noSpace(reason) : reason;
+    }
+  }
+
+  private RocksDB opened() throws RocksDBException {
+    RocksDB open = database;
+    if (open == null) {
+      throw new RocksDBException("the extent index in " + directory + " is closed");
+    }
+    return open;
+  }
+
+  /** Makes durable all that was changed before this call. */
+  void sync() throws RocksDBException {
+    synchronized (syncing) {
+      change(this::sync);
+    }
+  }
+
+  private void sync(RocksDB open, WriteOptions unsynced) throws RocksDBException {
+    if (open.getLatestSequenceNumber() == durableSequence) {
+      return;
+    }
+    long number = lastSync + 1;
+    open.put(unsynced, SYNC, ByteBuffer.allocate(8).putLong(number).array());
+    long sequence = open.getLatestSequenceNumber();
+    open.syncWal();
+    try {
+      record.write(number);
+    } catch (IOException e) {
+      throw new RocksDBException("the last sync can't be recorded: " + e.getMessage());
+    }
+    lastSync = number;
+    durableSequence = sequence;
+  }
+
+  /** Whether RocksDB slows writes down or holds them back now. */
+  boolean isStalled() {
+    if (outage != null) {
+      return true;
+    }
+    lock.readLock().lock();
+    try {
+      return opened().getLongProperty("rocksdb.is-write-stopped") != 0
+          || opened().getLongProperty("rocksdb.actual-delayed-write-rate") != 0;
+    } catch (RocksDBException e) {
+      return false;
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  // ---- No space.
+
+  /** Whether a change failed for want of space, and will succeed when there is some. */
+  public static boolean isNoSpace(RocksDBException e) {
+    Status status = e.getStatus();
+    String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+    return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
+        || message.contains("no space")
+        || message.contains("quota exceeded");
+  }
+
+  private RocksDBException noSpace(RocksDBException cause) {
+    RocksDBException e =
+        new RocksDBException(
+            "no space is left for the extent index in " + directory,
+            new Status(Status.Code.IOError, Status.SubCode.NoSpace, null));
+    e.initCause(cause);
+    return e;
+  }
+
+  private synchronized void ranOutOfSpace(RocksDBException cause) {
+    if (outage == null && !isClosed) {
+      outage = cause;
+      LOG.warn(
+          "the extent index in {} has no space: {}. Writes that need new extents are refused until"
+              + " there is some",
+          directory,
+          cause.getMessage());
+      Thread thread = new Thread(this::recover, "store-index-reopen");
+      thread.setDaemon(true);
+      reopening = thread;
+      thread.start();
+    }
+  }
+
+  private void recover() {
+    long rest = RETRY_NANOS;
+    boolean isSettled = false;
+    while (!isClosed && !isSettled) {
+      LockSupport.parkNanos(rest);
+      if (!isClosed && hasRoom()) {
+        isSettled = reopen();
+        // Each failure is logged.
+        rest = Math.min(2 * rest, LONGEST_RETRY_NANOS);
+      }
+    }
+  }
+
+  /** Whether the log's entries would find room in a table, as opening puts them there. */
+  private boolean hasRoom() {
+    try {
+      long logBytes = logs().stream().mapToLong(log -> log.toFile().length()).sum();
+      return layer.usableBytes(directory) >= logBytes + OPENING_BYTES;
+    } catch (IOException e) {
+      LOG.warn("the free space of {} is not known", directory, e);
+      return false;
+    }
+  }
+
+  /**
+   * Opens the database anew, which makes durable all that it has taken.
+   *
+   * @return whether that is settled, for good or ill
+   */
+  private boolean reopen() {
+    lock.writeLock().lock();
+    try {
+      if (isClosed) {
+        return true;
+      }
+      if (database != null) {
+        sequenceAtOutage = database.getLatestSequenceNumber();
+        database.close();
+        database = null;
+      }
+      RocksDB opened = RocksDB.open(options, directory.toString());
+      if (opened.getLatestSequenceNumber() != sequenceAtOutage) {
+        outage =
+            new RocksDBException(
+                "the extent index in " + directory + " lost entries when its disk was full");
+        LOG.error(
+            "the extent index in {} has {} changes after the disk was full, and had {}. Every write"
+                + " that needs a new extent fails from now on; check the disk, then restart the"
+                + " server",
+            directory,
+            opened.getLatestSequenceNumber(),
+            sequenceAtOutage);
+        opened.close();
+        return true;
+      }
+      database = opened;
+      durableSequence = -1;
+      outage = null;
+      LOG.info("the extent index in {} has space again", directory);
+      return true;
+    } catch (RocksDBException e) {
+      LOG.warn("the extent index in {} can't be opened again yet", directory, e);
+      openForReading();
+      return false;
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  /** Takes no space, and lets maps be loaded until the next attempt. */
+  private void openForReading() {
+    try {
+      RocksDB readOnly = RocksDB.openReadOnly(options, directory.toString());
+      if (readOnly.getLatestSequenceNumber() == sequenceAtOutage) {
+        database = readOnly;
+      } else {
+        readOnly.close();
+      }
+    } catch (RocksDBException e) {
+      LOG.warn("the extent index in {} can't be read meanwhile", directory, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    Thread thread;
+    synchronized (this) {
+      isClosed = true;
+      thread = reopening;
+    }
+    if (thread != null) {
+      LockSupport.unpark(thread);
+      Threads.join(thread);
+    }
+    lock.writeLock().lock();
+    try {
+      if (database != null) {
+        database.close();
+        database = null;
+      }
+    } finally {
+      lock.writeLock().unlock();
+    }
+    try {
+      record.close();
+    } catch (IOException e) {
+      LOG.warn("the record of syncs beside {} could not be closed", directory, e);
+    }
+    unsynced.close();
+    options.close();
+    cache.close();
+  }
+}

@@ -1,0 +1,114 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/**
+ * All that a start needs of the index: the volumes, their sizes, and a bit for each unit and slot
+ * in use. It changes in the same {@link IndexBatch} as the records that it sums up, so it is exact
+ * after any crash. Safe for all threads.
+ */
+public final class IndexSummary {
+  private final Map<VolumeId, VolumeSummary> volumes = new ConcurrentHashMap<>();
+  private final Map<Integer, StoredBits> slotsBySize = new ConcurrentHashMap<>();
+
+  /** The index's volumes, as if they were empty. */
+  static IndexSummary ofVolumes(RocksDB entries) throws RocksDBException {
+    IndexSummary summary = new IndexSummary();
+    IndexKeys.each(
+        entries,
+        IndexKeys.VOLUME,
+        (key, value) -> summary.add(IndexKeys.volumeOf(key), value.getInt()));
+    return summary;
+  }
+
+  static IndexSummary read(RocksDB entries) throws RocksDBException {
+    IndexSummary summary = ofVolumes(entries);
+    IndexKeys.each(
+        entries,
+        IndexKeys.TOTALS,
+        (key, value) ->
+            summary.volume(IndexKeys.volumeOf(key)).setTotals(VolumeSummary.Totals.decode(value)));
+    IndexKeys.each(
+        entries,
+        IndexKeys.UNITS,
+        (key, value) ->
+            summary
+                .volume(IndexKeys.volumeOf(key))
+                .units()
+                .putPage(IndexKeys.pageOf(key), BitSet.valueOf(value)));
+    IndexKeys.each(
+        entries,
+        IndexKeys.SLOTS,
+        (key, value) ->
+            summary
+                .slots(IndexKeys.slotBytesOf(key))
+                .putPage(IndexKeys.pageOf(key), BitSet.valueOf(value)));
+    return summary;
+  }
+
+  /** Replaces the stored summary by this one. */
+  void writeTo(WriteBatch batch) throws RocksDBException {
+    batch.deleteRange(new byte[] {IndexKeys.TOTALS}, new byte[] {IndexKeys.SLOTS + 1});
+    List<StoredBits> bitmaps = new ArrayList<>(slotsBySize.values());
+    for (VolumeSummary volume : volumes()) {
+      batch.put(IndexKeys.of(IndexKeys.TOTALS, volume.id()), volume.totals().encode());
+      bitmaps.add(volume.units());
+    }
+    for (StoredBits bits : bitmaps) {
+      for (long page : bits.pageNumbers()) {
+        batch.put(bits.key(page), bits.page(page).toByteArray());
+      }
+    }
+  }
+
+  public Collection<VolumeSummary> volumes() {
+    return volumes.values();
+  }
+
+  /**
+   * @throws IllegalArgumentException if there is none
+   */
+  public VolumeSummary volume(VolumeId id) {
+    VolumeSummary volume = volumes.get(id);
+    if (volume == null) {
+      throw new IllegalArgumentException("a record names the unknown volume " + id);
+    }
+    return volume;
+  }
+
+  VolumeSummary add(VolumeId id, int unitBytes) {
+    VolumeSummary volume = new VolumeSummary(id, unitBytes);
+    volumes.put(id, volume);
+    return volume;
+  }
+
+  void remove(VolumeSummary volume) {
+    volumes.remove(volume.id());
+  }
+
+  /** The slots of a size that have an owner. */
+  public StoredBits slots(int slotBytes) {
+    return slotsBySize.computeIfAbsent(slotBytes, size -> new StoredBits(IndexKeys.slots(size)));
+  }
+
+  /** Whether it says what a count of the records has found. */
+  boolean agreesWith(IndexSummary counted) {
+    return hasSlotsOf(counted)
+        && counted.hasSlotsOf(this)
+        && counted.volumes().stream().allMatch(found -> volume(found.id()).covers(found));
+  }
+
+  private boolean hasSlotsOf(IndexSummary other) {
+    return other.slotsBySize.keySet().stream()
+        .allMatch(size -> slots(size).containsAll(other.slots(size)));
+  }
+}

@@ -1,0 +1,70 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The number of the index's last sync, in a file of its own. The index's log holds these numbers
+ * too; if it ends before this one, then it isn't a power cut that has shortened it. Used by one
+ * thread at a time.
+ *
+ * <p>The file has two places, written in turns, each the number and its complement: a power cut
+ * while one is written leaves the other.
+ */
+final class SyncRecord implements AutoCloseable {
+
+  /** No disk writes less than a sector, and no two places share one. */
+  private static final int PLACE_BYTES = 4096;
+
+  private final FileLayer layer;
+  private final Path path;
+  private @Nullable ExtentFile file;
+
+  SyncRecord(FileLayer layer, Path path) {
+    this.layer = layer;
+    this.path = path;
+  }
+
+  /** The last number that was written whole; 0 if there is none. */
+  long read() throws IOException {
+    if (layer.length(path) < 0) {
+      return 0;
+    }
+    return Math.max(read(0), read(PLACE_BYTES));
+  }
+
+  private long read(long position) throws IOException {
+    ByteBuffer place = ByteBuffer.allocate(16);
+    file().read(place, position);
+    long number = place.flip().getLong();
+    return place.getLong() == ~number ? number : 0;
+  }
+
+  /** Writes a number, durably; to be called once what it stands for is durable itself. */
+  void write(long number) throws IOException {
+    ByteBuffer place = ByteBuffer.allocate(PLACE_BYTES).putLong(number).putLong(~number).rewind();
+    file().write(place, number % 2 * PLACE_BYTES);
+    file().sync();
+  }
+
+  private ExtentFile file() throws IOException {
+    ExtentFile open = file;
+    if (open == null) {
+      open = layer.open(path);
+      file = open;
+    }
+    return open;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (file != null) {
+      file.close();
+      file = null;
+    }
+  }
+}

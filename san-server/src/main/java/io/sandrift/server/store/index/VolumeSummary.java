@@ -1,0 +1,85 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.Layer;
+import io.sandrift.volume.catalog.VolumeId;
+import java.nio.ByteBuffer;
+
+/**
+ * One volume's part of the {@link IndexSummary}. Any thread reads. An {@link IndexBatch} changes
+ * it.
+ */
+public final class VolumeSummary {
+  /**
+   * @param bytes the size of all its slots
+   * @param generation the newest that a layer record has named
+   * @param hasLayers false if it surely has no layer record
+   */
+  public record Totals(long bytes, long generation, boolean hasLayers) {
+    static final Totals NONE = new Totals(0, Generations.NONE, false);
+
+    static Totals decode(ByteBuffer value) {
+      return new Totals(value.getLong(), value.getLong(), value.get() != 0);
+    }
+
+    byte[] encode() {
+      return ByteBuffer.allocate(2 * Long.BYTES + 1)
+          .putLong(bytes)
+          .putLong(generation)
+          .put((byte) (hasLayers ? 1 : 0))
+          .array();
+    }
+
+    Totals plus(long moreBytes) {
+      return new Totals(bytes + moreBytes, generation, hasLayers);
+    }
+
+    Totals with(Layer layer) {
+      return new Totals(bytes, Math.max(generation, layer.generation()), true);
+    }
+  }
+
+  private final VolumeId id;
+  private final int unitBytes;
+  private final StoredBits units;
+  private volatile Totals totals = Totals.NONE;
+
+  VolumeSummary(VolumeId id, int unitBytes) {
+    this.id = id;
+    this.unitBytes = unitBytes;
+    this.units = new StoredBits(IndexKeys.of(IndexKeys.UNITS, id));
+  }
+
+  public VolumeId id() {
+    return id;
+  }
+
+  public int unitBytes() {
+    return unitBytes;
+  }
+
+  int pieces() {
+    return unitBytes / Blocks.PIECE_BYTES;
+  }
+
+  /** A unit is set from its first record until it is erased. */
+  public StoredBits units() {
+    return units;
+  }
+
+  public Totals totals() {
+    return totals;
+  }
+
+  void setTotals(Totals totals) {
+    this.totals = totals;
+  }
+
+  /** Whether it accounts for all that a count of the records has found. */
+  boolean covers(VolumeSummary counted) {
+    return totals.bytes == counted.totals.bytes
+        && totals.generation >= counted.totals.generation
+        && (totals.hasLayers || !counted.totals.hasLayers)
+        && units.containsAll(counted.units);
+  }
+}

@@ -1,0 +1,90 @@
+package io.sandrift.server.store.scrub;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * How far a scrub has come. Pure. Places number the bytes of all extent files. A pass goes once
+ * round from wherever the last one stood, so that asking for a new one again and again starves no
+ * file.
+ *
+ * @param place the next to be checked
+ * @param end where the pass ends
+ * @param mustWrap whether it has to come by the end of the last file first
+ * @param bytesPerSecond what was asked for this pass; 0 for the setting
+ * @param beganMillis when it began; before the first one, when waiting for it began
+ * @param endedMillis when the last complete one ended; 0 if none has
+ */
+record ScrubPass(
+    long place,
+    long end,
+    boolean mustWrap,
+    long bytesPerSecond,
+    long beganMillis,
+    long endedMillis) {
+
+  static ScrubPass none(long now) {
+    return new ScrubPass(0, 0, false, 0, now, 0);
+  }
+
+  static ScrubPass read(ByteBuffer bytes) {
+    return new ScrubPass(
+        bytes.getLong(),
+        bytes.getLong(),
+        bytes.get() != 0,
+        bytes.getLong(),
+        bytes.getLong(),
+        bytes.getLong());
+  }
+
+  ByteBuffer writeTo(ByteBuffer bytes) {
+    return bytes
+        .putLong(place)
+        .putLong(end)
+        .put((byte) (mustWrap ? 1 : 0))
+        .putLong(bytesPerSecond)
+        .putLong(beganMillis)
+        .putLong(endedMillis);
+  }
+
+  boolean isRunning() {
+    return mustWrap || place < end;
+  }
+
+  boolean isDue(Duration interval, long now) {
+    return !isRunning() && millisUntilDue(interval, now) <= 0;
+  }
+
+  long millisUntilDue(Duration interval, long now) {
+    return interval.isZero() ? Long.MAX_VALUE : beganMillis + interval.toMillis() - now;
+  }
+
+  ScrubPass begun(long rate, long now) {
+    return new ScrubPass(place, place, true, rate, now, endedMillis);
+  }
+
+  ScrubPass movedTo(long next, long now) {
+    return at(next, mustWrap, now);
+  }
+
+  /** Behind the last file. */
+  ScrubPass wrapped(long now) {
+    return at(mustWrap ? 0 : end, false, now);
+  }
+
+  /**
+   * @param bytesBefore how many bytes the files have before a place
+   */
+  long bytesLeft(LongUnaryOperator bytesBefore) {
+    return bytesBefore.applyAsLong(end)
+        - bytesBefore.applyAsLong(place)
+        + (mustWrap ? bytesBefore.applyAsLong(Long.MAX_VALUE) : 0);
+  }
+
+  private ScrubPass at(long next, boolean stillWraps, long now) {
+    return stillWraps || next < end
+        ? new ScrubPass(next, end, stillWraps, bytesPerSecond, beganMillis, endedMillis)
+        : new ScrubPass(0, 0, false, 0, beganMillis, now);
+  }
+}

@@ -1,0 +1,18 @@
+package io.sandrift.server.store.scrub;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a store's scrub is doing.
+ *
+ * @param doneBytes of the pass under way; 0 if there is none
+ * @param totalBytes the length of all extent files, with their holes
+ * @param ended when the last complete pass ended; null if none has
+ */
+public record ScrubProgress(
+    boolean isRunning,
+    long doneBytes,
+    long totalBytes,
+    long bytesPerSecond,
+    @Nullable Instant ended) {}

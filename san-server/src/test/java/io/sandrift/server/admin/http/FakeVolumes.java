@@ -1,0 +1,148 @@
+package io.sandrift.server.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.Extents;
+import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeListener;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** A catalog in memory, all of whose volumes are served at once. */
+public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedVolumes {
+
+  private final Map<VolumeName, Volume> volumes = new ConcurrentSkipListMap<>();
+
+  /** What {@link #served} says of every volume. */
+  volatile int sessions;
+
+  /** If set, every call of the catalog throws it. */
+  volatile RuntimeException failure;
+
+  @Override
+  public Creation create(VolumeSpec spec) {
+    check();
+    Volume made = new Volume(VolumeId.random(), spec, Instant.parse("2026-11-21T00:00:00Z"), 0);
+    Volume before = volumes.putIfAbsent(spec.name(), made);
+    return before == null ? new Creation(made, true) : new Creation(before, false);
+  }
+
+  @Override
+  public Optional<Volume> find(VolumeName name) {
+    check();
+    return Optional.ofNullable(volumes.get(name));
+  }
+
+  @Override
+  public List<Volume> list() {
+    check();
+    return new ArrayList<>(volumes.values());
+  }
+
+  @Override
+  public Optional<Volume> change(VolumeName name, JsonNode changes) {
+    check();
+    return Optional.ofNullable(
+        volumes.computeIfPresent(name, (same, volume) -> volume.changed(changes)));
+  }
+
+  @Override
+  public Optional<Volume> delete(VolumeName name) {
+    check();
+    return Optional.ofNullable(volumes.remove(name));
+  }
+
+  @Override
+  public boolean isDeleted(VolumeId id) {
+    return false;
+  }
+
+  @Override
+  public void watch(VolumeListener listener) {}
+
+  @Override
+  public Served served(VolumeId id) {
+    return new Served(true, List.of("iscsi://127.0.0.1:3260/target/0"), 4096, sessions, 1);
+  }
+
+  @Override
+  public Served served(SnapshotName name) {
+    return Served.NOT;
+  }
+
+  @Override
+  public boolean awaitPublished(SnapshotName name, boolean isPublished, Duration timeout) {
+    return !isPublished;
+  }
+
+  @Override
+  public boolean awaitOnline(Volume volume, Duration timeout) {
+    return true;
+  }
+
+  @Override
+  public boolean awaitGone(VolumeId id, Duration timeout) {
+    return true;
+  }
+
+  @Override
+  public Optional<HostedVolume> hosted(VolumeId id) {
+    return allHosted().stream().filter(each -> each.volume().id().equals(id)).findAny();
+  }
+
+  @Override
+  public List<HostedVolume> allHosted() {
+    return volumes.values().stream().<HostedVolume>map(Mapped::new).toList();
+  }
+
+  /** A volume with a map, and without bytes. */
+  private record Mapped(Volume volume) implements HostedVolume {
+    @Override
+    public PartitionMap map() {
+      return new PartitionMap(
+          volume.id(),
+          0,
+          Collections.nCopies(
+              volume.fixed().partitions(), PartitionEntry.first(List.of(new ServerId("alpha")))));
+    }
+
+    @Override
+    public CompletableFuture<PartitionMap> refresh() {
+      return CompletableFuture.completedFuture(map());
+    }
+
+    @Override
+    public OwnedVolume owned() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Extents extents() {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  private void check() {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}

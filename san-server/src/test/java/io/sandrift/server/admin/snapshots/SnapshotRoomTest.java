@@ -1,0 +1,41 @@
+package io.sandrift.server.admin.snapshots;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.server.admin.http.FakePeers;
+import io.sandrift.server.admin.http.FakeServer;
+import io.sandrift.server.admin.http.FakeVolumes;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.Shares;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.LineageException;
+import org.junit.jupiter.api.Test;
+
+class SnapshotRoomTest {
+
+  @Test
+  void fivePercentAreEnough() {
+    assertThatCode(() -> askWithFree(50)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void lessIsRefusedWithTheServersName() {
+    assertThatThrownBy(() -> askWithFree(49))
+        .isInstanceOf(LineageException.class)
+        .hasMessageContaining("alpha has 49B of 1000B");
+  }
+
+  private static void askWithFree(long bytes) {
+    FakeVolumes volumes = new FakeVolumes();
+    FakeServer server = new FakeServer();
+    server.space = new ServerStatus.StoreSpace(1000, 1000 - bytes);
+    Volume volume = volumes.create(VolumeSpec.of(new VolumeName("db"), 1 << 20)).volume();
+    try (PeerQuestions peers = new PeerQuestions(new FakePeers())) {
+      new SnapshotRoom(volumes, new Shares(server, volumes, peers)).require(volume);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.sandrift.server.block;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.BlockRequest.Operation;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * One server's part of a volume: its store in memory, its gates, and a client that has logged in
+ * there.
+ */
+public final class MemoryVolume implements HostedVolume, HostedVolumes {
+
+  /** Where maps come from; empty when the volume has none any more. */
+  private final Supplier<Optional<PartitionMap>> newest;
+
+  private final MemoryReplica memory;
+  private final OwnedVolume owned;
+  private volatile NexusGate gate;
+  private final Volume volume;
+  private volatile PartitionMap map;
+
+  public MemoryVolume(
+      ServerId self, Volume volume, PartitionMap map, Supplier<Optional<PartitionMap>> newest) {
+    this.volume = volume;
+    this.map = map;
+    this.newest = newest;
+    this.memory = new MemoryReplica(volume.fixed().stripeUnitBytes());
+    owned = new OwnedVolume(self, layout(), memory, map);
+    gate = login(1);
+  }
+
+  /**
+   * The client logs in, and writes with that login from now on.
+   *
+   * @param epoch grows with each of its logins, at whatever server
+   */
+  public NexusGate login(long epoch) {
+    List<NexusGate> opened = new ArrayList<>();
+    owned.open("n", epoch, 0, null, opened::add);
+    gate = opened.get(0);
+    return gate;
+  }
+
+  /** Writes a byte at the beginning of a unit, as a client does. */
+  public IoStatus write(long unit, int value) {
+    return submit(Operation.WRITE, unit, Unpooled.buffer().writeInt(value), 4);
+  }
+
+  private IoStatus submit(Operation operation, long unit, ByteBuf bytes, int length) {
+    return begin(operation, unit, bytes, length).join();
+  }
+
+  private CompletableFuture<IoStatus> begin(
+      Operation operation, long unit, ByteBuf bytes, int length) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    ProbeRequest request =
+        new ProbeRequest(operation, unit, 0, bytes, length, () -> ended.complete(null));
+    request.setEpoch(map.entry(layout().partitionOf(unit)).epoch());
+    gate.submit(request);
+    return ended.thenApply(nothing -> request.ends().get(0));
+  }
+
+  @Override
+  public Volume volume() {
+    return volume;
+  }
+
+  @Override
+  public OwnedVolume owned() {
+    return owned;
+  }
+
+  @Override
+  public MemoryReplica extents() {
+    return memory;
+  }
+
+  @Override
+  public PartitionMap map() {
+    return map;
+  }
+
+  @Override
+  public CompletableFuture<PartitionMap> refresh() {
+    try {
+      Optional<PartitionMap> found = newest.get();
+      found.ifPresent(owned::follow);
+      map = found.orElse(map);
+      return CompletableFuture.completedFuture(map);
+    } catch (CatalogException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public Optional<HostedVolume> hosted(VolumeId id) {
+    return Optional.of(this);
+  }
+
+  @Override
+  public List<HostedVolume> allHosted() {
+    return hosted(volume.id()).stream().toList();
+  }
+}

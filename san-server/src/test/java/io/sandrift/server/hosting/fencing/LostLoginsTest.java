@@ -1,0 +1,252 @@
+package io.sandrift.server.hosting.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.MemoryPeers;
+import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.hosting.lun.LoginFence;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A nexus is logged in at another server, and its volume's partitions are here. */
+@Tag("S11")
+@Timeout(60)
+class LostLoginsTest {
+
+  private static final ServerId HERE = new ServerId("here");
+  private static final ServerId OTHER = new ServerId("other");
+  private static final String NEXUS = "n";
+
+  private static TestingServer server;
+  private static CuratorFramework zookeeper;
+
+  private volatile boolean isOtherAlive = true;
+  private final MemoryPeers peers = new MemoryPeers(id -> isOtherAlive || id.equals(HERE));
+  private final Volume volume =
+      new Volume(
+          VolumeId.random(), VolumeSpec.of(new VolumeName("demo"), 1 << 20), Instant.EPOCH, 0);
+  private final PartitionMap map =
+      new PartitionMap(
+          volume.id(),
+          0,
+          Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(List.of(HERE))));
+  private final MemoryVolume primary = new MemoryVolume(HERE, volume, map, Optional::empty);
+  private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
+  private final LostLogins lost = new LostLogins(HERE, zookeeper, peers.at(HERE));
+  private final LostLogins ofOther = new LostLogins(OTHER, zookeeper, peers.at(OTHER));
+
+  private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, peers.at(HERE), lost);
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = new TestingServer();
+    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
+    zookeeper.start();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    zookeeper.close();
+    server.close();
+  }
+
+  @BeforeEach
+  void logIn() throws Exception {
+    ofOther.start();
+    abandoned.start(target -> Optional.of(primary));
+    primary.login(atOther.take(volume, NEXUS).get());
+  }
+
+  @AfterEach
+  void end() {
+    peers.close();
+  }
+
+  @Test
+  void aLateWriteOfAServerThatWasNotToldIsShutOut() throws Exception {
+    fenceExcept(HERE);
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void theLoginsOfAServerThatWasToldGoOn() throws Exception {
+    fenceExcept(HERE, OTHER);
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.OK);
+  }
+
+  @Test
+  void aServersOwnWayToTheVolumeStays() throws Exception {
+    long epoch = atOther.take(volume, NexusScope.FIRST.ownWay(OTHER)).get();
+
+    fenceExcept(HERE);
+
+    assertThat(atOther.isCurrent(volume, NexusScope.FIRST.ownWay(OTHER), epoch).get()).isTrue();
+  }
+
+  @Test
+  void theFenceOfACloneRevokesItsOwnInitiatorsAlone() throws Exception {
+    NexusScope clone = NexusScope.of(volume.id(), VolumeId.random());
+    atOther.take(volume, clone.name(NEXUS)).get();
+    long own = atOther.take(volume, clone.ownWay(OTHER)).get();
+
+    lost.fence(primary, clone).revokeExceptAt(Set.of(HERE)).get();
+
+    assertThat(lost.wasLost(volume.id(), clone.name(NEXUS)).get()).isTrue();
+    assertThat(atOther.isCurrent(volume, clone.ownWay(OTHER), own).get()).isTrue();
+    assertThat(wasLost()).isFalse();
+  }
+
+  @Test
+  void aRevokedLoginIsLostThoughItsServerIsBack() throws Exception {
+    fenceExcept(HERE);
+
+    assertThat(wasLost()).isTrue();
+  }
+
+  @Test
+  void aLoginIsLostWithItsServerAndThatIsToldOnce() throws Exception {
+    isOtherAlive = false;
+    assertThat(wasLost()).isTrue();
+
+    new NexusEpochZnodes(zookeeper, HERE.value()).take(volume, NEXUS).get();
+
+    assertThat(wasLost()).isFalse();
+  }
+
+  @Test
+  void aLoginStaysLostHoweverOftenItsServerHasJustStarted() throws Exception {
+    atOther.forgetEarlier(volume.id(), Instant.now());
+    atOther.forgetEarlier(volume.id(), Instant.now());
+
+    assertThat(wasLost()).isTrue();
+  }
+
+  @Test
+  void whoIsNewOrComesFromALivingServerHasLostNothing() throws Exception {
+    assertThat(lost.wasLost(volume.id(), "new").get()).isFalse();
+    assertThat(wasLost()).isFalse();
+  }
+
+  @Test
+  void aLoginUnderANewIsidShutsOutWhatWaitsAtASilentServer() throws Exception {
+    isOtherAlive = false;
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aLoginUnderANewIsidShutsOutWhatWaitsAtAServerWhoseDiskHangs() throws Exception {
+    ofOther.watchDisk(() -> true);
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aServerWhoseDiskHangsIsWaitedForWhileItIsInASet() {
+    lost.watchDisk(() -> true);
+    ofOther.watchDisk(() -> true);
+
+    assertThat(lost.isOutOf(map)).isFalse();
+    assertThat(ofOther.isOutOf(map)).isTrue();
+  }
+
+  @Test
+  void aLoginUnderANewIsidLeavesThoseOfALivingServerAlone() throws Exception {
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.OK);
+  }
+
+  @Test
+  void manyLoginsAreNotReadAgainWhileAllServersAnswer() throws Exception {
+    readManyLogins();
+    zookeeper.setData().forPath(NexusEpochZnodes.path(volume.id(), NEXUS), new byte[] {'?'});
+
+    assertThatCode(this::beginNewNexus).as("a reading would fail").doesNotThrowAnyException();
+  }
+
+  @Test
+  void manyLoginsAreShutOutWhenTheirServerFallsSilent() throws Exception {
+    readManyLogins();
+    isOtherAlive = false;
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void manyLoginsAreShutOutWhenTheirServerHasRestarted() throws Exception {
+    readManyLogins();
+    atOther.forgetEarlier(volume.id(), Instant.now());
+    registerOther();
+
+    beginNewNexus();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  private void readManyLogins() throws Exception {
+    registerOther();
+    for (int i = 0; i < AbandonedLogins.FEW; i++) {
+      atOther.take(volume, "host " + i).get();
+    }
+    beginNewNexus();
+  }
+
+  private static void registerOther() throws Exception {
+    String path = Membership.SERVERS + "/" + OTHER;
+    zookeeper.delete().quietly().forPath(path);
+    zookeeper.create().creatingParentsIfNeeded().forPath(path);
+  }
+
+  private void beginNewNexus() throws Exception {
+    PartitionMap replicated =
+        new PartitionMap(
+            volume.id(),
+            0,
+            Collections.nCopies(map.size(), PartitionEntry.first(List.of(HERE, OTHER))));
+
+    abandoned.endBefore(new MemoryVolume(HERE, volume, replicated, Optional::empty), "new").get();
+  }
+
+  private boolean wasLost() throws Exception {
+    return lost.wasLost(volume.id(), NEXUS).get();
+  }
+
+  private void fenceExcept(ServerId... told) throws Exception {
+    LoginFence fence = lost.fence(primary, NexusScope.FIRST);
+    fence.revokeExceptAt(Set.of(told)).get();
+    fence.shutOutRevoked().get();
+  }
+}

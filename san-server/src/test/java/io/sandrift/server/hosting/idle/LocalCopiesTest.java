@@ -1,0 +1,57 @@
+package io.sandrift.server.hosting.idle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.partition.PackedMap;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("S12")
+class LocalCopiesTest {
+
+  @TempDir Path directory;
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      textBlock =
+          """
+    # case at a,                   replicas, present, last in sync, unsure, usable, needs work
+    a whole copy,                  ab, ab, 5, false, true,  false
+    a new disk,                    ab, ab, 0, false, false, true
+    a power cut,                   ab, ab, 5, true,  true,  true
+    a power cut and b is away,     ab, a,  5, true,  false, false
+    a copy dropped meanwhile,      bc, ab, 3, false, true,  true
+    """)
+  void theLedgerIsHeldAgainstTheMap(
+      String name,
+      String replicas,
+      String present,
+      long lastInSync,
+      boolean isUnsure,
+      boolean isUsable,
+      boolean needsWork)
+      throws IOException {
+    PackedMap map = PlacementNeedsTest.map(replicas, replicas);
+    try (Ledger ledger = Ledger.open(directory, new Ledger.Store("a", Set.of(), () -> true))) {
+      ledger
+          .volume(map.volume(), 1)
+          .partition(0)
+          .save(new ReplicaRecord(lastInSync, 0, isUnsure), () -> {});
+      ledger.pack(map.volume());
+
+      LocalCopies.Finding found =
+          new LocalCopies(new ServerId("a"), ledger)
+              .examine(map, false, PlacementNeedsTest.ids(present)::contains, false);
+
+      assertThat(found).isEqualTo(new LocalCopies.Finding(isUsable, needsWork));
+    }
+  }
+}

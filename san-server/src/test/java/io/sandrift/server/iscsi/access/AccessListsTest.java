@@ -1,0 +1,188 @@
+package io.sandrift.server.iscsi.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Two servers' copies of the access lists in a real ZooKeeper. */
+@Tag("security")
+@Timeout(120)
+class AccessListsTest {
+
+  private static final String HOST = "iqn.2026-11.com.example:host1";
+  private static final byte[] SECRET = "what all servers know, and no one".getBytes();
+  private static final Authentication USUAL = new Authentication.NotRequired();
+  private static final AccessRule RULE = new AccessRule(true, HOST, "");
+
+  private final VolumeId volume = VolumeId.random();
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  private InetAddress from;
+  private TestingServer server;
+  private CuratorFramework zookeeper;
+  private AccessLists one;
+  private AccessLists other;
+
+  @BeforeEach
+  void start() throws Exception {
+    from = InetAddress.getByName("10.1.2.3");
+    server = new TestingServer();
+    zookeeper =
+        CuratorFrameworkFactory.newClient(
+            server.getConnectString(), 20_000, 5_000, new RetryOneTime(50));
+    zookeeper.start();
+    one = started(SECRET, false);
+    other = started(SECRET, false);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable each : opened) {
+      each.close();
+    }
+    zookeeper.close();
+    server.close();
+  }
+
+  @Test
+  void whomOneServerLetsInTheOthersDoToo() {
+    one.change(volume, list -> list.with(RULE));
+    assertThat(one.admits(volume, HOST, from)).as("at once where it was changed").isTrue();
+    await(() -> other.admits(volume, HOST, from));
+    other.change(volume, list -> list.without(RULE));
+    await(() -> !one.admits(volume, HOST, from));
+  }
+
+  @Test
+  void aServerThatStartsKnowsAllListsBeforeItServesAnybody() {
+    for (int i = 0; i < 100; i++) {
+      one.change(VolumeId.random(), list -> list.with(RULE));
+    }
+    one.change(volume, list -> list.with(RULE));
+    assertThat(started(SECRET, false).admits(volume, HOST, from)).isTrue();
+  }
+
+  @Test
+  void aVolumeWithoutAListIsNobodysUnlessTheSettingSaysOtherwise() {
+    assertThat(one.admits(volume, HOST, from)).isFalse();
+    assertThat(started(SECRET, true).admits(volume, HOST, from)).isTrue();
+  }
+
+  @Test
+  void theListOfADeletedVolumeIsForgottenEverywhere() throws Exception {
+    one.change(volume, list -> list.with(RULE));
+    await(() -> other.admits(volume, HOST, from));
+    one.remove(volume);
+    one.remove(volume);
+    assertThat(one.admits(volume, HOST, from)).isFalse();
+    await(() -> !other.admits(volume, HOST, from));
+    assertThat(zookeeper.getChildren().forPath("/sandrift/access")).isEmpty();
+  }
+
+  @Test
+  void aListThatCannotBeReadLetsNobodyIn() throws Exception {
+    AccessLists open = started(SECRET, true);
+    zookeeper
+        .create()
+        .creatingParentsIfNeeded()
+        .forPath("/sandrift/access/" + volume, "nonsense".getBytes());
+    await(() -> !open.admits(volume, HOST, from));
+  }
+
+  @Test
+  void changesMadeAtOnceAreAllThereAfterwards() {
+    List<CompletableFuture<?>> changes = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      AccessRule rule = new AccessRule(true, HOST + i, "");
+      AccessLists lists = i % 2 == 0 ? one : other;
+      changes.add(CompletableFuture.runAsync(() -> lists.change(volume, list -> list.with(rule))));
+    }
+    changes.forEach(CompletableFuture::join);
+    await(() -> one.of(volume).rules().size() == 8);
+  }
+
+  @Test
+  void aChapUserMadeAtOneServerIsAskedForAtTheOthers() {
+    one.chap(volume, "host1", "secret-of-host1", false);
+    await(() -> !other.of(volume).chapUsers().isEmpty());
+    assertThat(other.authentication(volume, HOST, USUAL))
+        .isInstanceOfSatisfying(
+            Authentication.Chap.class,
+            chap ->
+                assertThat(chap.initiators())
+                    .singleElement()
+                    .matches(user -> user.name().equals("host1")));
+    one.chap(volume, "host1", null, false);
+    await(() -> other.authentication(volume, HOST, USUAL) == USUAL);
+  }
+
+  @Test
+  void noSecretStandsInZooKeeperAsItIs() throws Exception {
+    one.chap(volume, "host1", "secret-of-host1", false);
+    assertThat(new String(zookeeper.getData().forPath("/sandrift/access/" + volume)))
+        .contains("host1")
+        .doesNotContain("secret-of-host1");
+  }
+
+  @Test
+  void withAnotherClusterSecretNobodyLogsIn() {
+    one.chap(volume, "host1", "secret-of-host1", false);
+    AccessLists stranger = started("another secret, which is too new".getBytes(), false);
+    assertThat(stranger.authentication(volume, HOST, USUAL)).isNull();
+  }
+
+  @Test
+  void theTargetDoesNotProveItselfWithAnInitiatorsSecret() {
+    one.chap(volume, "host1", "secret-of-host1", false);
+    assertThatThrownBy(() -> one.chap(VolumeId.random(), "disk", "secret-of-host1", true))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("must all differ");
+    one.chap(volume, "disk", "secret-of-the-disk", true);
+    assertThatThrownBy(() -> one.chap(VolumeId.random(), "host2", "secret-of-the-disk", false))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void withoutZooKeeperLoginsAreJudgedAndChangesRefused() throws Exception {
+    one.change(volume, list -> list.with(RULE));
+    server.stop();
+    assertThat(one.admits(volume, HOST, from)).isTrue();
+    assertThatThrownBy(() -> one.change(volume, list -> list.without(RULE)))
+        .isInstanceOf(CatalogException.class)
+        .hasMessageContaining("ZooKeeper");
+    assertThat(one.admits(volume, HOST, from)).isTrue();
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime()).isLessThan(deadline);
+      LockSupport.parkNanos(5_000_000);
+    }
+  }
+
+  private AccessLists started(byte[] secret, boolean isOpen) {
+    AccessLists lists = new AccessLists(zookeeper, secret, isOpen);
+    opened.add(lists);
+    lists.start();
+    return lists;
+  }
+}

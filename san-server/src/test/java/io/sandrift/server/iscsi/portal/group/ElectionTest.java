@@ -1,0 +1,126 @@
+package io.sandrift.server.iscsi.portal.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.sandrift.load.membership.ServerId;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Who holds a group portal, by a real ZooKeeper and in virtual time. No session ever expires. */
+@Tag("S7")
+@Timeout(60)
+class ElectionTest {
+
+  private static TestingServer server;
+  private static CuratorFramework one;
+  private static CuratorFramework two;
+
+  private final String portal = UUID.randomUUID().toString();
+  private final Election holder = election(one, "a");
+  private final Election other = election(two, "b");
+  private BooleanSupplier isUnreachable = () -> false;
+  private long now;
+
+  @BeforeAll
+  static void connect() throws Exception {
+    server = new TestingServer();
+    one = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
+    two = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
+    one.start();
+    two.start();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    one.close();
+    two.close();
+    server.close();
+  }
+
+  @BeforeEach
+  void elect() throws Exception {
+    beats(1, holder, other);
+  }
+
+  @Test
+  void aHolderThatWritesStaysThoughItCannotBeReached() throws Exception {
+    isUnreachable = () -> true;
+    beats(8, holder, other);
+    assertThat(holder.isConfirmed()).isTrue();
+    assertThat(other.holder()).contains(new ServerId("a"));
+  }
+
+  @Test
+  void aSilentHolderIsReplacedAfterASecond() throws Exception {
+    beats(4, other);
+    assertThat(other.isWon()).isFalse();
+    beats(1, other);
+    assertThat(other.isWon()).isTrue();
+    assertThat(holder.isConfirmed()).isFalse();
+  }
+
+  @Test
+  void aKilledHolderIsReplacedSooner() throws Exception {
+    isUnreachable = () -> true;
+    beats(2, other);
+    assertThat(other.isWon()).isTrue();
+  }
+
+  @Test
+  void aHolderThatWakesDoesNotTakeItBack() throws Exception {
+    beats(5, other);
+    beats(8, holder, other);
+    assertThat(holder.holder()).contains(new ServerId("b"));
+  }
+
+  @Test
+  void aWriteAtTheLastMomentKeepsIt() throws Exception {
+    isUnreachable =
+        () -> {
+          assertDoesNotThrow(() -> holder.look(true));
+          return true;
+        };
+    beats(2, other);
+    assertThat(other.holder()).contains(new ServerId("a"));
+  }
+
+  @Test
+  void timeInWhichNobodyLookedIsNoSilence() throws Exception {
+    now += Duration.ofMinutes(1).toNanos();
+    beats(1, other);
+    assertThat(other.isWon()).isFalse();
+  }
+
+  @Test
+  void theHoldersNextProcessTakesItAtOnce() throws Exception {
+    Election restarted = election(two, "a");
+    restarted.look(true);
+    assertThat(restarted.isConfirmed()).isTrue();
+  }
+
+  private Election election(CuratorFramework zookeeper, String id) {
+    return new Election(
+        zookeeper, portal, new ServerId(id), asked -> isUnreachable.getAsBoolean(), () -> now);
+  }
+
+  private void beats(int count, Election... looking) throws Exception {
+    for (int i = 0; i < count; i++) {
+      now += Election.BEAT.toNanos();
+      for (Election election : looking) {
+        election.look(true);
+      }
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.sandrift.server.monitoring.alert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BoardTest {
+  private static final Finding MISSING = new Finding(AlertType.COPIES_MISSING, "of db");
+
+  private Board board = Board.EMPTY;
+  private Debounce debounce = new Debounce("");
+  private long now = 1_000_000;
+
+  @Test
+  void aLossAndAReturnAreRecordedOnceHoweverOftenTheyAreSeen() {
+    see(process(1));
+    see();
+    see();
+    see(process(2));
+    see(process(2));
+    assertThat(actions()).containsExactly("server joined", "server lost", "server returned");
+  }
+
+  @Test
+  void aStopIsNoLoss() {
+    see(process(1));
+    board = board.withStopped(process(1), now);
+    see(process(1));
+    see();
+    see(process(2));
+    assertThat(actions()).containsExactly("server joined", "server stopped", "server returned");
+  }
+
+  @Test
+  void aCrashIsSeenThoughTheServerWasNeverMissed() {
+    see(process(1));
+    see(process(2));
+    assertThat(actions()).containsExactly("server joined", "server lost", "server returned");
+  }
+
+  @Test
+  void briefTroublesRaiseNoAlert() {
+    find(3, MISSING);
+    find(1);
+    find(3, MISSING);
+    assertThat(actions()).isEmpty();
+  }
+
+  @Test
+  void aFlappingTroubleIsRaisedAndClearedOnce() {
+    find(4, MISSING);
+    find(2);
+    find(1, MISSING);
+    find(2);
+    find(4, MISSING);
+    find(3);
+    assertThat(actions()).containsExactly("alert raised", "alert cleared");
+  }
+
+  @Test
+  void aServerThatTakesOverChangesNothingOfAnOpenAlert() {
+    find(4, MISSING);
+    Board before = board;
+    debounce = new Debounce("");
+    find(100, MISSING);
+    assertThat(board).isEqualTo(before);
+  }
+
+  @Test
+  void anOutageThatAllServersReportIsOne() {
+    board = board.withOutage("a", 1000, 9000).withOutage("b", 1200, 9500);
+    assertThat(actions()).containsExactly("alert raised", "alert cleared");
+  }
+
+  @Test
+  void eventsAreBounded() {
+    IntStream.range(0, 200).forEach(number -> see(process(number)));
+    assertThat(board.events()).hasSize(Board.EVENTS_KEPT + 2);
+  }
+
+  @Test
+  void healthyVolumesAreSurveyedOnlyAfterAChange() {
+    AtomicInteger surveys = new AtomicInteger();
+    VolumeFindings findings =
+        new VolumeFindings(
+            () -> {
+              surveys.incrementAndGet();
+              return List.of();
+            });
+    for (int round = 0; round < 100; round++) {
+      if (round == 50) {
+        findings.changed();
+      }
+      assertThat(findings.next()).isEmpty();
+    }
+    assertThat(surveys).hasValue(2);
+  }
+
+  private void see(Member... members) {
+    now += 1000;
+    board = board.withMembers(List.of(members), now);
+  }
+
+  private void find(int rounds, Finding... findings) {
+    for (int round = 0; round < rounds; round++) {
+      now += 10_000;
+      board = board.withAlerts("", debounce.next(board.alertsOf(""), List.of(findings), now), now);
+    }
+  }
+
+  private Stream<String> actions() {
+    return board.events().stream().map(event -> event.path("action").asText());
+  }
+
+  private static Member process(int number) {
+    return new Member(
+        new ServerId("a"),
+        new UUID(0, 0),
+        List.of("a:3260"),
+        "a:3261",
+        "a:8480",
+        1,
+        Set.of(),
+        "1",
+        Instant.ofEpochSecond(number));
+  }
+}

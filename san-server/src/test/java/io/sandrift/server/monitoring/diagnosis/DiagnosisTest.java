@@ -1,0 +1,206 @@
+package io.sandrift.server.monitoring.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.sandrift.server.iscsi.qos.Traffic;
+import io.sandrift.server.monitoring.diagnosis.Observation.Disk;
+import io.sandrift.server.monitoring.diagnosis.Observation.Link;
+import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
+import io.sandrift.server.monitoring.diagnosis.Observation.Usage;
+import io.sandrift.volume.catalog.Burst;
+import io.sandrift.volume.catalog.Limits;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each test changes what it is about in a server that serves 1,000 commands a second. */
+@Tag("S11")
+class DiagnosisTest {
+
+  private static final Usage ALONE = new Usage(1, Map.of(), 0);
+
+  private int commands = 1000;
+  private int depth = 4;
+  private int underWay;
+  private double busy = 0.05;
+  private double held;
+  private double running = 0.05;
+  private double waiting;
+  private double storeComputing;
+  private Usage disk = new Usage(0, Map.of(), 0);
+  private Usage threadWork = ALONE;
+  private Usage serverWork = ALONE;
+  private Link link = new Link("b", 500, 0.0002, true, 0);
+
+  @Test
+  void itsOwnLimit() {
+    held = 3.95;
+
+    assertMain(Cause.LIMIT, "", 0.99);
+  }
+
+  @Test
+  void aHostThatSendsOneCommandAtATime() {
+    depth = 1;
+    running = 0.6;
+
+    assertMain(Cause.HOST, "", 1);
+  }
+
+  @Test
+  void aNeighbourOnTheSameThread() {
+    running = 1;
+    threadWork = new Usage(1, Map.of("batch", 8.0, "web", 1.0), 0);
+
+    assertMain(Cause.NEIGHBOUR, "batch", 0.8);
+  }
+
+  @Test
+  void aNeighbourOnAnotherThreadIsNotBlamed() {
+    serverWork = new Usage(1, Map.of("batch", 99.0), 0);
+
+    assertMain(Cause.HOST, "", 0.95);
+  }
+
+  @Test
+  void aNeighbourIsNotBlamedForAHostThatHardlyAsks() {
+    commands = 8;
+    busy = 0;
+    running = 1;
+    threadWork = new Usage(1, Map.of("batch", 99.0), 0);
+
+    assertMain(Cause.HOST, "", 0.99);
+  }
+
+  @Test
+  void aNeighbourOnTheSameDisk() {
+    busy = 4;
+    disk = new Usage(4, Map.of("batch", 36.0), 0);
+
+    assertMain(Cause.NEIGHBOUR, "batch", 0.9);
+  }
+
+  @Test
+  void aRebuildOnTheSameDisk() {
+    busy = 4;
+    disk = new Usage(4, Map.of(), 16);
+
+    assertMain(Cause.REBUILD, "a", 0.8);
+  }
+
+  @Test
+  void aRebuildThatFillsTheNetwork() {
+    busy = 4;
+    link = new Link("b", 500, 0.0085, true, 0.95);
+    serverWork = new Usage(1, Map.of(), 9);
+
+    assertMain(Cause.REBUILD, "a", 0.9);
+  }
+
+  @Test
+  void aSlowDisk() {
+    busy = 4;
+    disk = new Usage(3, Map.of(), 0);
+
+    assertMain(Cause.DISK, "a", 0.75);
+  }
+
+  @Test
+  void partsThatWaitSideBySideCountOnce() {
+    busy = 4;
+    disk = new Usage(16, Map.of(), 0);
+
+    assertMain(Cause.DISK, "a", 1);
+  }
+
+  @Test
+  void aDiskThatHangs() {
+    commands = 0;
+    underWay = 4;
+
+    assertMain(Cause.DISK, "", 1);
+  }
+
+  @Test
+  void aSlowNetwork() {
+    busy = 4;
+    link = new Link("b", 500, 0.0065, true, 0);
+
+    assertMain(Cause.NETWORK, "a and b", 0.75);
+  }
+
+  @Test
+  void aServerThatDoesNotAnswer() {
+    underWay = 4;
+    link = new Link("b", 0, 3, false, 0);
+
+    assertMain(Cause.NETWORK, "a and b", 1);
+  }
+
+  @Test
+  void aServerShortOfProcessorTime() {
+    running = 0.2;
+    waiting = 0.8;
+
+    assertMain(Cause.PROCESSOR, "a", 0.8);
+  }
+
+  @Test
+  void aDiskIsNotBlamedWhenItsThreadsLackAProcessor() {
+    busy = 32;
+    disk = new Usage(30, Map.of(), 0);
+    storeComputing = 7.5;
+    running = 0.2;
+    waiting = 0.8;
+
+    assertMain(Cause.PROCESSOR, "a", 0.8);
+  }
+
+  @Test
+  void asFastAsItGets() {
+    commands = 100_000;
+    depth = 32;
+    running = 0.9;
+
+    assertMain(Cause.NONE, "", 0.9);
+  }
+
+  @Test
+  void anIdleVolume() {
+    commands = 0;
+
+    assertMain(Cause.HOST, "", 1);
+  }
+
+  @Test
+  void theLimitThatBindsIsNamed() {
+    held = 4;
+
+    assertThat(main(new Limits(1000, 1 << 30, Burst.NONE, 0)).advice())
+        .contains("db --max-iops 2000");
+    assertThat(main(new Limits(9000, 4 << 20, Burst.NONE, 0)).advice())
+        .contains("db --max-bandwidth 8MiB/s");
+  }
+
+  private void assertMain(Cause cause, String subject, double share) {
+    Finding main = main(Limits.NONE);
+    assertThat(main).extracting(Finding::cause, Finding::subject).containsExactly(cause, subject);
+    assertThat(main.share()).isCloseTo(share, within(0.01));
+  }
+
+  private Finding main(Limits limits) {
+    Observation seen =
+        new Observation(
+            "a",
+            1,
+            underWay,
+            new Traffic(commands, 4096.0 * commands, busy, held, (double) depth * commands),
+            new Disk(disk, 0.004, 8, storeComputing),
+            List.of(link),
+            new Processor(running, waiting, threadWork, 0.1),
+            serverWork);
+    return Diagnosis.of("db", limits, List.of(seen)).get(0);
+  }
+}

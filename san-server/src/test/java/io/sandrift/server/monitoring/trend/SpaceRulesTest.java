@@ -1,0 +1,93 @@
+package io.sandrift.server.monitoring.trend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SpaceRulesTest {
+  private static final Instant NOW = Instant.parse("2026-11-21T11:59:59Z");
+  private static final long GIB = 1L << 30;
+  private static final int DAY = 24 * 60;
+  private static final ServerId A = new ServerId("a");
+  private static final ServerId B = new ServerId("b");
+
+  @TempDir private Path directory;
+
+  @Test
+  void moreThanTheAllowedShareIsOvercommitted() {
+    Map<ServerId, Space> servers = Map.of(A, new Space(75 * GIB, 0, 600 * GIB));
+    assertThat(SpaceRules.overcommit(servers, 600 * GIB, 800)).isEmpty();
+    assertThat(SpaceRules.overcommit(servers, 600 * GIB, 799).orElseThrow().summary())
+        .contains("the cluster has 75GiB", "600GiB", "800 %");
+  }
+
+  @Test
+  void aSmallServerIsNamedThoughTheClusterHasRoom() {
+    Map<ServerId, Space> servers = Map.of(A, new Space(100, 0, 20), B, new Space(10, 0, 20));
+    assertThat(SpaceRules.overcommit(servers, 40, 100).orElseThrow().summary())
+        .startsWith("server b");
+  }
+
+  @Test
+  void aStoreIsFillingBeforeItIsFull() {
+    assertThat(
+            Stream.of(85, 86, 98)
+                .flatMap(used -> SpaceRules.filling(A, new Space(100, used, 0)).stream())
+                .map(Finding::type))
+        .containsExactly(AlertType.STORE_FILLING, AlertType.STORE_FULL);
+  }
+
+  @Test
+  void steadyGrowthIsWarnedOfAWeekAhead() {
+    assertThat(warning(7 * DAY, ago -> 5 * DAY + ago)).contains("full in about 5 days");
+    assertThat(warning(7 * DAY, ago -> 8 * DAY + ago)).isEmpty();
+  }
+
+  @Test
+  void growthOnceANightIsSeen() {
+    assertThat(warning(7 * DAY, ago -> 4000 + (ago + DAY / 2) / DAY * 1000)).contains("4 days");
+  }
+
+  @Test
+  void oneImportIsNoTrend() {
+    assertThat(warning(7 * DAY, ago -> ago > 2 * DAY ? 9000 : 1000)).isEmpty();
+  }
+
+  @Test
+  void aRunawayWriterIsSeenAfterAQuietWeek() {
+    assertThat(warning(7 * DAY, ago -> 6000 + 100 * Math.min(ago, 20))).contains("about 60 min");
+  }
+
+  @Test
+  void aFewMinutesSayNothingAboutTomorrow() {
+    assertThat(warning(10, ago -> DAY + ago)).isEmpty();
+  }
+
+  /**
+   * @param freeMib by minutes ago
+   */
+  private String warning(int minutes, LongUnaryOperator freeMib) {
+    TrendFile trend = new TrendFile(directory.resolve("trend"));
+    for (long ago = minutes; ago >= 0; ago -= ago > 180 ? 60 : 1) {
+      double free = (double) (freeMib.applyAsLong(ago) << 20);
+      trend.add(
+          new Reading(
+              NOW.getEpochSecond() - 60 * ago,
+              60,
+              quantity -> quantity == Quantity.CAPACITY ? free : 0));
+    }
+    return SpaceRules.fullSoon(
+            A, Forecast.of(trend, freeMib.applyAsLong(0) << 20, NOW).orElseThrow())
+        .map(Finding::summary)
+        .orElse("");
+  }
+}

@@ -1,0 +1,37 @@
+package io.sandrift.server.replication.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Uses a partition's ledger as replication does. */
+final class Durably {
+
+  private Durably() {}
+
+  static CompletableFuture<Boolean> saving(PartitionLedger partition, ReplicaRecord record) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    partition.save(record, () -> done.complete(true));
+    return done.orTimeout(30, TimeUnit.SECONDS);
+  }
+
+  static CompletableFuture<Boolean> marking(PartitionLedger partition, int first, int count) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    if (partition.mark(first, count)) {
+      done.complete(true);
+    } else {
+      partition.whenDurable(done::complete);
+    }
+    return done.orTimeout(30, TimeUnit.SECONDS);
+  }
+
+  static void save(PartitionLedger partition, ReplicaRecord record) {
+    saving(partition, record).join();
+  }
+
+  static void mark(PartitionLedger partition, int piece) {
+    assertThat(marking(partition, piece, 1).join()).isTrue();
+  }
+}

@@ -1,0 +1,139 @@
+package io.sandrift.server.replication.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Seeded work, ended at any write or sync, those of a start and a close included. */
+@Tag("S11")
+class LedgerCrashTest {
+
+  private static final VolumeId VOLUME = VolumeId.random();
+  private static final Ledger.Store STORE = new Ledger.Store("store", Set.of(VOLUME), () -> true);
+
+  @Test
+  void nothingThatWasDurableIsLost() throws IOException {
+    for (int seed = 0; seed < Integer.getInteger("seeds", 8); seed++) {
+      try {
+        live(new Random(seed));
+      } catch (AssertionError e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+    }
+  }
+
+  private static void live(Random random) throws IOException {
+    ForgetfulFiles files = new ForgetfulFiles();
+    Ledger.open(files, STORE, "boot 0").close();
+    List<Model> models = List.of(new Model(), new Model(), new Model());
+    int boot = 0;
+    boolean mayBeInOrder = false;
+    for (int run = 0; run < 20; run++) {
+      CompletableFuture<Boolean> death =
+          files.dieAfter(random.nextInt(random.nextBoolean() ? 30 : 200));
+      try (Ledger ledger = Ledger.open(files, STORE, "boot " + boot)) {
+        VolumeLedger volume = ledger.volume(VOLUME, models.size());
+        for (int number = 0; number < models.size(); number++) {
+          models.get(number).checkStart(volume.partition(number));
+        }
+        for (int step = 0; step < 50 && !death.isDone(); step++) {
+          int number = random.nextInt(models.size());
+          models.get(number).step(volume.partition(number), random, death);
+        }
+        mayBeInOrder = random.nextInt(3) == 0;
+        if (mayBeInOrder) {
+          ledger.closeAfterStore();
+        }
+      } catch (IOException e) {
+        assertThat(death).as("a start fails only when it is cut short: %s", e).isDone();
+      }
+      if (random.nextBoolean()) {
+        files.cutPower(random);
+        boot++;
+        for (Model model : models) {
+          model.mustBeUnsure |= !mayBeInOrder;
+        }
+      }
+    }
+  }
+
+  /** What a partition's ledger has promised. */
+  private static final class Model {
+
+    final BitSet marked = new BitSet();
+    final BitSet young = new BitSet();
+    final BitSet written = new BitSet();
+    long savedEpoch;
+    long sentEpoch;
+    boolean mustBeUnsure;
+
+    void checkStart(PartitionLedger partition) {
+      ReplicaRecord record = partition.record();
+      assertThat(record.member()).isBetween(savedEpoch, sentEpoch).isEqualTo(record.cleared());
+      if (mustBeUnsure && !record.isNone()) {
+        assertThat(record.isUnsure()).as("unsure").isTrue();
+      }
+      savedEpoch = record.member();
+      marked.clear();
+      marked.or(partition.marks());
+      young.clear();
+      young.or(marked);
+      assertThat(written.stream().filter(piece -> !marked.get(piece))).as("lost marks").isEmpty();
+    }
+
+    void step(PartitionLedger partition, Random random, CompletableFuture<Boolean> death) {
+      switch (random.nextInt(8)) {
+        case 0 -> save(partition, death);
+        case 1 -> turn(partition);
+        case 2 -> drop(partition);
+        case 3 -> {
+          for (int left = random.nextInt(2 * Span.STICKY_CLEARINGS); left > 0; left--) {
+            turn(partition);
+            drop(partition);
+          }
+        }
+        default -> mark(partition, random);
+      }
+      assertThat(partition.marks()).isEqualTo(marked);
+    }
+
+    private void save(PartitionLedger partition, CompletableFuture<Boolean> death) {
+      sentEpoch++;
+      mustBeUnsure = false;
+      ReplicaRecord record = new ReplicaRecord(sentEpoch, sentEpoch, false);
+      if (Durably.saving(partition, record).applyToEither(death, isSaved -> isSaved).join()) {
+        savedEpoch = sentEpoch;
+      }
+    }
+
+    private void mark(PartitionLedger partition, Random random) {
+      int first = (1 + random.nextInt(2)) * Span.PIECES - 400 + random.nextInt(800);
+      int count = 1 + random.nextInt(random.nextBoolean() ? 3 : 300);
+      marked.set(first, first + count);
+      young.set(first, first + count);
+      if (Durably.marking(partition, first, count).join()) {
+        written.set(first, first + count);
+      }
+    }
+
+    private void turn(PartitionLedger partition) {
+      partition.turnMarks();
+      young.clear();
+    }
+
+    private void drop(PartitionLedger partition) {
+      partition.dropMarks();
+      marked.and(young);
+      written.and(young);
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package io.sandrift.server.replication.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The ledger in a real directory, which is damaged while it is closed. */
+@Tag("S11")
+class LedgerFilesTest {
+
+  private static final VolumeId VOLUME = VolumeId.random();
+  private static final ReplicaRecord RECORD = new ReplicaRecord(7, 5, false);
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void fill() throws IOException {
+    try (Ledger ledger = open()) {
+      for (int number = 0; number < 2; number++) {
+        Durably.save(partition(ledger, number), RECORD);
+        Durably.mark(partition(ledger, number), 300);
+      }
+      ledger.closeAfterStore();
+    }
+  }
+
+  @Test
+  void thousandsOfRecordsAreReadBack() throws IOException {
+    try (Ledger ledger = open()) {
+      VolumeLedger large = ledger.volume(VOLUME, 5000);
+      IntStream.range(0, 5000)
+          .mapToObj(p -> Durably.saving(large.partition(p), new ReplicaRecord(p + 1, 0, false)))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+    flip("records.a", 3000 * Table.ROW_BYTES + 27);
+
+    try (Ledger ledger = open()) {
+      VolumeLedger read = ledger.volume(VOLUME, 5000);
+      assertThat(IntStream.range(0, 5000)).allMatch(p -> read.record(p).member() == p + 1);
+    }
+  }
+
+  @Test
+  void oneDamagedCopyIsMendedFromTheOther() throws IOException {
+    for (String copy : List.of(".a", ".b")) {
+      flip("records" + copy, Table.ROW_BYTES + 27);
+      Files.delete(directory.resolve("regions" + copy));
+      assertThat(records()).containsExactly(RECORD, RECORD);
+    }
+  }
+
+  @Test
+  void aRecordThatIsDamagedTwiceIsNone() throws IOException {
+    flip("records.a", Table.ROW_BYTES + 27);
+    flip("records.b", Table.ROW_BYTES + 27);
+
+    assertThat(records()).containsExactly(ReplicaRecord.NONE, RECORD);
+  }
+
+  @Test
+  void aDamagedPageCostsItsPartitionAFullCopy() throws IOException {
+    flip("pieces", PiecePage.BYTES + 78);
+
+    assertThat(records()).containsExactly(Recovery.MARKS_LOST, RECORD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pieces", "regions.a regions.b"})
+  void missingMarksCostAFullCopyWhateverRestarts(String names) throws IOException {
+    for (String name : names.split(" ", -1)) {
+      Files.delete(directory.resolve(name));
+    }
+    open().close();
+
+    assertThat(records()).containsOnly(Recovery.MARKS_LOST);
+  }
+
+  @Test
+  void regionsThatWereCutOffCostAFullCopy() throws IOException {
+    for (String name : List.of("regions.a", "regions.b")) {
+      Path file = directory.resolve(name);
+      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2 * Table.ROW_BYTES));
+    }
+
+    assertThat(records()).containsOnly(Recovery.MARKS_LOST);
+  }
+
+  @Test
+  void anotherStoreHasNoRecords() throws IOException {
+    try (Ledger ledger = open("another", Set.of(VOLUME))) {
+      assertThat(partition(ledger, 0).record()).isEqualTo(ReplicaRecord.NONE);
+    }
+  }
+
+  @Test
+  void aVolumeThatTheStoreLacksIsDroppedForGood() throws IOException {
+    open("store", Set.of()).close();
+
+    assertThat(records()).containsOnly(ReplicaRecord.NONE);
+  }
+
+  @Test
+  void aNewerFormatIsRefused() throws IOException {
+    try (DiskFiles files = new DiskFiles(directory)) {
+      Table table = new Table(files, "records", "store");
+      table.put(0, Table.content().putInt(2));
+      table.commit();
+    }
+
+    assertThatThrownBy(this::open).hasMessageContaining("says format 2");
+  }
+
+  @Test
+  void theFilesGrowForAllPartitionsAndTheLargestVolume() throws IOException {
+    int lastPiece = (int) ((1L << 46) / PartitionLedger.PIECE_BYTES / 1024 - 1);
+    try (Ledger ledger = open()) {
+      List<CompletableFuture<Boolean>> all = new ArrayList<>();
+      for (int number = 2; number < 1024; number++) {
+        all.add(Durably.saving(partition(ledger, number), RECORD));
+        all.add(Durably.marking(partition(ledger, number), lastPiece - number, 1));
+      }
+      assertThat(all).allMatch(CompletableFuture::join);
+    }
+    try (Ledger ledger = open()) {
+      for (int number = 2; number < 1024; number += 17) {
+        assertThat(partition(ledger, number).record()).isEqualTo(RECORD);
+        assertThat(partition(ledger, number).marks().stream()).containsExactly(lastPiece - number);
+      }
+    }
+  }
+
+  private Ledger open() throws IOException {
+    return open("store", Set.of(VOLUME));
+  }
+
+  private Ledger open(String store, Set<VolumeId> volumes) throws IOException {
+    return Ledger.open(
+        new DiskFiles(directory), new Ledger.Store(store, volumes, () -> true), "boot");
+  }
+
+  private static PartitionLedger partition(Ledger ledger, int number) {
+    return ledger.volume(VOLUME, 1024).partition(number);
+  }
+
+  private List<ReplicaRecord> records() throws IOException {
+    try (Ledger ledger = open()) {
+      return List.of(partition(ledger, 0).record(), partition(ledger, 1).record());
+    }
+  }
+
+  private void flip(String name, int position) throws IOException {
+    byte[] bytes = Files.readAllBytes(directory.resolve(name));
+    bytes[position] ^= 0x10;
+    Files.write(directory.resolve(name), bytes);
+  }
+}

@@ -1,0 +1,163 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What must hold after every event. */
+final class Check {
+
+  /** A rule of the protocol was broken; the message says how. */
+  static final class Violation extends RuntimeException {
+    Violation(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  private final World world;
+  private final int pieces;
+  private final boolean hasLeases;
+  private final List<PartitionId> partitions;
+  private final List<List<Register>> registers = new ArrayList<>();
+  private final int[] sharedWrites;
+
+  Check(World world, List<PartitionId> partitions, int pieces, boolean hasLeases) {
+    this.world = world;
+    this.pieces = pieces;
+    this.hasLeases = hasLeases;
+    this.partitions = partitions;
+    this.sharedWrites = new int[partitions.size()];
+    while (registers.size() < partitions.size()) {
+      List<Register> all = new ArrayList<>();
+      for (int i = 0; i < pieces; i++) {
+        all.add(new Register());
+      }
+      registers.add(all);
+    }
+  }
+
+  int pieces() {
+    return pieces;
+  }
+
+  Register register(PartitionId partition, int piece) {
+    return registers.get(partition.number()).get(piece);
+  }
+
+  void fail(String format, Object... values) {
+    throw new Violation(format.formatted(values));
+  }
+
+  void acknowledged(PartitionId partition, int piece) {
+    register(partition, piece).acknowledged(hasLeases);
+  }
+
+  int[] acknowledged(PartitionId partition) {
+    return registers.get(partition.number()).stream().mapToInt(Register::acknowledged).toArray();
+  }
+
+  void flushed(PartitionId partition, int[] acknowledged) {
+    for (int i = 0; i < pieces; i++) {
+      register(partition, i).flushed(acknowledged[i]);
+    }
+  }
+
+  void writesShared(PartitionId partition, int more) {
+    sharedWrites[partition.number()] += more;
+  }
+
+  /** After a power cut, the loss of a disk, or a change of the set. */
+  void lost() {
+    partitions.forEach(this::lost);
+  }
+
+  /** Is there a member that has kept everything? */
+  void lost(PartitionId partition) {
+    for (ServerId id : world.entry(partition).inSync()) {
+      if (keeps(world.server(id), partition)) {
+        return;
+      }
+    }
+    world.say(() -> "what wasn't flushed of " + partition.number() + " is lost");
+    registers.get(partition.number()).forEach(Register::lost);
+  }
+
+  private static boolean keeps(SimulatedServer server, PartitionId partition) {
+    return server.copy(partition).keeps();
+  }
+
+  /** Members have what was acknowledged or read, their disks what was flushed. */
+  void lookAtData() {
+    for (PartitionId partition : partitions) {
+      if (world.takeTouch(partition)) {
+        look(partition, registers.get(partition.number()));
+      }
+    }
+  }
+
+  void lookAtLeases() {
+    for (PartitionId partition : partitions) {
+      onlyThePrimaryAnswers(partition);
+    }
+  }
+
+  private void look(PartitionId partition, List<Register> all) {
+    SimulatedServer first = null;
+    for (ServerId id : world.entry(partition).inSync()) {
+      SimulatedServer member = world.server(id);
+      if (!keeps(member, partition)) {
+        continue;
+      }
+      SimulatedCopy copy = member.copy(partition);
+      for (int i = 0; i < pieces - 1; i++) {
+        if (!all.get(i).may(copy.value(i))) {
+          fail(
+              "%s is in the set of %d and has %d at %d, it may be %s",
+              id, partition.number(), copy.value(i), i, all.get(i));
+        }
+        if (copy.valueOnDisk(i) < all.get(i).durable()) {
+          fail(
+              "%s is in the set of %d and its disk has %d at %d, though %d was flushed",
+              id, partition.number(), copy.valueOnDisk(i), i, all.get(i).durable());
+        }
+      }
+      if (first != null
+          && sharedWrites[partition.number()] == 0
+          && first.copy(partition).value(pieces - 1) != copy.value(pieces - 1)) {
+        fail(
+            "%s and %s are in the set of %d and differ at %d",
+            first.id, id, partition.number(), pieces - 1);
+      }
+      first = member;
+    }
+    unmarkedAreEqual(partition);
+  }
+
+  private void onlyThePrimaryAnswers(PartitionId partition) {
+    ServerId primary = world.entry(partition).primary();
+    for (SimulatedServer server : world.servers()) {
+      Leading leading = server.leading(partition);
+      if (leading != null && !server.id.equals(primary) && leading.mayAnswer()) {
+        fail("%s may answer reads of %d, which %s leads", server.id, partition.number(), primary);
+      }
+    }
+  }
+
+  private void unmarkedAreEqual(PartitionId partition) {
+    List<SimulatedServer> servers = world.servers();
+    for (int a = 0; a < servers.size(); a++) {
+      for (int b = a + 1; b < servers.size(); b++) {
+        SimulatedCopy one = servers.get(a).copy(partition);
+        SimulatedCopy other = servers.get(b).copy(partition);
+        if (one.isComparable(other)) {
+          int piece = one.differsUnmarked(other);
+          if (piece >= 0) {
+            fail(
+                "%s and %s differ at %d of %d, and none has marked it",
+                servers.get(a).id, servers.get(b).id, piece, partition.number());
+          }
+        }
+      }
+    }
+  }
+}

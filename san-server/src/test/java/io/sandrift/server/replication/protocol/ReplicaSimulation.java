@@ -1,0 +1,377 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * One schedule: servers with two partitions, clients that read and write, and whatever can happen
+ * to machines, disks, networks and ZooKeeper, all in virtual time and out of one seed.
+ */
+final class ReplicaSimulation {
+
+  /** What can happen to a server. */
+  enum Fault {
+    PAUSE,
+    KILL,
+    POWER_CUT,
+    POWER_CUT_OF_ALL,
+    BROKEN_NETWORK,
+    NO_ZOOKEEPER,
+    /** It reaches its clients, and nobody else. */
+    ISOLATION,
+    FULL_DISK,
+    HANGING_DISK,
+    FAILED_SYNC,
+    FAILED_READS,
+    NEW_DISK,
+    /** It gives the lead of all partitions away, as before a stop. */
+    HANDOVER_OF_ALL,
+    HANDOVER,
+    /** It gets a replica, or loses the one that it has. */
+    PLACEMENT,
+    /** The next two servers that begin to lead are killed a moment later. */
+    SHORT_REIGNS
+  }
+
+  static final long TROUBLE = 20 * World.SECOND;
+
+  /** After the trouble, all must be well again within this time. */
+  static final long RECOVERY = 40 * World.SECOND;
+
+  private static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
+
+  private final Rule.Book rules;
+  private final World world;
+  private final Check check;
+  private final List<PartitionId> partitions =
+      List.of(new PartitionId(VOLUME, 0), new PartitionId(VOLUME, 1));
+  private final List<SimulatedClient> clients = new ArrayList<>();
+
+  /** What happens in this schedule: fewer kinds, and so more of each. */
+  private final List<Fault> faults = new ArrayList<>();
+
+  /** The longest time between two of them. */
+  private final long pause;
+
+  private int shortReigns;
+
+  /** Six seeds in a row have two, three and four servers, each with leases and without. */
+  private ReplicaSimulation(long seed, Rule.Book rules, boolean isRecorded) {
+    boolean hasLeases = seed % 2 == 0;
+    int servers = 2 + Math.floorMod(seed, 3);
+    this.rules = rules;
+    this.world = new World(seed, isRecorded);
+    this.check =
+        new Check(world, partitions, SimulatedClient.WRITERS * SimulatedClient.OWN + 1, hasLeases);
+    this.pause = world.random(200 * World.MILLI, 4 * World.SECOND);
+    world.changed = check::lost;
+    world.leads = this::leads;
+    world.trouble = world.happens(0.3) ? 4 : 1;
+    world.slowness = world.happens(0.3) ? 0.4 : 0.02;
+    for (int i = 1; i <= servers; i++) {
+      // Without leases clocks go as they like.
+      double speed =
+          hasLeases ? 0.87 + 0.26 * world.random(1000) / 1000 : 0.3 + world.random(20) / 10.0;
+      world.servers().add(new SimulatedServer(world, "server-" + i, speed, hasLeases, rules));
+    }
+    List<ServerId> ids = world.servers().stream().map(server -> server.id).toList();
+    for (PartitionId partition : partitions) {
+      int replicas = Math.max(2, servers - partition.number());
+      world.create(partition, PartitionEntry.first(ids.subList(0, replicas)));
+      world.servers().forEach(server -> server.create(partition, check.pieces()));
+    }
+    for (int i = 0; i <= SimulatedClient.WRITERS; i++) {
+      clients.add(new SimulatedClient(world, check, i, partitions));
+    }
+    while (faults.isEmpty()) {
+      for (Fault fault : Fault.values()) {
+        if (world.happens(0.25)) {
+          faults.add(fault);
+        }
+      }
+    }
+  }
+
+  /**
+   * Runs one schedule, and returns what went wrong. Where a rule is left out, only wrong data
+   * count: not leases, nor whether all recover.
+   */
+  static Optional<String> violation(long seed, Rule.Book rules) {
+    try {
+      return new ReplicaSimulation(seed, rules, false).run();
+    } catch (RuntimeException e) {
+      throw new IllegalStateException("seed " + seed, e);
+    }
+  }
+
+  /** A schedule in which replicas are also closed and opened again. */
+  static Optional<String> violationWithClosings(long seed, boolean isRecorded) {
+    return violationWithClosings(seed, false, isRecorded);
+  }
+
+  /**
+   * @param hasPauses whether those that stay open pause and resume meanwhile
+   */
+  static Optional<String> violationWithClosings(long seed, boolean hasPauses, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, Rule.Book.ALL, isRecorded);
+    simulation.nextClosing(hasPauses);
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed "
+                    + seed
+                    + ": "
+                    + end
+                    + "\n"
+                    + String.join("\n", isRecorded ? simulation.world.lines() : List.of()));
+  }
+
+  /** The clients rest, and about when they begin again some servers close a partition. */
+  private void nextClosing(boolean hasPauses) {
+    long rest = world.random(World.SECOND, 5 * World.SECOND);
+    if (world.now() + rest < TROUBLE) {
+      clients.forEach(client -> client.rest(rest));
+      for (PartitionId partition : partitions) {
+        for (SimulatedServer server : world.servers()) {
+          if (world.happens(0.7)) {
+            world.after(
+                rest + world.random(0, 30 * World.MILLI),
+                () -> server.reopenAfter(partition, world.random(0, 20 * World.MILLI)));
+          } else if (hasPauses) {
+            world.after(
+                rest + world.random(0, 30 * World.MILLI),
+                () -> server.pauseLeadFor(partition, world.random(0, 20 * World.MILLI)));
+          }
+        }
+      }
+      world.after(rest + world.random(0, World.SECOND), () -> nextClosing(hasPauses));
+    }
+  }
+
+  /** All that happens in a schedule, in readable lines. */
+  static String story(long seed, Rule.Book rules) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, true);
+    String end = simulation.run().orElse("nothing went wrong");
+    return "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines());
+  }
+
+  private Optional<String> run() {
+    try {
+      world.servers().forEach(SimulatedServer::start);
+      clients.forEach(SimulatedClient::next);
+      nextFault();
+      nextWriteBack();
+      runUntil(TROUBLE);
+      recover();
+      return Optional.empty();
+    } catch (Check.Violation violation) {
+      return Optional.of(violation.getMessage());
+    }
+  }
+
+  private void runUntil(long time) {
+    while (world.step(time)) {
+      check.lookAtData();
+      if (rules == Rule.Book.ALL) {
+        check.lookAtLeases();
+      }
+    }
+  }
+
+  private void recover() {
+    world.say(() -> "all is well again");
+    world.trouble = 0;
+    world.slowness = 0;
+    world.servers().forEach(this::heal);
+    runUntil(TROUBLE + World.SECOND);
+    clients.forEach(SimulatedClient::stop);
+    while (!isWell() && world.now() < TROUBLE + RECOVERY) {
+      runUntil(world.now() + 100 * World.MILLI);
+    }
+    if (!isWell() && rules == Rule.Book.ALL) {
+      check.fail(
+          "a request, a leader or a copy is still waited for %d s after the trouble",
+          RECOVERY / World.SECOND);
+    }
+  }
+
+  private boolean isWell() {
+    return clients.stream().noneMatch(SimulatedClient::isBusy)
+        && world.servers().stream().allMatch(SimulatedServer::hasAnsweredAll)
+        && partitions.stream().allMatch(this::isWell);
+  }
+
+  private boolean isWell(PartitionId partition) {
+    PartitionEntry entry = world.entry(partition);
+    return entry.inSync().size() == entry.replicas().size()
+        && world.server(entry.primary()).leading(partition) != null;
+  }
+
+  private void heal(SimulatedServer server) {
+    server.isCutFrom.clear();
+    server.isCutFromZooKeeper = false;
+    server.copies().forEach(SimulatedCopy::heal);
+    server.resume();
+    for (SimulatedCopy copy : server.copies()) {
+      if (!copy.isSyncable()) {
+        server.kill();
+      }
+    }
+    server.start();
+  }
+
+  private void nextWriteBack() {
+    world.after(
+        world.random(World.MILLI, 300 * World.MILLI),
+        () -> {
+          SimulatedServer server = any();
+          server.copy(partitions.get(world.random(2))).writeBack(world.random(check.pieces()));
+          nextWriteBack();
+        });
+  }
+
+  private SimulatedServer any() {
+    return world.servers().get(world.random(world.servers().size()));
+  }
+
+  private void nextFault() {
+    world.after(
+        world.random(10 * World.MILLI, pause),
+        () -> {
+          if (world.now() < TROUBLE) {
+            fault(any());
+            nextFault();
+          }
+        });
+  }
+
+  private void fault(SimulatedServer server) {
+    SimulatedCopy copy = server.copy(partitions.get(world.random(2)));
+    long time = world.random(10 * World.MILLI, 6 * World.SECOND);
+    switch (faults.get(world.random(faults.size()))) {
+      case PAUSE -> {
+        server.pause();
+        world.after(time, server::resume);
+      }
+      case KILL -> {
+        server.kill();
+        world.after(time, server::start);
+      }
+      case POWER_CUT -> cutPower(server, time);
+      case POWER_CUT_OF_ALL -> {
+        for (SimulatedServer each : world.servers()) {
+          cutPower(each, world.random(10 * World.MILLI, 5 * World.SECOND));
+        }
+      }
+      case BROKEN_NETWORK -> cut(server, any(), time);
+      case NO_ZOOKEEPER -> cutFromZooKeeper(server, time);
+      case ISOLATION -> {
+        world.servers().forEach(other -> cut(server, other, time));
+        cutFromZooKeeper(server, time);
+      }
+      case FULL_DISK -> {
+        world.say(() -> server.id + "  has a full disk");
+        copy.isFull = true;
+        world.after(time, () -> copy.isFull = false);
+      }
+      case HANGING_DISK -> {
+        world.say(() -> server.id + "  has a disk that hangs");
+        copy.isStuck = true;
+        world.after(time, copy::unstick);
+      }
+      case FAILED_SYNC -> {
+        copy.failsNextSync = true;
+        copy.failsWhole = world.happens(0.5);
+      }
+      case FAILED_READS -> {
+        world.say(() -> server.id + "  can't read");
+        copy.failsReads = true;
+        world.after(time, () -> copy.failsReads = false);
+      }
+      case NEW_DISK -> replaceDisk(server, time);
+      case HANDOVER_OF_ALL -> server.run(server.run(), () -> server.replicas().handOverAll());
+      case HANDOVER -> atPrimary(copy.partition, leading -> leading.handOver(server.id));
+      case PLACEMENT -> {
+        addOrDrop(copy.partition, server.id);
+        world.after(time, () -> addOrDrop(copy.partition, server.id));
+      }
+      case SHORT_REIGNS -> shortReigns = 2;
+    }
+  }
+
+  private void leads(SimulatedServer server) {
+    if (shortReigns > 0 && world.now() < TROUBLE) {
+      shortReigns--;
+      world.after(world.random(0, 5 * World.MILLI), server::kill);
+      world.after(world.random(10 * World.MILLI, 6 * World.SECOND), server::start);
+    }
+  }
+
+  private void atPrimary(PartitionId partition, Consumer<Leading> wish) {
+    SimulatedServer primary = world.server(world.entry(partition).primary());
+    primary.run(
+        primary.run(), () -> Optional.ofNullable(primary.leading(partition)).ifPresent(wish));
+  }
+
+  /** Two replicas stay: a single copy isn't run by these classes. */
+  private void addOrDrop(PartitionId partition, ServerId server) {
+    PartitionEntry entry = world.entry(partition);
+    List<ServerId> replicas = new ArrayList<>(entry.replicas());
+    if (!replicas.remove(server)) {
+      replicas.add(server);
+    }
+    if (replicas.size() > 1 && replicas.contains(entry.primary())) {
+      atPrimary(partition, leading -> leading.place(entry.epoch(), replicas));
+    }
+  }
+
+  private void cut(SimulatedServer server, SimulatedServer other, long time) {
+    if (server != other) {
+      world.say(() -> server.id + " and " + other.id + " are cut from each other");
+      server.isCutFrom.add(other.id);
+      world.after(time, () -> server.isCutFrom.remove(other.id));
+    }
+  }
+
+  private void cutFromZooKeeper(SimulatedServer server, long time) {
+    world.say(() -> server.id + "  is cut from ZooKeeper");
+    server.isCutFromZooKeeper = true;
+    world.after(time, () -> server.isCutFromZooKeeper = false);
+  }
+
+  private void cutPower(SimulatedServer server, long time) {
+    server.cutPower();
+    check.lost();
+    world.after(time, server::start);
+  }
+
+  /** Never the last one that has everything. */
+  private void replaceDisk(SimulatedServer server, long time) {
+    if (server.changesUnderWay > 0) {
+      // It may be alone in a set soon.
+      return;
+    }
+    for (PartitionId partition : partitions) {
+      boolean isKept = false;
+
+      for (ServerId id : world.entry(partition).inSync()) {
+        isKept |= !id.equals(server.id) && world.server(id).copy(partition).keeps();
+      }
+      if (!isKept) {
+        return;
+      }
+    }
+    server.kill();
+    world.say(() -> server.id + "  gets a new disk");
+    server.copies().forEach(SimulatedCopy::replace);
+    check.lost();
+    world.after(time, server::start);
+  }
+}

@@ -1,0 +1,204 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The simulation's world with one partition, where nothing goes wrong but what a test says. It
+ * begins with all in sync and {@link #a} leading. Wrong data throw {@link Check.Violation}.
+ */
+final class Scene {
+
+  private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 0);
+  private static final Range PIECE = SimulatedCopy.range(0, 1);
+
+  final World world = new World(0, true);
+  final SimulatedServer a;
+  final SimulatedServer b;
+
+  private final Check check;
+  private final Register register;
+
+  Scene(int servers, Rule.Book rules) {
+    this(servers, rules, 0.1);
+  }
+
+  Scene(int servers, Rule.Book rules, double slower) {
+    this(servers, rules, slower, true);
+  }
+
+  static Scene withoutLeases(Rule.Book rules) {
+    return new Scene(2, rules, 0.1, false);
+  }
+
+  private Scene(int servers, Rule.Book rules, double slower, boolean hasLeases) {
+    check = new Check(world, List.of(PARTITION), 2, hasLeases);
+    register = check.register(PARTITION, 0);
+    world.trouble = 0;
+    world.changed = check::lost;
+    for (int i = 0; i < servers; i++) {
+      // Each clock is slower than the one before, so they take over in this order.
+      world
+          .servers()
+          .add(new SimulatedServer(world, "server-" + i, 1.2 - slower * i, hasLeases, rules));
+    }
+    a = world.servers().get(0);
+    b = world.servers().get(1);
+    world.create(
+        PARTITION,
+        PartitionEntry.first(world.servers().stream().map(server -> server.id).toList()));
+    world.servers().forEach(server -> server.create(PARTITION, check.pieces()));
+    a.start();
+    awaitLead(a);
+    world.servers().forEach(SimulatedServer::start);
+    awaitAllInSync();
+  }
+
+  PartitionEntry entry() {
+    return world.entry(PARTITION);
+  }
+
+  SimulatedCopy disk(SimulatedServer server) {
+    return server.copy(PARTITION);
+  }
+
+  Leading leading(SimulatedServer server) {
+    return server.leading(PARTITION);
+  }
+
+  void pass(long millis) {
+    long until = world.now() + millis * World.MILLI;
+    while (world.step(until)) {
+      check.lookAtData();
+    }
+  }
+
+  void await(BooleanSupplier condition) {
+    long deadline = world.now() + 10 * World.SECOND;
+    while (!condition.getAsBoolean()) {
+      assertThat(world.step(deadline))
+          .withFailMessage(() -> "still waiting after 10 s:\n" + String.join("\n", world.lines()))
+          .isTrue();
+      check.lookAtData();
+    }
+  }
+
+  void awaitLead(SimulatedServer server) {
+    await(() -> leading(server) != null);
+  }
+
+  void awaitAllInSync() {
+    pass(1000);
+    await(() -> entry().inSync().size() == entry().replicas().size());
+    pass(500);
+  }
+
+  /** From now on only clients reach it. */
+  void isolate(SimulatedServer server) {
+    server.isCutFromZooKeeper = true;
+    world.servers().forEach(other -> server.isCutFrom.add(other.id));
+  }
+
+  Replica replica(SimulatedServer server) {
+    return server.replicas().replica(PARTITION);
+  }
+
+  void reopen(SimulatedServer server) {
+    server.reopenAfter(PARTITION, 0);
+  }
+
+  void tellEntry(SimulatedServer server) {
+    server.hear(PARTITION, entry());
+  }
+
+  void cutPower(SimulatedServer server) {
+    server.cutPower();
+    check.lost();
+  }
+
+  /** Sends the next value, and lets a moment pass. */
+  void write(SimulatedServer at) {
+    send(
+        at,
+        entry().epoch(),
+        register.write(),
+        outcome -> {
+          if (outcome == Outcome.DONE) {
+            check.acknowledged(PARTITION, 0);
+            world.touch(PARTITION);
+          }
+        });
+  }
+
+  /** A write at {@link #a} reaches the other secondaries, and waits for this one. */
+  void writeAtAllBut(SimulatedServer missed) {
+    world.swallows = (to, message) -> to == missed && message instanceof Message.Write;
+    write(a);
+    world.swallows = (to, message) -> false;
+  }
+
+  /** One attempt of a write arrives. */
+  void send(SimulatedServer at, long epoch, int value, Reply reply) {
+    leading(at).write(epoch, PIECE, new SimulatedCopy.Values(new int[] {value}), reply);
+    pass(20);
+  }
+
+  /** Sends the same COMPARE AND WRITE of 0 to 1 each time, and lets a moment pass. */
+  CompletableFuture<Outcome> compareAndWrite(SimulatedServer at, long firstEpoch) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    if (!register.may(1)) {
+      register.write();
+    }
+    Leading.Change change =
+        there ->
+            ((SimulatedCopy.Values) there).values()[0] == 0
+                ? new SimulatedCopy.Values(new int[] {1})
+                : null;
+    leading(at)
+        .change(
+            entry().epoch(),
+            firstEpoch,
+            PIECE,
+            change,
+            new RequestId("client", 1, 1),
+            outcome::complete);
+    pass(20);
+    return outcome;
+  }
+
+  /** The client waits no longer for its write, and doesn't repeat it. */
+  void giveUpWrite() {
+    register.ended();
+  }
+
+  /** Sends a read by the map that this server leads by, and lets a moment pass. */
+  void read(SimulatedServer at) {
+    Register.Read read = register.read();
+    at.read(
+        PARTITION,
+        leading(at).since(),
+        PIECE,
+        (outcome, content) -> {
+          if (outcome == Outcome.DONE && !read.end(((SimulatedCopy.Values) content).values()[0])) {
+            check.fail("%s was read at %s, it may be %s", content, at.id, read);
+          }
+          world.touch(PARTITION);
+        });
+    pass(20);
+  }
+
+  /** Sends a flush to one member, and lets a moment pass. */
+  CompletableFuture<Outcome> flush(SimulatedServer at, long epoch) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    at.flush(PARTITION, epoch, outcome::complete);
+    pass(20);
+    return outcome;
+  }
+}

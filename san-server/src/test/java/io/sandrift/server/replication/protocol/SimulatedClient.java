@@ -1,0 +1,327 @@
+package io.sandrift.server.replication.protocol;
+
+import static io.sandrift.server.replication.protocol.SimulatedCopy.range;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * A session: one request at a time, sent again until it is answered with DONE. It writes to pieces
+ * of its own, which all read, and to one that all write to.
+ */
+final class SimulatedClient {
+
+  /** Each client writes to so many pieces of a partition, which are side by side. */
+  static final int OWN = 2;
+
+  /** Further clients only read and flush, so they stay with a replaced primary while it answers. */
+  static final int WRITERS = 2;
+
+  private static final long PATIENCE = 1500 * World.MILLI;
+
+  private final World world;
+  private final Check check;
+  private final int number;
+  private final Map<PartitionId, PartitionEntry> map = new HashMap<>();
+  private final List<PartitionId> partitions;
+
+  /** After how long it asks again, at most. */
+  private final long patience;
+
+  /**
+   * The longest time between two requests. Busy clients cover up what idle ones leave to be seen.
+   */
+  private final long pause;
+
+  private long attempts;
+  private long requests;
+  private int shared;
+  private boolean isStopped;
+  private long restUntil;
+  private boolean isBusy;
+
+  SimulatedClient(World world, Check check, int number, List<PartitionId> partitions) {
+    this.world = world;
+    this.check = check;
+    this.number = number;
+    this.partitions = partitions;
+    this.pause = world.random(60 * World.MILLI, 1500 * World.MILLI);
+    this.patience = world.random(World.SECOND, 10 * World.SECOND);
+    partitions.forEach(partition -> map.put(partition, world.entry(partition)));
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+
+  boolean isBusy() {
+    return isBusy;
+  }
+
+  /** Sends nothing for so long, so that marks are cleared. */
+  void rest(long time) {
+    restUntil = world.now() + time;
+  }
+
+  void next() {
+    if (world.now() < restUntil) {
+      world.after(restUntil - world.now(), this::next);
+      return;
+    }
+    isBusy = false;
+    if (isStopped) {
+      return;
+    }
+    world.after(world.random(World.MILLI, pause), this::begin);
+  }
+
+  private void begin() {
+    if (isStopped) {
+      return;
+    }
+    isBusy = true;
+    requests++;
+    PartitionId partition = partitions.get(world.random(partitions.size()));
+    int kind = world.random(100);
+    if (number >= WRITERS && kind < 88) {
+      read(partition, world.random(check.pieces() - 1));
+    } else if (kind < 35) {
+      int first = number * OWN + world.random(OWN);
+      int count = 1 + world.random(number * OWN + OWN - first);
+      write(partition, first, count);
+    } else if (kind < 55) {
+      writeShared(partition);
+    } else if (kind < 80) {
+      read(partition, world.random(check.pieces() - 1));
+    } else if (kind < 88) {
+      change(partition, number * OWN + world.random(OWN));
+    } else {
+      flush(partition);
+    }
+  }
+
+  private void write(PartitionId partition, int first, int count) {
+    int[] values = new int[count];
+    for (int i = 0; i < count; i++) {
+      values[i] = check.register(partition, first + i).write();
+    }
+    Content content = new SimulatedCopy.Values(values);
+    String what = "writes " + content + " at " + first;
+    new Attempts(
+            partition,
+            what,
+            (server, epoch, then) ->
+                server
+                    .leading(partition)
+                    .write(
+                        epoch, range(first, count), content, outcome -> then.accept(outcome, null)),
+            (outcome, read) -> {
+              for (int i = 0; i < count; i++) {
+                check.acknowledged(partition, first + i);
+              }
+            })
+        .send();
+  }
+
+  /** To the piece that all write to, with values that nobody else writes, or zeros. */
+  private void writeShared(PartitionId partition) {
+    int piece = check.pieces() - 1;
+    shared += 10;
+    Content content =
+        new SimulatedCopy.Values(new int[] {world.happens(0.3) ? 0 : shared + number});
+    check.writesShared(partition, 1);
+    new Attempts(
+            partition,
+            "writes " + content + " at " + piece,
+            (server, epoch, then) ->
+                server
+                    .leading(partition)
+                    .write(epoch, range(piece, 1), content, outcome -> then.accept(outcome, null)),
+            (outcome, read) -> check.writesShared(partition, -1))
+        .send();
+  }
+
+  private void read(PartitionId partition, int piece) {
+    Register.Read read = check.register(partition, piece).read();
+    new Attempts(
+            partition,
+            "reads " + piece,
+            (server, epoch, then) -> server.read(partition, epoch, range(piece, 1), then),
+            (outcome, content) -> {
+              int value = ((SimulatedCopy.Values) content).values()[0];
+              if (!read.end(value)) {
+                check.fail(
+                    "client %d has read %d at %d of %d, it may be %s",
+                    number, value, piece, partition.number(), read);
+              }
+            })
+        .send();
+  }
+
+  /** COMPARE AND WRITE: only this client writes there, so it knows what there is. */
+  private void change(PartitionId partition, int piece) {
+    Register register = check.register(partition, piece);
+    int there = register.value();
+    if (there < 0) {
+      next();
+      return;
+    }
+    int value = register.write();
+    long first = map.get(partition).epoch();
+    RequestId id = new RequestId("client " + number, 1, requests);
+    new Attempts(
+            partition,
+            "changes " + there + " to " + value + " at " + piece,
+            (server, epoch, then) ->
+                server
+                    .leading(partition)
+                    .change(
+                        epoch,
+                        first,
+                        range(piece, 1),
+                        found ->
+                            ((SimulatedCopy.Values) found).values()[0] == there
+                                ? new SimulatedCopy.Values(new int[] {value})
+                                : null,
+                        id,
+                        outcome -> then.accept(outcome, null)),
+            (outcome, read) -> {
+              if (outcome == Outcome.DONE) {
+                check.acknowledged(partition, piece);
+                return;
+              }
+              if (outcome == Outcome.MISCOMPARE && !register.hasLostWhileWriting()) {
+                check.fail(
+                    "client %d can't change %d to %d at %d of %d",
+                    number, there, value, piece, partition.number());
+              }
+              register.ended();
+            })
+        .send();
+  }
+
+  /** Asks all members of the set; begins anew unless all have done it. */
+  private void flush(PartitionId partition) {
+    int[] acknowledged = check.acknowledged(partition);
+    PartitionEntry entry = map.get(partition);
+    long attempt = ++attempts;
+    int[] awaited = {entry.inSync().size()};
+    Reply reply =
+        outcome -> {
+          if (outcome != Outcome.DONE) {
+            world.after(world.random(World.MILLI, PATIENCE), () -> flushAgain(partition, attempt));
+          } else if (--awaited[0] == 0 && attempt == attempts) {
+            attempts++;
+            world.say(() -> "client " + number + "  has flushed " + partition.number());
+            check.flushed(partition, acknowledged);
+            world.touch(partition);
+            next();
+          }
+        };
+    world.say(
+        () -> "client " + number + "  flushes " + partition.number() + " at " + entry.inSync());
+    for (ServerId id : entry.inSync()) {
+      SimulatedServer server = world.server(id);
+      long run = server.run();
+      world.after(
+          latency(), () -> server.run(run, () -> server.flush(partition, entry.epoch(), reply)));
+    }
+    world.after(PATIENCE, () -> flushAgain(partition, attempt));
+  }
+
+  private void flushAgain(PartitionId partition, long attempt) {
+    if (attempt == attempts) {
+      map.put(partition, world.entry(partition));
+      flush(partition);
+    }
+  }
+
+  private long latency() {
+    return world.happens(0.01)
+        ? world.random(World.MILLI, 4 * World.SECOND)
+        : world.random(World.MILLI / 20, World.MILLI);
+  }
+
+  private interface Begin {
+    void at(SimulatedServer primary, long epoch, BiConsumer<Outcome, Content> then);
+  }
+
+  /** One request, as often as it takes. */
+  private final class Attempts {
+    private final PartitionId partition;
+    private final String what;
+    private final Begin begin;
+    private final BiConsumer<Outcome, Content> done;
+    private long current;
+
+    Attempts(PartitionId partition, String what, Begin begin, BiConsumer<Outcome, Content> done) {
+      this.partition = partition;
+      this.what = what;
+      this.begin = begin;
+      this.done = done;
+    }
+
+    void send() {
+      long attempt = ++attempts;
+      current = attempt;
+      PartitionEntry entry = map.get(partition);
+      SimulatedServer server = world.server(entry.primary());
+      long run = server.run();
+      world.say(
+          () ->
+              "client " + number + "  " + what + " of " + partition.number() + " at " + server.id);
+      world.after(
+          latency(),
+          () ->
+              server.run(
+                  run, () -> server.request(number, attempt, () -> begin(server, entry, attempt))));
+      world.after(world.random(200 * World.MILLI, patience), () -> again(attempt));
+    }
+
+    private void begin(SimulatedServer server, PartitionEntry entry, long attempt) {
+      if (server.leading(partition) == null) {
+        answered(server, attempt, Outcome.MOVED, null);
+        return;
+      }
+      begin.at(
+          server, entry.epoch(), (outcome, content) -> answered(server, attempt, outcome, content));
+    }
+
+    private void answered(SimulatedServer server, long attempt, Outcome outcome, Content content) {
+      boolean isAnswer =
+          outcome == Outcome.DONE || outcome == Outcome.MISCOMPARE || outcome == Outcome.UNKNOWN;
+      if (world.happens(0.01)) {
+        world.say(() -> "client " + number + "  gets no answer: " + what);
+      } else if (attempt == current && isAnswer) {
+        current = 0;
+        world.say(
+            () ->
+                "client "
+                    + number
+                    + "  "
+                    + what
+                    + ": "
+                    + outcome
+                    + " "
+                    + (content == null ? "" : content));
+        done.accept(outcome, content);
+        world.touch(partition);
+        next();
+      } else if (attempt == current) {
+        world.after(world.random(World.MILLI, 50 * World.MILLI), () -> again(attempt));
+      }
+      server.ended(number);
+    }
+
+    private void again(long attempt) {
+      if (attempt == current) {
+        map.put(partition, world.entry(partition));
+        send();
+      }
+    }
+  }
+}

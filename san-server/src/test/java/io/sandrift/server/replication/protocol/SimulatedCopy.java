@@ -1,0 +1,402 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.volume.lineage.View;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A partition in a server's store: the page cache, the disk below it, and the marks. Each piece has
+ * one value; a unit of zeros has no extent.
+ */
+final class SimulatedCopy implements LocalCopy {
+
+  static final int PIECE_BYTES = 65_536;
+  private static final int PIECES_IN_REGION = 2;
+  private static final int PIECES_IN_UNIT = 2;
+
+  /** One value for each piece of a range. */
+  record Values(int[] values) implements Content {
+    @Override
+    public String toString() {
+      return Arrays.toString(values);
+    }
+  }
+
+  /** The value of one piece: null if it has rotted. */
+  record Remains(Integer value) implements Salvage {
+    @Override
+    public boolean isWhole() {
+      return value != null;
+    }
+
+    @Override
+    public Salvage with(Salvage other) {
+      return isWhole() ? this : other;
+    }
+  }
+
+  /** Pieces that can't be read until they are written or mended. */
+  final BitSet rotten = new BitSet();
+
+  private final World world;
+  private final SimulatedServer server;
+  final PartitionId partition;
+  private final int[] cache;
+  private final int[] disk;
+
+  /** Pages that a failed sync has left clean, though the disk doesn't have them. */
+  private final boolean[] isForgotten;
+
+  private BitSet older = new BitSet();
+  private BitSet newer = new BitSet();
+  private BitSet regions = new BitSet();
+  private ReplicaRecord record;
+  private long saves;
+  private long saved;
+  private boolean syncsFail;
+
+  /** Counts the replicas that were dropped: what they had under way changes no record or mark. */
+  private int dropped;
+
+  private final List<Runnable> stuck = new ArrayList<>();
+
+  boolean isFull;
+  boolean isStuck;
+  boolean failsNextSync;
+  boolean failsReads;
+
+  /** Whether a failed sync takes the ledger with it, so that no save ends. */
+  boolean failsWhole;
+
+  SimulatedCopy(World world, SimulatedServer server, PartitionId partition, int pieces) {
+    this.world = world;
+    this.server = server;
+    this.partition = partition;
+    this.cache = new int[pieces];
+    this.disk = new int[pieces];
+    this.isForgotten = new boolean[pieces];
+    this.record =
+        world.entry(partition).inSync().contains(server.id)
+            ? new ReplicaRecord(1, 1, false)
+            : ReplicaRecord.NONE;
+  }
+
+  int value(int piece) {
+    return cache[piece];
+  }
+
+  /** Whether nothing that it was given is missing, as far as its disk tells. */
+  boolean keeps() {
+    return !record.isNone() && !record.isUnsure();
+  }
+
+  int valueOnDisk(int piece) {
+    return disk[piece];
+  }
+
+  boolean isSyncable() {
+    return !syncsFail;
+  }
+
+  /** Whether two copies were equal when the marks of both were last cleared. */
+  boolean isComparable(SimulatedCopy other) {
+    return !record.isNone()
+        && !other.record.isNone()
+        && record.cleared() <= other.record.member()
+        && other.record.cleared() <= record.member();
+  }
+
+  /** A piece that differs though neither copy has marked it, or -1. */
+  int differsUnmarked(SimulatedCopy other) {
+    for (int i = 0; i < cache.length; i++) {
+      if (cache[i] != other.cache[i] && !isMarked(i) && !other.isMarked(i)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private boolean isMarked(int piece) {
+    return older.get(piece) || newer.get(piece);
+  }
+
+  /** The failed sync had only lacked space. */
+  void syncAgain() {
+    syncsFail = false;
+  }
+
+  void heal() {
+    isFull = false;
+    failsReads = false;
+    failsNextSync = false;
+    unstick();
+  }
+
+  private void later(Runnable action) {
+    long run = server.run();
+    if (isStuck) {
+      stuck.add(() -> server.run(run, action));
+    } else if (world.happens(0.5)) {
+      action.run();
+    } else {
+      world.after(
+          world.random(World.MILLI / 100, (world.happens(world.slowness) ? 300 : 1) * World.MILLI),
+          () -> {
+            if (isStuck) {
+              stuck.add(() -> server.run(run, action));
+            } else {
+              server.run(run, action);
+            }
+          });
+    }
+  }
+
+  void unstick() {
+    isStuck = false;
+    while (!stuck.isEmpty()) {
+      stuck.remove(world.random(stuck.size())).run();
+    }
+  }
+
+  @Override
+  public void read(Range range, View view, Consumer<Content> then) {
+    later(
+        () ->
+            then.accept(
+                failsReads || rotten.get(pieceAt(range.offset()))
+                    ? null
+                    : new Values(
+                        Arrays.copyOfRange(
+                            cache,
+                            (int) (range.offset() / PIECE_BYTES),
+                            (int) (range.end() / PIECE_BYTES)))));
+  }
+
+  @Override
+  public void salvage(Range range, long view, Consumer<Salvage> then) {
+    int piece = pieceAt(range.offset());
+    later(
+        () ->
+            then.accept(failsReads ? null : new Remains(rotten.get(piece) ? null : cache[piece])));
+  }
+
+  private void mend(int piece, Remains good, Consumer<Written> then) {
+    if (rotten.get(piece) && good.isWhole()) {
+      cache[piece] = good.value();
+      rotten.clear(piece);
+    }
+    then.accept(Written.DONE);
+  }
+
+  @Override
+  public void write(Range range, Content content, Consumer<Written> then) {
+    if (content instanceof Remains good) {
+      later(() -> mend(pieceAt(range.offset()), good, then));
+      return;
+    }
+    if (isFull) {
+      then.accept(Written.FULL);
+      return;
+    }
+    int first = (int) (range.offset() / PIECE_BYTES);
+    int[] values = ((Values) content).values();
+    newer.set(first, first + values.length);
+    for (int i = 0; i < values.length; i++) {
+      regions.set((first + i) / PIECES_IN_REGION);
+    }
+    later(
+        () -> {
+          for (int i = 0; i < values.length; i++) {
+            cache[first + i] = values[i];
+            rotten.clear(first + i);
+            isForgotten[first + i] = false;
+          }
+          world.say(
+              () -> server.id + "  " + partition.number() + " has " + content + " at " + first);
+          world.touch(partition);
+          then.accept(Written.DONE);
+        });
+  }
+
+  @Override
+  public void sync(Consumer<Boolean> then) {
+    int asker = dropped;
+    boolean isEarly = world.happens(0.5) && !failsNextSync && !syncsFail;
+    if (isEarly) {
+      writeBack();
+    }
+    later(
+        () -> {
+          if (failsNextSync || syncsFail) {
+            for (int i = 0; i < cache.length; i++) {
+              isForgotten[i] |= cache[i] != disk[i];
+            }
+            failsNextSync = false;
+            syncsFail = true;
+            world.say(() -> server.id + "  " + partition.number() + " can't be synced");
+            then.accept(asker != dropped);
+            return;
+          }
+          if (!isEarly) {
+            writeBack();
+          }
+          then.accept(true);
+        });
+  }
+
+  private void writeBack() {
+    for (int i = 0; i < cache.length; i++) {
+      writeBack(i);
+    }
+  }
+
+  /** The kernel writes a page back of its own accord. */
+  void writeBack(int piece) {
+    if (!isForgotten[piece]) {
+      disk[piece] = cache[piece];
+    }
+  }
+
+  void losePower() {
+    record = record.isNone() ? record : record.unsure();
+    world.touch(partition);
+    System.arraycopy(disk, 0, cache, 0, disk.length);
+    Arrays.fill(isForgotten, false);
+    newer = new BitSet();
+    older = new BitSet();
+    for (int i = 0; i < disk.length; i++) {
+      older.set(i, regions.get(i / PIECES_IN_REGION));
+    }
+  }
+
+  /**
+   * A new process. If the last sync of the one before it has failed, it writes anew what is marked.
+   */
+  void opened() {
+    syncsFail = false;
+    stuck.clear();
+    if (record.isUnsure() || record.isNone()) {
+      Arrays.fill(isForgotten, false);
+    }
+  }
+
+  /** The disk is replaced by an empty one. */
+  void replace() {
+    Arrays.fill(cache, 0);
+    Arrays.fill(disk, 0);
+    Arrays.fill(isForgotten, false);
+    record = ReplicaRecord.NONE;
+    older = new BitSet();
+    newer = new BitSet();
+    regions = new BitSet();
+  }
+
+  /** Its replica is dropped. */
+  void takeBack() {
+    dropped++;
+  }
+
+  /** Sweeping marks nothing, and may not be through when the next replica comes. */
+  void freeSome() {
+    for (int i = 0; i < cache.length; i++) {
+      if (world.happens(0.5)) {
+        cache[i] = 0;
+      }
+    }
+  }
+
+  @Override
+  public BitSet allocated() {
+    BitSet pieces = new BitSet();
+    for (int i = 0; i < cache.length; i++) {
+      if (cache[i] != 0) {
+        Range unit = unitOf(i);
+        pieces.set(pieceAt(unit.offset()), pieceAt(unit.end()));
+      }
+    }
+    return pieces;
+  }
+
+  private Range unitOf(int piece) {
+    int first = piece - piece % PIECES_IN_UNIT;
+    return range(first, Math.min(PIECES_IN_UNIT, cache.length - first));
+  }
+
+  static Range range(int first, int count) {
+    return new Range((long) first * PIECE_BYTES, (long) count * PIECE_BYTES);
+  }
+
+  @Override
+  public int pieceAt(long offset) {
+    return (int) (offset / PIECE_BYTES);
+  }
+
+  @Override
+  public Range piece(int number) {
+    return allocated().get(number) ? range(number, 1) : unitOf(number);
+  }
+
+  @Override
+  public BitSet marks() {
+    BitSet marks = (BitSet) older.clone();
+    marks.or(newer);
+    return marks;
+  }
+
+  @Override
+  public void turnMarks() {
+    older.or(newer);
+    newer = new BitSet();
+  }
+
+  @Override
+  public void dropMarks() {
+    world.touch(partition);
+    older = new BitSet();
+    regions = new BitSet();
+    newer.stream().forEach(piece -> regions.set(piece / PIECES_IN_REGION));
+  }
+
+  @Override
+  public ReplicaRecord record() {
+    return record;
+  }
+
+  @Override
+  public void save(ReplicaRecord newRecord, Runnable then) {
+    long number = ++saves;
+    int asker = dropped;
+    if (newRecord.isUnsure()) {
+      // No rule helps against a kill between a failed sync and its record, so there is none here.
+      keep(number, record.isNone() ? record : record.unsure());
+    }
+    if (!syncsFail || !failsWhole) {
+      later(
+          () -> {
+            keep(number, newRecord);
+            if (asker == dropped) {
+              then.run();
+            }
+          });
+    }
+  }
+
+  private void keep(long number, ReplicaRecord newRecord) {
+    if (number >= saved) {
+      saved = number;
+      record = newRecord;
+      world.touch(partition);
+      if (newRecord.isUnsure() && world.entry(partition).inSync().contains(server.id)) {
+        world.changed.accept(partition);
+      }
+    }
+  }
+
+  @Override
+  public void readToCopy(Range piece, Content after, Consumer<Content> then) {
+    read(piece, View.PLAIN, then);
+  }
+}

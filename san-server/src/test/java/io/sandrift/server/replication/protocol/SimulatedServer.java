@@ -1,0 +1,329 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** A machine with its disk, and the process that runs there, if one does. */
+final class SimulatedServer implements Surroundings {
+
+  final ServerId id;
+  final Set<ServerId> isCutFrom = new HashSet<>();
+  boolean isCutFromZooKeeper;
+
+  /** Changes of entries that it has sent, and that ZooKeeper will still get. */
+  int changesUnderWay;
+
+  private final World world;
+  private final Rule.Book rules;
+  private final boolean hasLeases;
+
+  /** How fast this machine's clock goes. */
+  private final double speed;
+
+  /** By the partition's number. */
+  private final List<SimulatedCopy> copies = new ArrayList<>();
+
+  private final List<SimulatedCustody> custodies = new ArrayList<>();
+  private final List<Runnable> missed = new ArrayList<>();
+  private Replicas replicas;
+  private long run;
+  private int flushes;
+  private boolean isUp;
+  private boolean isPaused;
+
+  /** Requests of clients by session: the newest, and whether it is under way. */
+  private Map<Integer, Long> newest = new HashMap<>();
+
+  private Map<Integer, List<Runnable>> underWay = new HashMap<>();
+
+  SimulatedServer(World world, String id, double speed, boolean hasLeases, Rule.Book rules) {
+    this.world = world;
+    this.id = new ServerId(id);
+    this.speed = speed;
+    this.hasLeases = hasLeases;
+    this.rules = rules;
+  }
+
+  void create(PartitionId partition, int pieces) {
+    copies.add(new SimulatedCopy(world, this, partition, pieces));
+  }
+
+  SimulatedCopy copy(PartitionId partition) {
+    return copies.get(partition.number());
+  }
+
+  Iterable<SimulatedCopy> copies() {
+    return copies;
+  }
+
+  Replicas replicas() {
+    return replicas;
+  }
+
+  /** Null unless it runs, and believes that it leads. */
+  Leading leading(PartitionId partition) {
+    Replica replica = isUp ? custodies.get(partition.number()).replica() : null;
+    return replica == null ? null : replica.leading();
+  }
+
+  void hear(PartitionId partition, PartitionEntry entry) {
+    custodies.get(partition.number()).follow(entry);
+  }
+
+  /** As a closing that is called off after that time. */
+  void pauseLeadFor(PartitionId partition, long time) {
+    long which = run;
+    run(
+        which,
+        () -> {
+          Replica replica = replicas.replica(partition);
+          if (replica != null) {
+            replica.pause();
+            world.after(time, () -> run(which, replica::resume));
+          }
+        });
+  }
+
+  void reopenAfter(PartitionId partition, long time) {
+    run(run, () -> custodies.get(partition.number()).reopenAfter(world, time));
+  }
+
+  /** Whether this process has answered all that clients have asked of it. */
+  boolean hasAnsweredAll() {
+    return underWay.isEmpty() && flushes == 0;
+  }
+
+  long run() {
+    return run;
+  }
+
+  boolean isUp() {
+    return isUp;
+  }
+
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  /** Does something in one run of the process: later if it is paused, never if it has ended. */
+  void run(long which, Runnable action) {
+    if (!isUp || run != which) {
+      return;
+    }
+    if (isPaused) {
+      missed.add(action);
+    } else {
+      action.run();
+    }
+  }
+
+  void start() {
+    if (isUp) {
+      return;
+    }
+    if (isCutFromZooKeeper) {
+      world.after(World.SECOND / 5, this::start);
+      return;
+    }
+    isUp = true;
+    run++;
+    world.say(() -> id + "  starts");
+    newest = new HashMap<>();
+    underWay = new HashMap<>();
+    replicas = new Replicas(id, run, this, hasLeases, Duration.ofSeconds(2), rules);
+    flushes = 0;
+    custodies.clear();
+    for (SimulatedCopy copy : copies) {
+      copy.opened();
+      PartitionEntry entry = world.entry(copy.partition);
+      custodies.add(new SimulatedCustody(this, copy.partition, entry));
+      hear(copy.partition, entry);
+    }
+    tick(run);
+  }
+
+  private void tick(long which) {
+    run(
+        which,
+        () -> {
+          replicas.tick(isWell());
+          world.after(world.random(20 * World.MILLI, 80 * World.MILLI), () -> tick(which));
+        });
+  }
+
+  private boolean isWell() {
+    for (SimulatedCopy copy : copies) {
+      if (copy.isStuck) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  void kill() {
+    if (isUp) {
+      world.say(() -> id + "  is killed");
+      isUp = false;
+      isPaused = false;
+      missed.clear();
+    }
+  }
+
+  void cutPower() {
+    kill();
+    world.say(() -> id + "  loses power");
+    copies.forEach(SimulatedCopy::losePower);
+  }
+
+  void pause() {
+    if (isUp && !isPaused) {
+      world.say(() -> id + "  is paused");
+      isPaused = true;
+    }
+  }
+
+  void resume() {
+    if (!isPaused) {
+      return;
+    }
+    world.say(() -> id + "  goes on");
+    isPaused = false;
+    List<Runnable> now = new ArrayList<>(missed);
+    missed.clear();
+    long which = run;
+    // One after the other, so that whatever is next can come in between.
+    long delay = 0;
+    for (Runnable action : now) {
+      delay += world.random(0, World.MILLI / 100);
+      world.after(delay, () -> run(which, action));
+    }
+  }
+
+  /**
+   * A client's request: older ones of its session end first, and don't come in any more. What the
+   * gates of nexuses do.
+   */
+  void request(int session, long attempt, Runnable begin) {
+    if (attempt < newest.getOrDefault(session, 0L)) {
+      return;
+    }
+    newest.put(session, attempt);
+    List<Runnable> waiting = underWay.get(session);
+    if (waiting == null) {
+      underWay.put(session, new ArrayList<>());
+      begin.run();
+    } else {
+      waiting.add(() -> request(session, attempt, begin));
+    }
+  }
+
+  /** The session's request that was under way has ended. */
+  void ended(int session) {
+    List<Runnable> waiting = underWay.remove(session);
+    if (waiting != null) {
+      waiting.forEach(Runnable::run);
+    }
+  }
+
+  @Override
+  public long now() {
+    return (long) (world.now() * speed);
+  }
+
+  @Override
+  public void send(ServerId server, Message message, Consumer<Answer> then) {
+    world.send(this, world.server(server), message, then);
+  }
+
+  @Override
+  public void afterBatch(Runnable then) {
+    long which = run;
+    world.after(world.random(0, World.MILLI), () -> run(which, then));
+  }
+
+  @Override
+  public void change(
+      PartitionId partition,
+      PartitionEntry from,
+      PartitionEntry to,
+      Consumer<Optional<PartitionEntry>> then) {
+    world.change(this, partition, from, to, then);
+  }
+
+  @Override
+  public void changed(PartitionId partition, Replica.Role role, long epoch, String reason) {
+    world.say(
+        () ->
+            id + "  " + partition.number() + " is " + role + " at epoch " + epoch + "  " + reason);
+    if (role == Replica.Role.LEADING) {
+      world.leads.accept(this);
+    }
+  }
+
+  @Override
+  public void fence(PartitionId partition, Runnable then) {
+    soon(then);
+  }
+
+  @Override
+  public void inTurn(
+      PartitionId partition, ServerId to, int inSync, Consumer<Consumer<Content>> copy) {
+    soon(() -> copy.accept(sent -> {}));
+  }
+
+  private void soon(Runnable action) {
+    long which = run;
+    world.after(
+        world.random(0, (world.happens(world.slowness) ? 300 : 5) * World.MILLI),
+        () -> run(which, action));
+  }
+
+  void flush(PartitionId partition, long epoch, Reply reply) {
+    Replica replica = replicas.replica(partition);
+    if (replica == null) {
+      reply.end(Outcome.MOVED);
+      return;
+    }
+    flushes++;
+    replica.flush(
+        epoch,
+        outcome -> {
+          flushes--;
+          reply.end(outcome);
+        });
+  }
+
+  /** Reads as a primary does: first the store, then the question whether it may answer. */
+  void read(PartitionId partition, long epoch, Range range, BiConsumer<Outcome, Content> then) {
+    Leading leading = leading(partition);
+    if (!leading.covers(epoch)) {
+      then.accept(Outcome.MOVED, null);
+      return;
+    }
+    copy(partition)
+        .read(
+            range,
+            View.PLAIN,
+            content -> {
+              Reply reply = outcome -> then.accept(outcome, content);
+              if (content == null) {
+                leading.readFailed(reply);
+              } else if (leading.mayAnswer()) {
+                reply.end(Outcome.DONE);
+              } else {
+                leading.confirm(reply);
+              }
+            });
+  }
+}

@@ -1,0 +1,209 @@
+package io.sandrift.server.replication.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.JoinPace;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.ReplicaStanding;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.repartition.Move;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Server a with one volume, in virtual time. Its entries change as the reconciler asks, and nobody
+ * joins unless the test says so. Servers are letters.
+ */
+final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
+
+  static final Duration REBUILD_AFTER = Duration.ofMinutes(1);
+
+  private static final int UNIT = 1 << 20;
+
+  final Set<ServerId> present = new TreeSet<>(ids("abc"));
+  final Set<ServerId> full = new HashSet<>();
+  final Map<Integer, Map<ServerId, Long>> toCopy = new HashMap<>();
+  final MoveOrders orders = new MoveOrders(() -> this.isHeldBack, () -> {});
+  boolean isUpgraded = true;
+  boolean isMending;
+  boolean isHeldBack;
+  int questions;
+
+  private final Map<ServerId, Admission> admissions = new HashMap<>();
+  private final MemoryVolume hosted;
+  private final Reconciliation reconciliation;
+  private PartitionMap map;
+  private long now;
+
+  /**
+   * @param mebibytes what each partition holds
+   * @param entries each as "replicas/set"
+   */
+  ModelPrimary(int wanted, int mebibytes, String... entries) {
+    VolumeSpec spec = VolumeSpec.striped(new VolumeName("v"), 64L * UNIT, UNIT, entries.length);
+    Volume volume =
+        new Volume(VolumeId.random(), spec, Instant.EPOCH, 0)
+            .changed(JsonNodeFactory.instance.objectNode().put("replicas", wanted));
+    map =
+        new PartitionMap(
+            volume.id(), 0, Collections.nCopies(entries.length, PartitionEntry.first(ids("a"))));
+    hosted = new MemoryVolume(id('a'), volume, map, () -> Optional.of(map));
+    IntStream.range(0, mebibytes * entries.length).forEach(unit -> hosted.write(unit, 1));
+    IntStream.range(0, entries.length).forEach(p -> change(p, entries[p]));
+    Builds builds = new Builds(this, this, () -> now);
+    reconciliation = new Reconciliation(id('a'), hosted, this, this, orders, builds, REBUILD_AFTER);
+  }
+
+  static ServerId id(int letter) {
+    return new ServerId(Character.toString(letter));
+  }
+
+  private static List<ServerId> ids(String letters) {
+    return letters.chars().mapToObj(ModelPrimary::id).toList();
+  }
+
+  void change(int partition, String entry) {
+    String[] parts = entry.split("/", -1);
+    map = map.moved(partition, ids(parts[0]), ids(parts[1]));
+  }
+
+  private Move move(int partition, char from, char to) {
+    return new Move(new VolumeName("v"), map.volume(), partition, id(from), id(to), 5L * UNIT);
+  }
+
+  /** Has a plan move all partitions, at that rate; returns its first move. */
+  Move plan(char from, char to, double rate) {
+    orders.post(
+        IntStream.range(0, map.size())
+            .boxed()
+            .collect(Collectors.toMap(p -> move(p, from, to), p -> rate)));
+    return move(0, from, to);
+  }
+
+  /** Polls once a second; returns the replicas of each partition after that. */
+  List<String> after(long seconds) {
+    for (int i = 0; i < seconds; i++) {
+      now += TimeUnit.SECONDS.toNanos(1);
+      hosted.refresh().join();
+      reconciliation.poll(now);
+    }
+    return map.entries().stream()
+        .map(entry -> entry.replicas().stream().map(ServerId::value).collect(Collectors.joining()))
+        .toList();
+  }
+
+  @Override
+  public void place(VolumeId volume, int partition, long epoch, List<ServerId> replicas) {
+    assertThat(epoch).isEqualTo(map.entry(partition).epoch());
+    map = map.moved(partition, replicas, map.entry(partition).placedAt(replicas).inSync());
+  }
+
+  @Override
+  public void handOver(VolumeId volume, int partition, ServerId to) {
+    throw new AssertionError("server a is the preferred leader");
+  }
+
+  @Override
+  public List<ReplicaStanding> standings(VolumeId volume) {
+    questions++;
+    return toCopy.entrySet().stream()
+        .map(each -> new ReplicaStanding(each.getKey(), true, 1, false, each.getValue()))
+        .toList();
+  }
+
+  @Override
+  public void paceBy(JoinPace pace) {}
+
+  @Override
+  public void onChange(Runnable listener) {}
+
+  @Override
+  public long copiedBytes() {
+    return 0;
+  }
+
+  @Override
+  public double copiedBytesPerSecond() {
+    return 0;
+  }
+
+  @Override
+  public long takeovers() {
+    return 0;
+  }
+
+  @Override
+  public List<Member> members() {
+    return present.stream()
+        .map(
+            id ->
+                new Member(
+                    id,
+                    new UUID(0, 0),
+                    List.of("127.0.0.1:3260"),
+                    "",
+                    "",
+                    1,
+                    Set.of(),
+                    "",
+                    Instant.EPOCH))
+        .toList();
+  }
+
+  @Override
+  public boolean isDraining(ServerId server) {
+    return false;
+  }
+
+  @Override
+  public boolean isRemoved(ServerId server) {
+    return false;
+  }
+
+  @Override
+  public boolean isUpgraded() {
+    return isUpgraded;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> call(ServerId to, String topic, byte[] request, Duration limit) {
+    questions++;
+    long room = full.contains(to) ? 0 : 1L << 30;
+    return CompletableFuture.completedFuture(
+        admissions
+            .computeIfAbsent(to, id -> new Admission())
+            .admit(id('a'), AdmissionMessages.Request.decode(request), room, now)
+            .encode());
+  }
+
+  @Override
+  public void serve(String topic, PeerCalls.Handler handler) {}
+
+  @Override
+  public boolean isMending() {
+    return isMending;
+  }
+}

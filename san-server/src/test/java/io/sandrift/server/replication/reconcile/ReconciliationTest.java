@@ -1,0 +1,154 @@
+package io.sandrift.server.replication.reconcile;
+
+import static io.sandrift.server.replication.reconcile.ModelPrimary.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.repartition.Move;
+import java.util.Collections;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("S12")
+class ReconciliationTest {
+
+  private static final long PATIENCE = ModelPrimary.REBUILD_AFTER.toSeconds();
+
+  @Test
+  void anEmptyVolumeGetsAllItsCopiesAtOnce() {
+    ModelPrimary primary =
+        new ModelPrimary(2, 0, Collections.nCopies(64, "a/a").toArray(String[]::new));
+    assertThat(primary.after(1)).containsOnly("ab", "ac");
+  }
+
+  @Test
+  void nothingGrowsUntilAllServersAreUpgraded() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "a/a");
+    primary.isUpgraded = false;
+    assertThat(primary.after(3)).containsExactly("a");
+  }
+
+  @Test
+  void noCopyIsDroppedWhileDamageIsBeingMended() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "acb/abc");
+    primary.isMending = true;
+    assertThat(primary.after(3)).extracting(String::length).containsExactly(3);
+    primary.isMending = false;
+    assertThat(primary.after(3)).extracting(String::length).containsExactly(2);
+  }
+
+  @Test
+  void aVolumeAtRestCostsNoQuestions() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/ab");
+    primary.after(10);
+    assertThat(primary.questions).isOne();
+  }
+
+  @Test
+  void twoCopiesAreMadeAtATimeForThePartitionsWithTheFewest() {
+    ModelPrimary primary = new ModelPrimary(3, 5, "ab/ab", "a/a", "a/a", "a/a");
+    assertThat(primary.after(3)).extracting(String::length).containsExactly(2, 2, 2, 1);
+    primary.change(1, "abc/abc");
+    assertThat(primary.after(3)).extracting(String::length).containsExactly(2, 3, 2, 2);
+  }
+
+  @Test
+  void aServerWithoutRoomIsPassedOver() {
+    ModelPrimary primary =
+        new ModelPrimary(2, 0, Collections.nCopies(16, "a/a").toArray(String[]::new));
+    primary.full.add(id('b'));
+    assertThat(primary.after(2)).containsOnly("ac");
+  }
+
+  @Test
+  void aReplicaThatIsAwayIsReplacedAfterTheSetTime() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
+    primary.present.remove(id('b'));
+    assertThat(primary.after(PATIENCE)).containsExactly("ab");
+    assertThat(primary.after(1)).containsExactly("acb");
+  }
+
+  @Test
+  void aReplicaThatTakesTheSameBytesAgainAndAgainIsReplaced() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
+    for (long second = 0; second < 2 * PATIENCE; second++) {
+      primary.toCopy.put(0, Map.of(id('b'), 1000 - second % 3));
+      primary.after(1);
+    }
+    assertThat(primary.after(1)).containsExactly("acb");
+  }
+
+  @Test
+  void replicasThatCatchUpSlowlyOrAwaitTheirTurnStay() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/a", "ab/a");
+    primary.toCopy.put(1, Map.of(id('b'), 1000L));
+    for (long second = 0; second < 3 * PATIENCE; second++) {
+      primary.toCopy.put(0, Map.of(id('b'), 1000 - second));
+      assertThat(primary.after(1)).containsOnly("ab");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 16", "100e6, 16", "1e6, 1"})
+  void smallPartitionsMoveTogetherUnlessTheRateMakesThemSlow(double rate, int atOnce) {
+    ModelPrimary primary =
+        new ModelPrimary(1, 1, Collections.nCopies(20, "a/a").toArray(String[]::new));
+    primary.plan('a', 'b', rate);
+
+    assertThat(primary.after(2)).filteredOn("ba"::equals).hasSize(atOnce);
+  }
+
+  @Test
+  void aMoveIsBrokenOffWhileItsDestinationIsAway() {
+    ModelPrimary primary = new ModelPrimary(1, 5, "ba/a");
+    primary.plan('a', 'b', 0);
+    primary.present.remove(id('b'));
+    assertThat(primary.after(3)).containsExactly("a");
+
+    primary.present.add(id('b'));
+    assertThat(primary.after(1)).containsExactly("ba");
+  }
+
+  @Test
+  void aMoveWhoseDestinationTakesNothingIsBrokenOffAndBegunAgain() {
+    ModelPrimary primary = new ModelPrimary(1, 5, "ba/a");
+    Move move = primary.plan('a', 'b', 0);
+
+    assertThat(primary.after(17)).containsExactly("a");
+    assertThat(primary.orders.status(move).orElseThrow().obstacle()).contains("get in sync");
+    assertThat(primary.after(3)).containsExactly("ba");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1000", "false, 0"})
+  void aMoveThatWaitsForItsPaceOrItsFlushIsNotStuck(boolean isHeldBack, long left) {
+    ModelPrimary primary = new ModelPrimary(1, 5, "ba/a");
+    Move move = primary.plan('a', 'b', 1);
+    primary.isHeldBack = isHeldBack;
+    primary.toCopy.put(0, Map.of(id('b'), left));
+
+    assertThat(primary.after(2 * PATIENCE)).containsExactly("ba");
+    assertThat(primary.orders.status(move).orElseThrow().obstacle()).isEmpty();
+  }
+
+  @Test
+  void aPlanMovesOneReplicaAtATimeAndHearsHowFarThatIs() {
+    ModelPrimary primary = new ModelPrimary(2, 5, "ab/ab", "ab/ab");
+    Move first = primary.plan('b', 'c', 1e6);
+    primary.toCopy.put(0, Map.of(id('c'), first.bytes() - 7));
+    assertThat(primary.after(3)).containsExactly("acb", "ab");
+    assertThat(primary.orders.status(first)).contains(new MoveStatus(true, 7, ""));
+  }
+
+  @Test
+  void aPlanHearsThatItsDestinationHasNoRoom() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/ab");
+    Move move = primary.plan('b', 'c', 0);
+    primary.full.add(id('c'));
+
+    primary.after(2);
+    assertThat(primary.orders.status(move).orElseThrow().obstacle()).contains("c has no room");
+  }
+}

@@ -1,0 +1,119 @@
+package io.sandrift.volume.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.files.SecretFile;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift access chap}. */
+@Command(
+    name = "chap",
+    description =
+        "Set or remove a volume's CHAP user; once it has one, every initiator must be one of them.",
+    footer = {
+      "  sandrift access chap db --user host1 --secret-file host1.secret",
+      "  sandrift access chap db --user host1 --initiator iqn.2026-11.com.example:host1",
+      "  sandrift access chap db --user db-target --secret-file target.secret --mutual",
+      "  sandrift access chap db --user host1 --remove"
+    })
+final class AccessChapCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName volume;
+
+  @Option(names = "--user", required = true, paramLabel = "NAME", description = "CHAP name.")
+  private String user = "";
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description =
+          "File, for you alone to read, whose first line is the secret: 12 to 255 bytes, best"
+              + " random; - is standard input.")
+  private @Nullable Path secretFile;
+
+  @Option(
+      names = {"-i", "--initiator"},
+      paramLabel = "IQN",
+      description =
+          "Name of an initiator that may be this user, where others then may not; * at its end"
+              + " stands for all that begin so. Can be given several times; an empty one, '', lets"
+              + " all initiators be the user again. Without --secret-file it keeps its secret.")
+  private List<String> initiators = new ArrayList<>();
+
+  @Option(
+      names = "--mutual",
+      description = "It is what the target proves itself with to an initiator that asks.")
+  private boolean mutual;
+
+  @Option(names = "--remove", description = "Remove it instead.")
+  private boolean remove;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    boolean sets = secretFile != null || !initiators.isEmpty();
+    if (remove == sets) {
+      throw new ParameterException(
+          shared.command().commandLine(),
+          "give --secret-file, --initiator or both, or else --remove");
+    }
+    if (mutual && !initiators.isEmpty()) {
+      throw new ParameterException(
+          shared.command().commandLine(),
+          "--initiator is for users that initiators prove themselves as, --mutual for the target");
+    }
+    AdminClient server = shared.connect();
+    JsonNode before = server.get(AccessCommand.path(volume));
+    String path = AccessCommand.path(volume) + (mutual ? "/mutual-chap" : "/chap");
+    if (remove) {
+      server.delete(path + "?user=" + URLEncoder.encode(user, StandardCharsets.UTF_8));
+    } else {
+      ObjectNode body = JsonNodeFactory.instance.objectNode().put("user", user);
+      if (secretFile != null) {
+        body.put("secret", secret(secretFile));
+      }
+      if (!initiators.isEmpty()) {
+        ArrayNode names = body.putArray("initiators");
+        initiators.stream().filter(name -> !name.isEmpty()).forEach(names::add);
+      }
+      server.put(path, body);
+    }
+    JsonNode after = server.get(AccessCommand.path(volume));
+    JsonNode access =
+        remove ? AccessCommand.changed(before, after, "such CHAP user, '" + user + "'") : after;
+    shared.print(access, () -> AccessCommand.table(access));
+  }
+
+  private static String secret(Path file) {
+    try {
+      return SecretFile.fresh(file);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--secret-file: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.sandrift.volume.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.TextTable;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift access}: who may log in to which volume. */
+@Command(
+    name = "access",
+    description = {
+      "Say who may log in to a volume, by initiator name, by network, and by CHAP.",
+      "",
+      "A volume lets in whom a rule allows; an open one, everybody. What a rule denies stays out"
+          + " in any case. Changes are for logins from then on; sessions that are there stay,"
+          + " unless --disconnect ends them."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true,
+    subcommands = {
+      AccessListCommand.class,
+      AccessRuleCommand.Allow.class,
+      AccessRuleCommand.Deny.class,
+      AccessRuleCommand.Forget.class,
+      AccessOpenCommand.Open.class,
+      AccessOpenCommand.Close.class,
+      AccessChapCommand.class
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      ExitCode.NOT_FOUND_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  sandrift access allow db --initiator iqn.2026-11.com.example:host1",
+      "  sandrift access allow db --network 10.1.0.0/16",
+      "  sandrift access chap db --user host1 --secret-file host1.secret",
+      "  sandrift access list db"
+    })
+public final class AccessCommand implements Runnable {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "say what to do: list, allow, deny, forget, open, close or chap");
+  }
+
+  static String path(@Nullable VolumeName volume) {
+    return ApiPaths.VOLUMES + "/" + volume + "/access";
+  }
+
+  /**
+   * The list after something was removed from it.
+   *
+   * @param what it was about, for the message
+   * @throws CommandFailure if nothing of the kind was there: it may be there under another name
+   */
+  static JsonNode changed(JsonNode before, JsonNode after, String what) {
+    if (before.equals(after)) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "volume '"
+              + after.path("volume").asText()
+              + "' has no "
+              + what
+              + "; 'sandrift access list' shows what it has");
+    }
+    return after;
+  }
+
+  private static String session(JsonNode session) {
+    return session.path("client").asText()
+        + " from "
+        + session.path("address").asText()
+        + " at "
+        + session.path("server").asText();
+  }
+
+  static TextTable table(JsonNode access) {
+    TextTable table =
+        TextTable.ofPairs()
+            .row("Volume", access.path("volume").asText())
+            .row(
+                "Open",
+                access.path("open").asBoolean()
+                    ? "yes, to all whom no rule denies"
+                    : "no, only to whom a rule allows");
+    for (JsonNode rule : access.path("rules")) {
+      StringJoiner who = new StringJoiner(" from ");
+      who.add(
+          rule.path("initiator").asText().isEmpty() ? "anyone" : rule.path("initiator").asText());
+      if (!rule.path("network").asText().isEmpty()) {
+        who.add(rule.path("network").asText());
+      }
+      table.row(rule.path("allow").asBoolean() ? "Allow" : "Deny", who.toString());
+    }
+    for (JsonNode user : access.path("chapUsers")) {
+      StringJoiner only = new StringJoiner(", ", ", for ", " alone").setEmptyValue("");
+      access.path("chapInitiators").path(user.asText()).forEach(name -> only.add(name.asText()));
+      table.row("CHAP user", user.asText() + only);
+    }
+    if (access.has("mutualUser")) {
+      table.row("Target's CHAP", access.path("mutualUser").asText());
+    }
+    access.path("sessions").forEach(session -> table.row("Still there", session(session)));
+    access.path("disconnected").forEach(session -> table.row("Disconnected", session(session)));
+    return table;
+  }
+}

@@ -1,0 +1,133 @@
+package io.sandrift.volume.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeMixin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** The commands about one rule of a volume's access list. */
+abstract class AccessRuleCommand implements Runnable {
+
+  /** {@code sandrift access allow}. */
+  @Command(
+      name = "allow",
+      description = "Let an initiator, a network, or an initiator from a network in.",
+      footer = {
+        "  sandrift access allow db --initiator iqn.2026-11.com.example:host1",
+        "  sandrift access allow db --initiator iqn.2026-11.com.example:* --network 10.1.0.0/16"
+      })
+  static final class Allow extends AccessRuleCommand {
+    @Override
+    JsonNode change(AdminClient server, String path) {
+      return server.put(path, rule(true));
+    }
+  }
+
+  /** {@code sandrift access deny}. */
+  @Command(
+      name = "deny",
+      description =
+          "Keep an initiator or a network out, whatever else lets it in. Sessions that are there"
+              + " stay, and are shown, unless --disconnect is given.",
+      footer = {
+        "  sandrift access deny db --network 10.1.7.0/24",
+        "  sandrift access deny db --initiator iqn.2026-11.com.example:host1 --disconnect"
+      })
+  static final class Deny extends AccessRuleCommand {
+
+    @Mixin private DisconnectOption disconnect = new DisconnectOption();
+
+    @Override
+    JsonNode change(AdminClient server, String path) {
+      return server.put(path, disconnect.in(rule(false)));
+    }
+  }
+
+  /** {@code sandrift access forget}. */
+  @Command(
+      name = "forget",
+      exitCodeList = {
+        ExitCode.OK_LINE,
+        ExitCode.FAILURE_LINE,
+        ExitCode.USAGE_LINE,
+        "3:there is no such volume, or no such rule",
+        ExitCode.UNREACHABLE_LINE,
+        ExitCode.DENIED_LINE
+      },
+      description = "Remove the rule about an initiator or a network.",
+      footer = "  sandrift access forget db --network 10.1.7.0/24")
+  static final class Forget extends AccessRuleCommand {
+
+    @Mixin private DisconnectOption disconnect = new DisconnectOption();
+
+    @Override
+    JsonNode change(AdminClient server, String path) {
+      String list = path.replace("/rules", "");
+      JsonNode before = server.get(list);
+      JsonNode answer =
+          server.delete(
+              path
+                  + "?initiator="
+                  + ApiPaths.encoded(initiator)
+                  + "&network="
+                  + ApiPaths.encoded(network)
+                  + disconnect.parameter());
+      AccessCommand.changed(before, server.get(list), "rule about these");
+      return answer;
+    }
+  }
+
+  @Parameters(
+      index = "0",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName volume;
+
+  @Option(
+      names = {"-i", "--initiator"},
+      paramLabel = "IQN",
+      defaultValue = "",
+      description = "Name of the initiator; * at its end stands for all that begin so.")
+  String initiator = "";
+
+  @Option(
+      names = {"-n", "--network"},
+      paramLabel = "CIDR",
+      defaultValue = "",
+      description = "Where it connects from, such as 10.1.0.0/16 or 192.168.1.7.")
+  String network = "";
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  abstract JsonNode change(AdminClient server, String path);
+
+  @Override
+  public void run() {
+    if (initiator.isEmpty() && network.isEmpty()) {
+      throw new ParameterException(
+          shared.command().commandLine(), "say whom it is about: --initiator, --network, or both");
+    }
+    JsonNode access = change(shared.connect(), AccessCommand.path(volume) + "/rules");
+    DisconnectOption.print(shared, access);
+  }
+
+  ObjectNode rule(boolean allow) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("allow", allow)
+        .put("initiator", initiator)
+        .put("network", network);
+  }
+}

@@ -1,0 +1,55 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.PeriodOptions;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Words;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift cluster alerts}. */
+@Command(
+    name = "alerts",
+    description = "Show the open alerts. 'sandrift audit --kind alert' shows past ones.",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE + "; or, with --check, an alert is open",
+      ExitCode.USAGE_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {"  sandrift cluster alerts", "  sandrift cluster alerts --check -o json"})
+final class ClusterAlertsCommand implements Runnable {
+  @Option(names = "--check", description = "End with exit code 1 if an alert is open.")
+  private boolean check;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode answer = shared.connect().get("/v1/alerts");
+    JsonNode alerts = answer.path("alerts");
+    shared.print(answer, () -> table(alerts));
+    if (check && !alerts.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.FAILURE, Words.counted(alerts.size(), "alert is", "alerts are") + " open");
+    }
+  }
+
+  private static TextTable table(JsonNode alerts) {
+    TextTable table = TextTable.headed("ALERT", "SEVERITY", "SINCE", "WHAT");
+    for (JsonNode alert : alerts) {
+      table.row(
+          alert.path("name").asText(),
+          alert.path("severity").asText(),
+          PeriodOptions.shown(Instant.parse(alert.path("since").asText())),
+          alert.path("summary").asText());
+    }
+    return table;
+  }
+}

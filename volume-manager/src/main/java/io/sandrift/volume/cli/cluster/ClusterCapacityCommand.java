@@ -1,0 +1,95 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.Warnings;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift cluster capacity}. */
+@Command(
+    name = "capacity",
+    description = {
+      "Show the space that is used, free and promised, and how long until a disk is full.",
+      "",
+      "PROMISED is what the thin volumes and their copies take once they are full; snapshots come on top. The forecast needs three minutes of history, and uses up to a week."
+    },
+    footer = {"  sandrift cluster capacity", "  sandrift cluster capacity --add 2TiB"})
+final class ClusterCapacityCommand implements Runnable {
+  @Option(
+      names = "--add",
+      paramLabel = "SIZE",
+      converter = SizeConverter.class,
+      description = "As if this much more were promised: a planned volume's size times its copies.")
+  private ByteSize more = new ByteSize(0);
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode capacity = shared.connect().get("/v1/capacity?addBytes=" + more.bytes());
+    shared.print(capacity, () -> table(capacity));
+    Warnings.tell(capacity, shared.format(), shared.out());
+    Silent.tell(capacity, shared.err());
+  }
+
+  private static TextTable table(JsonNode capacity) {
+    TextTable table = TextTable.headed("SERVER", "CAPACITY", "USED", "FREE", "PROMISED", "FULL IN");
+    capacity
+        .path("servers")
+        .forEach(server -> row(table, server.path("id").asText(), server, forecast(server)));
+    row(
+        table,
+        "(all)",
+        capacity,
+        capacity.has("fullFirst")
+            ? time(capacity, "fullInSeconds") + " (" + capacity.path("fullFirst").asText() + ")"
+            : "-");
+    return table;
+  }
+
+  private static void row(TextTable table, String name, JsonNode space, String forecast) {
+    double capacity = space.path("capacityBytes").asDouble();
+    String share =
+        capacity > 0
+            ? " (%.0f %%)"
+                .formatted(Math.ceil(100 * space.path("promisedBytes").asDouble() / capacity))
+            : "";
+    table.row(
+        name,
+        size(space, "capacityBytes"),
+        size(space, "usedBytes"),
+        size(space, "freeBytes"),
+        size(space, "promisedBytes") + share,
+        forecast);
+  }
+
+  private static String forecast(JsonNode server) {
+    if (server.path("freeBytes").asLong() == 0) {
+      return "full now";
+    }
+    if (!server.has("fullInSeconds")) {
+      return server.has("basisSeconds") ? "not filling" : "not known yet";
+    }
+    return "%s (%s a day over the last %s)"
+        .formatted(
+            time(server, "fullInSeconds"),
+            size(server, "growthBytesPerDay"),
+            time(server, "basisSeconds"));
+  }
+
+  private static String size(JsonNode space, String field) {
+    return new ByteSize(space.path(field).asLong()).toString();
+  }
+
+  private static String time(JsonNode space, String field) {
+    return Words.rounded(Duration.ofSeconds(space.path(field).asLong()));
+  }
+}

@@ -1,0 +1,126 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.Warnings;
+import io.sandrift.volume.text.Visible;
+import java.io.PrintWriter;
+import java.util.StringJoiner;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift cluster status}. */
+@Command(
+    name = "status",
+    description = "Show all servers, and what is wrong. Any server answers for all.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE + "; or, with --check, not all is well",
+      ExitCode.USAGE_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  sandrift cluster status",
+      "  sandrift cluster status --check -o json",
+      "  sandrift cluster status --admin 127.0.0.1:8481"
+    })
+final class ClusterStatusCommand implements Runnable {
+
+  @Option(
+      names = "--check",
+      description = "End with exit code 1 unless the health is ok; warnings don't count.")
+  private boolean check;
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Mixin private OutputOption output = new OutputOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    JsonNode cluster = admin.connect().get("/v1/cluster");
+    PrintWriter out = spec.commandLine().getOut();
+    output.format().print(out, cluster, () -> servers(cluster));
+    if (output.format() == OutputFormat.table) {
+      out.println();
+      out.println("Health: " + cluster.path("health").asText());
+      cluster
+          .path("problems")
+          .forEach(problem -> out.println("  - " + Visible.line(problem.asText())));
+      Warnings.tell(cluster, output.format(), out);
+      if (cluster.has("volumes")) {
+        out.println("Volumes: " + counts(cluster.path("volumes")));
+      }
+      cluster.path("notes").forEach(note -> out.println("  - " + Visible.line(note.asText())));
+      out.flush();
+    }
+    if (check && !cluster.path("health").asText().equals("ok")) {
+      throw new CommandFailure(
+          ExitCode.FAILURE, "the cluster is " + cluster.path("health").asText());
+    }
+  }
+
+  private static TextTable servers(JsonNode cluster) {
+    TextTable table =
+        TextTable.headed(
+            "SERVER",
+            "HEALTH",
+            "ROLES",
+            "SESSIONS",
+            "USED",
+            "CAPACITY",
+            "VERSION",
+            "PORTALS",
+            "ADMIN",
+            "ZONE");
+    for (JsonNode server : cluster.path("servers")) {
+      table.row(
+          server.path("id").asText(),
+          server.path("health").asText(),
+          joined(server.path("roles")),
+          server.path("sessions").asText("-"),
+          size(server.path("allocatedBytes")),
+          size(server.path("capacityBytes")),
+          server.path("version").asText("-"),
+          joined(server.path("portals")),
+          server.path("admin").asText("-"),
+          server.path("zone").asText("-"));
+    }
+    return table;
+  }
+
+  /** {@code 1 degraded, 12 whole}. */
+  private static String counts(JsonNode byState) {
+    StringJoiner counts = new StringJoiner(", ").setEmptyValue("none");
+    for (var state : byState.properties()) {
+      if (!state.getValue().isEmpty()) {
+        counts.add(state.getValue().size() + " " + state.getKey());
+      }
+    }
+    return Visible.line(counts.toString());
+  }
+
+  private static String size(JsonNode bytes) {
+    return bytes.isNumber() ? new ByteSize(bytes.asLong()).toString() : "-";
+  }
+
+  private static String joined(JsonNode texts) {
+    StringJoiner joined = new StringJoiner(",");
+    joined.setEmptyValue("-");
+    texts.forEach(text -> joined.add(text.asText()));
+    return joined.toString();
+  }
+}

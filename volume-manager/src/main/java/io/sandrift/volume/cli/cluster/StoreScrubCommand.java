@@ -1,0 +1,182 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift store scrub}. */
+@Command(
+    name = "scrub",
+    description = {
+      "Check all stored blocks against their checksums, and mend them from other copies.",
+      "Volumes stay in use. The scrub goes on if this command is ended."
+    },
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      "1:damaged blocks remain, or a server refused or didn't answer",
+      ExitCode.USAGE_LINE,
+      "3:there is no such server",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {
+      "  sandrift store scrub",
+      "  sandrift store scrub server-2 --rate 500MiB",
+      "  sandrift store scrub --status -o json"
+    })
+final class StoreScrubCommand implements Runnable {
+
+  private static final String PATH = "/v1/scrub";
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "SERVER",
+      description = "Only this one (default: all that are running).")
+  private String server = "";
+
+  @Option(
+      names = "--rate",
+      paramLabel = "SIZE",
+      converter = SizeConverter.class,
+      description = "Most that a server reads in a second (default: its store.scrub-rate).")
+  private @Nullable ByteSize rate;
+
+  @Option(names = "--no-wait", description = "Only begin.")
+  private boolean isImpatient;
+
+  @Option(names = "--status", description = "Begin nothing; show the progress and the damage.")
+  private boolean onlyShows;
+
+  @Mixin private AdminMixin admin = new AdminMixin();
+
+  @Override
+  public void run() {
+    if (onlyShows && rate != null) {
+      throw new ParameterException(
+          admin.command().commandLine(), "--status begins no scrub; leave out either it or --rate");
+    }
+    AdminClient client = admin.connect();
+    JsonNode first = onlyShows ? look(client) : begin(client);
+    JsonNode scrub = onlyShows || isImpatient ? first : awaitEnd(client, first);
+    admin.print(scrub, () -> servers(scrub));
+    TextTable damage = damage(scrub);
+    if (damage.size() > 0 && admin.format() == OutputFormat.table) {
+      admin.out().println();
+      damage.print(admin.out());
+    }
+    requireAllAnswers(first, scrub);
+    if (!isImpatient
+        && scrub.findValues("damagedBlocks").stream().anyMatch(count -> count.asLong() > 0)) {
+      throw new CommandFailure(
+          ExitCode.FAILURE,
+          "no other copy has mended these blocks; check the disk, and write them anew or restore them from a backup");
+    }
+  }
+
+  private JsonNode begin(AdminClient client) {
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("server", server);
+    return client.post(PATH, rate == null ? body : body.put("bytesPerSecond", rate.bytes()));
+  }
+
+  private JsonNode look(AdminClient client) {
+    return client.get(server.isEmpty() ? PATH : PATH + "?server=" + ApiPaths.encoded(server));
+  }
+
+  private JsonNode awaitEnd(AdminClient client, JsonNode first) {
+    String told = "";
+    for (JsonNode scrub = first; ; scrub = look(client)) {
+      StringJoiner busy = new StringJoiner(", ");
+      for (JsonNode each : scrub.path("servers")) {
+        if (!each.path("state").asText().equals("idle")) {
+          busy.add(each.path("server").asText() + ": " + state(each));
+        }
+      }
+      if (busy.length() == 0) {
+        return scrub;
+      }
+      if (!told.equals(busy.toString())) {
+        told = busy.toString();
+        admin.err().println(Visible.line(told));
+        admin.err().flush();
+      }
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+  }
+
+  private static void requireAllAnswers(JsonNode first, JsonNode last) {
+    Set<String> reasons = new LinkedHashSet<>(first.path("missing").findValuesAsText("reason"));
+    reasons.addAll(last.path("missing").findValuesAsText("reason"));
+    for (String began : first.findValuesAsText("server")) {
+      if (!last.findValuesAsText("server").contains(began)) {
+        reasons.add("server " + began + " has stopped; its scrub goes on when it is back");
+      }
+    }
+    if (!reasons.isEmpty()) {
+      throw new CommandFailure(ExitCode.FAILURE, Visible.line(String.join("; ", reasons)));
+    }
+  }
+
+  private static String state(JsonNode server) {
+    String state = server.path("state").asText();
+    long percent =
+        100 * server.path("doneBytes").asLong() / Math.max(1, server.path("totalBytes").asLong());
+    return state.equals("running") ? state + " (" + percent + " %)" : state;
+  }
+
+  private static TextTable servers(JsonNode scrub) {
+    TextTable table =
+        TextTable.headed("SERVER", "STATE", "SIZE", "FOUND", "STILL DAMAGED", "LAST COMPLETE");
+    for (JsonNode server : scrub.path("servers")) {
+      table.row(
+          server.path("server").asText(),
+          state(server),
+          new ByteSize(server.path("totalBytes").asLong()).toString(),
+          server.path("foundBlocks").asText(),
+          server.path("damagedBlocks").asText(),
+          server.path("lastEnded").asText("never"));
+    }
+    return table;
+  }
+
+  private static TextTable damage(JsonNode scrub) {
+    TextTable table = TextTable.headed("SERVER", "OFFSET", "LENGTH", "DAMAGED IN");
+    for (JsonNode server : scrub.path("servers")) {
+      for (JsonNode range : server.path("damage")) {
+        List<String> names = new ArrayList<>();
+        range.path("names").forEach(name -> names.add(name.asText()));
+        table.row(
+            server.path("server").asText(),
+            range.path("offset").asText(),
+            range.path("length").asText(),
+            Words.listed(names));
+      }
+    }
+    return table;
+  }
+}

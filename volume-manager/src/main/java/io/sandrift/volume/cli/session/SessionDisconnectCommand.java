@@ -1,0 +1,59 @@
+package io.sandrift.volume.cli.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift session disconnect}. */
+@Command(
+    name = "disconnect",
+    description = {
+      "End a session.",
+      "Most initiators log in again at once. To keep one out, use 'access deny --disconnect'."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such session",
+      "4:its server did not end it",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  sandrift session list --volume db", "  sandrift session disconnect 4f0c7a91e2d3"})
+final class SessionDisconnectCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "SESSION", description = "The session's id.")
+  private String session = "";
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Mixin private OutputOption output = new OutputOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    String path = SessionCommand.SESSIONS + "/" + SessionViews.id(session) + "/disconnect";
+    JsonNode ended = admin.connect().post(path, JsonNodeFactory.instance.objectNode());
+    output.format().print(spec.commandLine().getOut(), ended, () -> table(ended));
+  }
+
+  private static TextTable table(JsonNode ended) {
+    return TextTable.ofPairs()
+        .row("Disconnected", ended.path("client").asText())
+        .row("Address", ended.path("address").asText())
+        .row("Volume", ended.path("volume").asText())
+        .row("Server", ended.path("server").asText());
+  }
+}

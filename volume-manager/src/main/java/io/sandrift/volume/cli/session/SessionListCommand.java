@@ -1,0 +1,54 @@
+package io.sandrift.volume.cli.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ListOptions;
+import io.sandrift.volume.cli.Silent;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift session list}. */
+@Command(
+    name = "list",
+    aliases = "ls",
+    description = "List the sessions of all servers.",
+    footer = {
+      "  sandrift session list",
+      "  sandrift session list --server server-1 -o json",
+      "  sandrift session list --search 10.0.3.",
+      "  sandrift session list --sort written --reverse --limit 10"
+    })
+final class SessionListCommand implements Runnable {
+
+  @Option(names = "--server", paramLabel = "ID", description = "Only those at this server.")
+  private String server = "";
+
+  @Option(names = "--volume", paramLabel = "NAME", description = "Only those of this volume.")
+  private String volume = "";
+
+  @Option(
+      names = "--sort",
+      paramLabel = "KEY",
+      description =
+          "id (default), client, address, volume, server, since, commands, read or written.")
+  private String sort = "";
+
+  @Mixin private ListOptions options = new ListOptions();
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode answer =
+        options.fetch(
+            shared.connect(),
+            SessionCommand.SESSIONS,
+            "sessions",
+            sort,
+            Map.of("server", server, "volume", volume));
+    shared.print(answer, () -> SessionViews.list(answer.path("sessions")));
+    options.tellPosition(answer, "sessions", shared);
+    Silent.tell(answer, shared.err());
+  }
+}

@@ -1,0 +1,101 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift snapshot changes}. Prints as it goes: there may be millions of ranges. */
+@Command(
+    name = "changes",
+    description = {
+      "List the byte ranges that may differ between two snapshots; of one, all that it holds.",
+      "",
+      "No data are read for this, so a block that was written over with the same bytes is listed."
+    },
+    footer = {
+      "  sandrift snapshot changes db:monday db:tuesday",
+      "  sandrift snapshot changes db:monday -o json | jq '.ranges[]'"
+    })
+final class SnapshotChangesCommand implements Runnable {
+
+  /** Wide enough for the largest volume. */
+  private static final String ROW = "%14s  %14s  %s\n";
+
+  @Parameters(
+      arity = "1..2",
+      paramLabel = "VOLUME:NAME",
+      converter = SnapshotArgument.Converter.class,
+      description = "The earlier snapshot and the later one, of one volume or its clones.")
+  private List<SnapshotName> names = new ArrayList<>();
+
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  private long count;
+  private long dataBytes;
+  private long zeroBytes;
+
+  @Override
+  public void run() {
+    if (names.size() > 2) {
+      throw new ParameterException(shared.command().commandLine(), "name one snapshot, or two");
+    }
+    Stream<JsonNode> ranges = ranges();
+    if (shared.format() != OutputFormat.table) {
+      // Jackson writes an iterator's elements as they come.
+      shared.format().stream(shared.out(), Map.of("ranges", ranges.iterator()));
+      return;
+    }
+    shared.out().print(ROW.formatted("OFFSET", "LENGTH", "READS"));
+    ranges.forEachOrdered(this::print);
+    shared.out().flush();
+    shared.remark(
+        "%s: %s of data, %s of zeros"
+            .formatted(
+                Words.counted(count, "range"), new ByteSize(dataBytes), new ByteSize(zeroBytes)));
+  }
+
+  /** Asks for the first part at once, and for the others as they are needed. */
+  private Stream<JsonNode> ranges() {
+    AdminClient server = shared.connect();
+    String since = names.size() == 2 ? "since=" + names.get(0) + "&" : "";
+    String from =
+        SnapshotCommand.SNAPSHOTS
+            + "/"
+            + names.get(names.size() - 1)
+            + "/changes?"
+            + since
+            + "offset=";
+    return Stream.iterate(
+            server.get(from + 0),
+            part -> !part.isMissingNode(),
+            part ->
+                part.has("nextOffset")
+                    ? server.get(from + part.path("nextOffset").asLong())
+                    : MissingNode.getInstance())
+        .flatMap(part -> StreamSupport.stream(part.path("ranges").spliterator(), false));
+  }
+
+  private void print(JsonNode range) {
+    long length = range.path("length").asLong();
+    boolean isZero = range.path("zero").asBoolean();
+    count++;
+    zeroBytes += isZero ? length : 0;
+    dataBytes += isZero ? 0 : length;
+    shared
+        .out()
+        .print(ROW.formatted(range.path("offset").asLong(), length, isZero ? "zeros" : "data"));
+  }
+}

@@ -1,0 +1,44 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift snapshot create}. */
+@Command(
+    name = "create",
+    description = {
+      "Take a snapshot of a volume, or of several at the same moment.",
+      "",
+      "It holds every write that was acknowledged, and nothing that hosts still keep in their"
+          + " caches. It takes space only as the volume is written over."
+    },
+    footer = {
+      "  sandrift snapshot create db:before-upgrade",
+      "  sandrift snapshot create db:monday log:monday"
+    })
+final class SnapshotCreateCommand implements Runnable {
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "VOLUME:NAME",
+      converter = SnapshotArgument.Converter.class,
+      description = "One for each volume. All are taken, or none.")
+  private List<SnapshotName> names = new ArrayList<>();
+
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  @Override
+  public void run() {
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    names.stream().map(SnapshotName::toString).forEach(request.putArray("names")::add);
+    JsonNode answer = shared.connect().post(SnapshotCommand.SNAPSHOTS, request);
+    shared.print(answer, () -> SnapshotViews.brief(answer.path("snapshots")));
+  }
+}

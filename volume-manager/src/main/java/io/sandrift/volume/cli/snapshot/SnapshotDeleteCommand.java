@@ -1,0 +1,70 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.Terminal;
+import io.sandrift.volume.text.Visible;
+import java.io.Console;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift snapshot delete}. */
+@Command(
+    name = "delete",
+    aliases = "rm",
+    description = {
+      "Delete a snapshot. At a terminal it asks first, unless --yes is given.",
+      "",
+      "Its volume, its clones and other snapshots read what they read before. The space comes back"
+          + " in the background."
+    },
+    footer = {
+      "  sandrift snapshot delete db:monday --dry-run",
+      "  sandrift snapshot delete db:monday --yes"
+    })
+final class SnapshotDeleteCommand implements Runnable {
+
+  @Mixin private SnapshotArgument snapshot = new SnapshotArgument();
+
+  @Option(names = "--dry-run", description = "Only say what it would free, or why it is refused.")
+  private boolean isDryRun;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask.")
+  private boolean yes;
+
+  @Option(names = "--force", description = "Even if sessions have it mounted: cut them off.")
+  private boolean force;
+
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  @Override
+  public void run() {
+    AdminClient server = shared.connect();
+    String deletion = snapshot.path() + "?force=" + force;
+    String dryRun = deletion + "&dryRun=true";
+    if (isDryRun) {
+      JsonNode found = server.delete(dryRun);
+      shared.tell(found, SnapshotViews.deletion(found));
+      return;
+    }
+    if (!yes) {
+      Terminal.console().ifPresent(console -> confirm(console, server.delete(dryRun)));
+    }
+    server.delete(deletion);
+    shared.tell(
+        JsonNodeFactory.instance.objectNode().put("deleted", snapshot.name().toString()),
+        "Snapshot '" + snapshot.name() + "' is deleted.");
+  }
+
+  private static void confirm(Console console, JsonNode found) {
+    if (!Terminal.agrees(console, Visible.line(SnapshotViews.deletion(found)) + " Delete it?")) {
+      throw new CommandFailure(ExitCode.FAILURE, "nothing was deleted");
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.text.Visible;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift snapshot list}. */
+@Command(
+    name = "list",
+    aliases = "ls",
+    description = {
+      "List snapshots, by volume and the oldest first.",
+      "",
+      "READS is the data that a snapshot shows. FREES is what deleting it alone would free. SHARED"
+          + " is the rest, which a volume or another snapshot reads too. All are of one copy."
+    },
+    footer = {
+      "  sandrift snapshot list db",
+      "  sandrift snapshot list --no-sizes -o json | jq -r '.snapshots[].name'"
+    })
+final class SnapshotListCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Only those of this volume.")
+  private @Nullable VolumeName volume;
+
+  @Option(names = "--no-sizes", description = "Don't count what they take, which is quicker.")
+  private boolean isBrief;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    String query = "?sizes=" + !isBrief + (volume == null ? "" : "&volume=" + volume);
+    JsonNode answer = shared.connect().list(SnapshotCommand.SNAPSHOTS + query, "snapshots");
+    JsonNode snapshots = answer.path("snapshots");
+    if (shared.format() == OutputFormat.table && snapshots.isEmpty()) {
+      shared
+          .err()
+          .printf(
+              "No snapshots yet; 'sandrift snapshot create %s:NAME' takes one.%n",
+              volume == null ? "VOLUME" : volume);
+    } else {
+      shared.print(
+          answer, () -> isBrief ? SnapshotViews.brief(snapshots) : SnapshotViews.list(snapshots));
+      snapshots.findValuesAsText("missing").stream()
+          .distinct()
+          .forEach(why -> shared.err().println(Visible.line("Sizes are missing: " + why)));
+    }
+    shared.err().flush();
+  }
+}

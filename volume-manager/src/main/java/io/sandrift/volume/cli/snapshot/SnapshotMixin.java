@@ -1,0 +1,39 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Visible;
+import picocli.CommandLine.Command;
+
+/** What commands about snapshots share. */
+@Command(
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      SnapshotMixin.NOT_FOUND_LINE,
+      SnapshotMixin.CONFLICT_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    })
+final class SnapshotMixin extends AdminMixin {
+
+  static final String NOT_FOUND_LINE = "3:there is no such volume or snapshot";
+  static final String CONFLICT_LINE = "4:it exists already, is in use, or a limit is reached";
+
+  /** Prints a result that people get as a sentence. */
+  void tell(JsonNode result, String sentence) {
+    print(result, () -> TextTable.headed(sentence));
+  }
+
+  /** Adds a remark for people, apart from the result. */
+  void remark(String words) {
+    if (format() == OutputFormat.table) {
+      err().println(Visible.line(words));
+      err().flush();
+    }
+  }
+}

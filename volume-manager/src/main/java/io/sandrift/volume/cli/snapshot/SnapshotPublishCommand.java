@@ -1,0 +1,31 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code sandrift snapshot publish}. */
+@Command(
+    name = "publish",
+    description = {
+      "Present a snapshot as a read-only target.",
+      "",
+      "Whoever may mount its volume may mount it, with the same CHAP secret."
+    },
+    footer = {
+      "  sandrift snapshot publish db:monday",
+      "  sandrift snapshot publish db:monday -o json | jq -r '.urls[0]'"
+    })
+final class SnapshotPublishCommand implements Runnable {
+
+  @Mixin private SnapshotArgument snapshot = new SnapshotArgument();
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  @Override
+  public void run() {
+    JsonNode published =
+        shared.connect().put(snapshot.path() + "/target", JsonNodeFactory.instance.objectNode());
+    shared.print(published, () -> SnapshotViews.one(published));
+  }
+}

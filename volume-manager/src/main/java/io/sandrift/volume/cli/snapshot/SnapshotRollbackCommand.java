@@ -1,0 +1,48 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift snapshot rollback}. */
+@Command(
+    name = "rollback",
+    description = {
+      "Make a volume read as one of its snapshots does. Log its hosts out first.",
+      "",
+      "The state before becomes a snapshot, and newer snapshots stay."
+    },
+    footer = {
+      "  sandrift snapshot rollback db:monday",
+      "  sandrift snapshot rollback db:monday -o json | jq -r .before.name"
+    })
+final class SnapshotRollbackCommand implements Runnable {
+
+  @Mixin private SnapshotArgument snapshot = new SnapshotArgument();
+
+  @Option(
+      names = "--force",
+      description =
+          "Even if sessions have the volume mounted: cut them off. A host that logs in again with"
+              + " its file system still mounted will damage it.")
+  private boolean force;
+
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  @Override
+  public void run() {
+    JsonNode answer =
+        shared
+            .connect()
+            .post(
+                snapshot.path() + "/rollback?force=" + force,
+                JsonNodeFactory.instance.objectNode());
+    shared.tell(
+        answer,
+        "Volume '%s' is rolled back to '%s'. Snapshot '%s' holds the state before."
+            .formatted(
+                snapshot.name().volume(), snapshot.name(), answer.at("/before/name").asText()));
+  }
+}

@@ -1,0 +1,189 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.schedule.Interval;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code sandrift snapshot schedule}, with {@code list} and {@code remove}. */
+@Command(
+    name = "schedule",
+    description = {
+      "Take snapshots of a volume by the clock, and delete the oldest.",
+      "",
+      "The first is taken at once, the next ones on the hour, at midnight UTC, and so on. A schedule"
+          + " deletes only its own snapshots, and none that is published. The volume's schedules"
+          + " with other intervals stay as they are."
+    },
+    subcommands = {SnapshotScheduleCommand.Listing.class, SnapshotScheduleCommand.Remove.class},
+    footer = {
+      "  sandrift snapshot schedule db --every 1h --keep 24 --every 1d --keep 30",
+      "  sandrift snapshot schedule list",
+      "  sandrift snapshot schedule remove db --every 1h"
+    })
+final class SnapshotScheduleCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName volume;
+
+  @Option(
+      names = "--every",
+      paramLabel = "INTERVAL",
+      converter = IntervalConverter.class,
+      description = "How often, such as 15m, 1h, 1d or 2w. May be repeated.")
+  private List<Interval> intervals = new ArrayList<>();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "COUNT",
+      description = "How many snapshots stay; one for each --every.")
+  private List<Integer> counts = new ArrayList<>();
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    if (volume == null || intervals.isEmpty() || intervals.size() != counts.size()) {
+      throw new ParameterException(
+          shared.command().commandLine(),
+          "name a volume and a --keep for each --every, as in 'db --every 1h --keep 24'; or say"
+              + " list or remove");
+    }
+    AdminClient server = shared.connect();
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    ArrayNode wanted = body.putArray("schedules");
+    for (JsonNode schedule : server.get(path(volume)).path("schedules")) {
+      if (!intervals.contains(Interval.parse(schedule.path("every").asText()))) {
+        wanted.add(schedule);
+      }
+    }
+    for (int i = 0; i < intervals.size(); i++) {
+      wanted.addObject().put("every", intervals.get(i).toString()).put("keep", counts.get(i));
+    }
+    print(shared, server.put(path(volume), body));
+  }
+
+  /** Else {@code --every 1h remove db} would remove all, and {@code --admin} be passed over. */
+  private void requireNothingBefore(CommandSpec subcommand) {
+    if (!shared.command().commandLine().getParseResult().matchedArgs().isEmpty()) {
+      throw new ParameterException(
+          subcommand.commandLine(),
+          "write the volume and all options after '" + subcommand.name() + "'");
+    }
+  }
+
+  private static String path(@Nullable VolumeName volume) {
+    return ApiPaths.VOLUMES + "/" + volume + "/schedules";
+  }
+
+  private static void print(AdminMixin shared, JsonNode answer) {
+    TextTable table = TextTable.headed("VOLUME", "EVERY", "KEEP", "NEXT", "STATE");
+    for (JsonNode schedule : answer.path("schedules")) {
+      table.row(
+          schedule.path("volume").asText(),
+          schedule.path("every").asText(),
+          schedule.path("keep").asText(),
+          schedule.path("next").asText(),
+          schedule.has("lastError") ? "failing: " + schedule.path("lastError").asText() : "ok");
+    }
+    shared.print(answer, () -> table);
+  }
+
+  /** {@code sandrift snapshot schedule list}. */
+  @Command(
+      name = "list",
+      description = "List the schedules, when each runs next, and why one fails.",
+      footer = {
+        "  sandrift snapshot schedule list",
+        "  sandrift snapshot schedule list db -o json"
+      })
+  static final class Listing implements Runnable {
+
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "VOLUME",
+        converter = NameConverter.class,
+        description = "Only those of this volume.")
+    private @Nullable VolumeName volume;
+
+    @ParentCommand private SnapshotScheduleCommand parent = new SnapshotScheduleCommand();
+    @Mixin private VolumeMixin shared = new VolumeMixin();
+
+    @Override
+    public void run() {
+      parent.requireNothingBefore(shared.command());
+      print(shared, shared.connect().get(volume == null ? "/v1/schedules" : path(volume)));
+    }
+  }
+
+  /** {@code sandrift snapshot schedule remove}. */
+  @Command(
+      name = "remove",
+      description = "Remove a volume's schedules, and list those that are left. Snapshots stay.",
+      footer = {
+        "  sandrift snapshot schedule remove db --every 1h",
+        "  sandrift snapshot schedule remove db"
+      })
+  static final class Remove implements Runnable {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "VOLUME",
+        converter = NameConverter.class,
+        description = "Name of the volume.")
+    private @Nullable VolumeName volume;
+
+    @Option(
+        names = "--every",
+        paramLabel = "INTERVAL",
+        converter = IntervalConverter.class,
+        description = "Only the one with this interval.")
+    private @Nullable Interval every;
+
+    @ParentCommand private SnapshotScheduleCommand parent = new SnapshotScheduleCommand();
+    @Mixin private VolumeMixin shared = new VolumeMixin();
+
+    @Override
+    public void run() {
+      parent.requireNothingBefore(shared.command());
+      print(shared, shared.connect().delete(path(volume) + (every == null ? "" : "/" + every)));
+    }
+  }
+
+  static final class IntervalConverter implements ITypeConverter<Interval> {
+    @Override
+    public Interval convert(String text) {
+      try {
+        return Interval.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+}

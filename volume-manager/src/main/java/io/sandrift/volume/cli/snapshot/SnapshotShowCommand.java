@@ -1,0 +1,22 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code sandrift snapshot show}. */
+@Command(
+    name = "show",
+    description = "Show one snapshot: what it takes, its clones, and where it is published.",
+    footer = {"  sandrift snapshot show db:monday", "  sandrift snapshot show db:monday -o json"})
+final class SnapshotShowCommand implements Runnable {
+
+  @Mixin private SnapshotArgument snapshot = new SnapshotArgument();
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  @Override
+  public void run() {
+    JsonNode found = shared.connect().get(snapshot.path());
+    shared.print(found, () -> SnapshotViews.one(found));
+  }
+}

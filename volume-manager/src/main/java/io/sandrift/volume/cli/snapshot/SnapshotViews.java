@@ -1,0 +1,119 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Words;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** The admin API's snapshots as tables and sentences. */
+public final class SnapshotViews {
+
+  private SnapshotViews() {}
+
+  static TextTable list(JsonNode snapshots) {
+    TextTable table =
+        TextTable.headed("NAME", "TAKEN", "SIZE", "READS", "FREES", "SHARED", "NOTES");
+    for (JsonNode snapshot : snapshots) {
+      table.row(
+          snapshot.path("name").asText(),
+          taken(snapshot),
+          size(snapshot, "sizeBytes"),
+          size(snapshot, "readBytes"),
+          size(snapshot, "ownBytes"),
+          size(snapshot, "sharedBytes"),
+          notes(snapshot));
+    }
+    return table;
+  }
+
+  /** Of snapshots whose space wasn't counted. */
+  static TextTable brief(JsonNode snapshots) {
+    TextTable table = TextTable.headed("NAME", "TAKEN", "SIZE", "NOTES");
+    for (JsonNode snapshot : snapshots) {
+      table.row(
+          snapshot.path("name").asText(),
+          taken(snapshot),
+          size(snapshot, "sizeBytes"),
+          notes(snapshot));
+    }
+    return table;
+  }
+
+  static TextTable one(JsonNode snapshot) {
+    TextTable table =
+        TextTable.ofPairs()
+            .row("Name", snapshot.path("name").asText())
+            .row("Taken", taken(snapshot))
+            .row("Size", size(snapshot, "sizeBytes"));
+    if (snapshot.has("readBytes")) {
+      table
+          .row("Reads", size(snapshot, "readBytes"))
+          .row("Deleting it alone frees", size(snapshot, "ownBytes"))
+          .row("Shared", size(snapshot, "sharedBytes"));
+    } else if (snapshot.has("missing")) {
+      table.row("Sizes are missing", snapshot.path("missing").asText());
+    }
+    if (snapshot.has("schedule")) {
+      table.row(
+          "Schedule", "every " + snapshot.path("schedule").asText() + ", which will delete it");
+    }
+    if (!snapshot.path("clones").isEmpty()) {
+      table.row("Clones", listed(snapshot.path("clones")));
+    }
+    if (!snapshot.path("published").asBoolean()) {
+      return table.row("Published", "no");
+    }
+    table.row("Published", "yes, read-only");
+    if (snapshot.has("sessions")) {
+      table.row("Sessions", snapshot.path("sessions").asText());
+    }
+    table.row("Target", snapshot.path("target").asText());
+    snapshot.path("urls").forEach(url -> table.row("URL", url.asText()));
+    return table;
+  }
+
+  /** What deleting it would bring. */
+  static String deletion(JsonNode snapshot) {
+    String name = snapshot.path("name").asText();
+    return snapshot.has("ownBytes")
+        ? "Deleting '%s' would free %s in each copy; %s is shared, and stays."
+            .formatted(name, size(snapshot, "ownBytes"), size(snapshot, "sharedBytes"))
+        : "What deleting '%s' would free isn't known: %s."
+            .formatted(name, snapshot.path("missing").asText());
+  }
+
+  public static String listed(JsonNode names) {
+    List<String> all = new ArrayList<>();
+    names.forEach(name -> all.add(name.asText()));
+    return Words.listed(all);
+  }
+
+  private static String notes(JsonNode snapshot) {
+    StringJoiner notes = new StringJoiner("; ");
+    if (snapshot.path("published").asBoolean()) {
+      notes.add("published");
+    }
+    if (snapshot.has("schedule")) {
+      notes.add("every " + snapshot.path("schedule").asText());
+    }
+    if (!snapshot.path("clones").isEmpty()) {
+      notes.add("origin of " + listed(snapshot.path("clones")));
+    }
+    return notes.toString();
+  }
+
+  private static String taken(JsonNode snapshot) {
+    return Instant.parse(snapshot.path("taken").asText())
+        .truncatedTo(ChronoUnit.SECONDS)
+        .toString();
+  }
+
+  private static String size(JsonNode snapshot, String field) {
+    return snapshot.has(field) ? new ByteSize(snapshot.path(field).asLong()).toString() : "-";
+  }
+}

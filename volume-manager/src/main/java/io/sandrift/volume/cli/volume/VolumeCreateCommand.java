@@ -1,0 +1,129 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.Warnings;
+import io.sandrift.volume.cli.snapshot.SnapshotArgument;
+import io.sandrift.volume.cli.snapshot.SnapshotCommand;
+import io.sandrift.volume.lineage.SnapshotName;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift volume create}. */
+@Command(
+    name = "create",
+    description = {
+      "Create a volume. It is thin: it takes space as it is written.",
+      "",
+      "Nobody may mount it until 'sandrift access allow' says who, unless it is --open.",
+      "",
+      "A clone (--from) is writable at once, and shares its snapshot's space and servers. It has the"
+          + " snapshot's size and its volume's properties, unless told otherwise, but not its access list."
+    },
+    mixinStandardHelpOptions = true,
+    modelTransformer = PropertyOptions.OfCreation.class,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE + ", or the volume existed just so",
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such snapshot",
+      "4:a volume of that name exists and is different",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  sandrift volume create scratch --size 10GiB --open",
+      "  sandrift volume create test --from db:monday",
+      "  sandrift volume create ledger --size 100GiB --replicas 3 --min-in-sync 2",
+      "  sandrift volume create db.prod --size 2TiB --block-size 4096 --service-class gold"
+    })
+final class VolumeCreateCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "1 to 63 lower-case letters, digits, inner hyphens and dots.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = "--from",
+      paramLabel = "VOLUME:NAME",
+      converter = SnapshotArgument.Converter.class,
+      description = "Make it a clone of this snapshot. Without, --size is needed.")
+  private @Nullable SnapshotName from;
+
+  @Option(names = "--open", description = "Let every initiator mount it.")
+  private boolean open;
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Mixin private OutputOption output = new OutputOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    AdminClient server = admin.connect();
+    JsonNode created = server.post(ApiPaths.VOLUMES, request(server));
+    output.format().print(spec.commandLine().getOut(), created, () -> VolumeViews.one(created));
+    Warnings.tell(created, output.format(), spec.commandLine().getErr());
+  }
+
+  private ObjectNode request(AdminClient server) {
+    if (name == null) {
+      throw new IllegalStateException("picocli requires it");
+    }
+    ObjectNode request = PropertyOptions.asked(spec);
+    if (from == null && !request.has("sizeBytes")) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing required option: '--size=SIZE', or '--from=VOLUME:NAME'");
+    }
+    if (request.has("sizeBytes")) {
+      check(name, request, request.path("blockBytes").asInt(usualBlockBytes(server)));
+    }
+    request.put("name", name.value());
+    if (from != null) {
+      request.put("from", from.toString());
+    }
+    return open ? request.put("open", true) : request;
+  }
+
+  private int usualBlockBytes(AdminClient server) {
+    return from == null
+        ? VolumeProperties.DEFAULTS.blockBytes()
+        : server
+            .get(SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false")
+            .path("blockBytes")
+            .asInt();
+  }
+
+  /** Rounds the size up to whole blocks, and tells a mistake even when no server runs. */
+  private void check(VolumeName name, ObjectNode request, int blockBytes) {
+    try {
+      if (blockBytes > 0) {
+        ByteSize size = new ByteSize(request.path("sizeBytes").asLong());
+        request.put("sizeBytes", size.roundedUpTo(blockBytes).bytes());
+      }
+      VolumeProperties.read(name, request);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.Terminal;
+import io.sandrift.volume.text.Words;
+import java.io.Console;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift volume delete}. */
+@Command(
+    name = "delete",
+    aliases = "rm",
+    description = "Delete a volume and all its data. Asks first, unless --yes is given.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE + "; or the answer was no",
+      ExitCode.USAGE_LINE + "; or there is no terminal to ask at",
+      ExitCode.NOT_FOUND_LINE,
+      "4:sessions have it mounted, or it has snapshots",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  sandrift volume delete scratch", "  sandrift volume delete scratch --yes --force"})
+final class VolumeDeleteCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask.")
+  private boolean yes;
+
+  @Option(
+      names = "--force",
+      description =
+          "Even if sessions have it mounted: cut them off. Even if it has snapshots: delete them"
+              + " too. Its clones stay.")
+  private boolean force;
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    AdminClient server = admin.connect();
+    String path = ApiPaths.VOLUMES + "/" + name;
+    if (!yes) {
+      confirm(server.get(path));
+    }
+    server.delete(path + "?force=" + force);
+    spec.commandLine().getErr().println("Volume '" + name + "' is deleted.");
+  }
+
+  private void confirm(JsonNode volume) {
+    Console console =
+        Terminal.console()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.USAGE,
+                        "deleting volume '"
+                            + name
+                            + "' must be confirmed, and there is no terminal to ask at; repeat"
+                            + " with --yes"));
+    int snapshots = volume.path("snapshots").asInt();
+    String question =
+        "Delete volume '%s' (%s, used %s) and all its data%s?"
+            .formatted(
+                name,
+                new ByteSize(volume.path("sizeBytes").asLong()),
+                VolumeViews.used(volume),
+                snapshots == 0 ? "" : ", with " + Words.counted(snapshots, "snapshot"));
+    if (!Terminal.agrees(console, question)) {
+      throw new CommandFailure(ExitCode.FAILURE, "nothing was deleted");
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.Burst;
+import io.sandrift.volume.catalog.Limits;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.VolumeMixin;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume limit}. */
+@Command(
+    name = "limit",
+    description = {
+      "Show or change the limits and the guaranteed minimum of a volume or a service class.",
+      "Changes hold at once, over all servers together; what is left out stays."
+          + " Without NAME or --class, lists the classes that have limits."
+    },
+    modelTransformer = PropertyOptions.OfLimits.class,
+    footer = {
+      "  sandrift volume limit db --max-iops 5000 --max-bandwidth 200MiB/s",
+      "  sandrift volume limit db --burst 2x:60s --min-iops 500",
+      "  sandrift volume limit db --max-iops none",
+      "  sandrift volume limit --class bronze --max-iops 1000",
+      "  sandrift volume limit db"
+    })
+final class VolumeLimitCommand implements Runnable {
+
+  private static final String CLASSES = "/v1/limits";
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = {"--class", "--service-class"},
+      paramLabel = "CLASS",
+      description = "For each volume of this service class, where it has no value of its own.")
+  private @Nullable String serviceClass;
+
+  @Option(names = "--clear", description = "Remove all values but those given now.")
+  private boolean clears;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    ObjectNode changes = PropertyOptions.asked(shared.command());
+    if (clears) {
+      changes = Limits.NONE.json().setAll(changes);
+    }
+    if (name != null && serviceClass == null) {
+      JsonNode volume = send(ApiPaths.VOLUMES + "/" + name + "/limits", changes);
+      shared.print(volume, () -> LimitViews.ofVolume(volume));
+      Limits limits = Limits.read(volume.path("limits"));
+      if (!limits.hasMaximum() && !limits.burst().equals(Burst.NONE)) {
+        shared
+            .err()
+            .println("sandrift: a burst has no effect without --max-iops or --max-bandwidth");
+      }
+      Silent.tell(volume, shared.err());
+    } else if (name == null && serviceClass != null) {
+      JsonNode one = send(CLASSES + "/" + checked(serviceClass), changes);
+      shared.print(one, () -> LimitViews.ofClasses(List.of(one)));
+    } else if (name == null && changes.isEmpty()) {
+      JsonNode all = shared.connect().get(CLASSES);
+      shared.print(all, () -> LimitViews.ofClasses(all.path("classes")));
+    } else {
+      throw new ParameterException(
+          shared.command().commandLine(), "name either a volume, or a service class with --class");
+    }
+  }
+
+  private JsonNode send(String path, ObjectNode changes) {
+    return changes.isEmpty() ? shared.connect().get(path) : shared.connect().put(path, changes);
+  }
+
+  private String checked(String text) {
+    try {
+      return VolumeProperties.serviceClass(text);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          shared.command().commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+}

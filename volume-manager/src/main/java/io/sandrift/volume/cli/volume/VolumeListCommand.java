@@ -1,0 +1,121 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ListOptions;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Visible;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift volume list}. */
+@Command(
+    name = "list",
+    aliases = "ls",
+    description = {
+      "List volumes, or search their names and service classes.",
+      "",
+      "USED is what one copy takes, with snapshots and clones. A clone says with which volume it is"
+          + " counted, as in:db."
+    },
+    footer = {
+      "  sandrift volume list",
+      "  sandrift volume list --search db --page 2",
+      "  sandrift volume list --sort used --reverse --limit 10",
+      "  sandrift volume list --state degraded,unreachable",
+      "  sandrift volume list -o json | jq -r '.volumes[].urls[0]'"
+    })
+final class VolumeListCommand implements Runnable {
+
+  /** How many volumes get a warning of their own beneath the table. */
+  private static final int MOST_WARNINGS = 20;
+
+  @Option(
+      names = "--state",
+      paramLabel = "STATES",
+      description =
+          "Only those in one of these states, separated by commas: unreachable, failing-over,"
+              + " writes-waiting, degraded, rebuilding, single-copy, whole.")
+  private String states = "";
+
+  @Option(
+      names = "--service-class",
+      paramLabel = "CLASS",
+      description = "Only those of this service class.")
+  private String serviceClass = "";
+
+  @Option(
+      names = "--server",
+      paramLabel = "ID",
+      description = "Only those with partitions at this server.")
+  private String server = "";
+
+  @Option(
+      names = "--sort",
+      paramLabel = "KEY",
+      description =
+          "name (default), size, used, sessions, created, class, replicas or health (worst first).")
+  private String sort = "";
+
+  @Mixin private ListOptions options = new ListOptions();
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode answer =
+        options.fetch(
+            shared.connect(),
+            ApiPaths.VOLUMES,
+            "volumes",
+            sort,
+            Map.of("state", states, "class", serviceClass, "server", server));
+    TextTable table = VolumeViews.list(answer.path("volumes"));
+    if (shared.format() == OutputFormat.table
+        && table.size() == 0
+        && answer.path("total").asInt() == 0) {
+      boolean isFiltered = options.isSearch() || !(states + serviceClass + server).isEmpty();
+      shared
+          .err()
+          .println(
+              isFiltered
+                  ? "No volume matches."
+                  : "No volumes yet; 'sandrift volume create NAME --size 10GiB' makes one.");
+      return;
+    }
+    shared.print(answer, () -> table);
+    if (shared.format() == OutputFormat.table) {
+      warn(answer.path("volumes"));
+      options.tellPosition(answer, "volumes", shared);
+      shared.err().flush();
+    }
+  }
+
+  private void warn(JsonNode volumes) {
+    int incomplete = 0;
+    for (JsonNode volume : volumes) {
+      JsonNode redundancy = volume.path("redundancy");
+      if (!redundancy.isMissingNode()
+          && !VolumeViews.isComplete(redundancy)
+          && ++incomplete <= MOST_WARNINGS) {
+        shared
+            .err()
+            .println(
+                Visible.line(
+                    "%s: %s; %s"
+                        .formatted(
+                            volume.path("name").asText(),
+                            redundancy.path("summary").asText(),
+                            redundancy.at("/nextLoss/summary").asText())));
+      }
+    }
+    if (incomplete > MOST_WARNINGS) {
+      shared
+          .err()
+          .println(incomplete + " of these lack copies; 'sandrift volume show NAME' says why.");
+    }
+  }
+}

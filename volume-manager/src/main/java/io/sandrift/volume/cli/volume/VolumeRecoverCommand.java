@@ -1,0 +1,186 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.Terminal;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.io.Console;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume recover}. */
+@Command(
+    name = "recover",
+    description = {
+      "Go on with what one server has of partitions whose copies in sync are all lost.",
+      "",
+      "The last resort: it loses data, and starting the missing servers loses none. Shows what would be lost, and asks. Unmount the volume first, and check its file system afterwards."
+    },
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE + "; or the answer was no",
+      ExitCode.USAGE_LINE + "; or --accept-loss is missing, or a terminal to ask at",
+      ExitCode.NOT_FOUND_LINE,
+      "4:there is nothing to recover, or it isn't safe; the message says why",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {
+      "  sandrift volume recover db --from server-1",
+      "  sandrift volume recover db --accept-loss --from server-1 --is-off server-2"
+    })
+final class VolumeRecoverCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "SERVER",
+      description = "The running server whose copies are kept.")
+  private String from = "";
+
+  @Option(names = "--accept-loss", description = "Do it; without this, the loss is only shown.")
+  private boolean acceptsLoss;
+
+  @Option(
+      names = "--is-off",
+      arity = "1..*",
+      split = ",",
+      paramLabel = "OTHER",
+      description = "Your word that these servers are off, and can't come back by themselves.")
+  private List<String> off = new ArrayList<>();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask.")
+  private boolean yes;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    AdminClient client = shared.connect();
+    String path = ApiPaths.VOLUMES + "/" + name + "/recovery";
+    JsonNode preview =
+        client.get(
+            path
+                + "?from="
+                + ApiPaths.encoded(from)
+                + (off.isEmpty() ? "" : "&isOff=" + ApiPaths.encoded(String.join(",", off))));
+    show(preview);
+    if (preview.has("obstacle")) {
+      throw new CommandFailure(ExitCode.CONFLICT, Visible.line(preview.path("obstacle").asText()));
+    }
+    confirm();
+    ObjectNode request =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("from", from)
+            .put("acceptLoss", true)
+            .put("fingerprint", preview.path("fingerprint").asText());
+    off.forEach(request.putArray("isOff")::add);
+    JsonNode done = client.post(path, request);
+    int taken = done.path("taken").asInt();
+    int left = done.path("partitions").size() - taken;
+    tell(
+        "Recovered %s of '%s' from %s. %s"
+            .formatted(
+                Words.counted(taken, "partition"),
+                name,
+                from,
+                left == 0
+                    ? "Check its file system before you use it."
+                    : "Still to be recovered from other servers: " + left + "."));
+  }
+
+  private void show(JsonNode preview) {
+    if (!preview.path("partitions").isEmpty() || shared.format() != OutputFormat.table) {
+      shared.print(preview, () -> table(preview));
+    }
+    if (preview.path("taken").asInt() > 0) {
+      tell(
+          "This changes %d of %s, in stripes all over the volume and its snapshots."
+              .formatted(
+                  preview.path("taken").asInt(),
+                  Words.counted(preview.path("of").asInt(), "partition")));
+    }
+    if (preview.has("relatives")) {
+      tell("Its relatives lose the same: " + VolumeViews.relatives(preview) + ".");
+    }
+    preview
+        .path("givenUp")
+        .forEach(
+            server ->
+                tell("What " + server.asText() + " has of them is freed if it ever returns."));
+  }
+
+  private static TextTable table(JsonNode preview) {
+    record Fate(String copy, String outcome) {}
+    Map<Fate, List<Integer>> alike = new LinkedHashMap<>();
+    for (JsonNode each : preview.path("partitions")) {
+      alike
+          .computeIfAbsent(
+              new Fate(each.path("copy").asText(), each.path("outcome").asText()),
+              first -> new ArrayList<>())
+          .add(each.path("partition").asInt());
+    }
+    TextTable table = TextTable.headed("PARTITIONS", "COPY", "OUTCOME", "WHICH");
+    alike.forEach(
+        (fate, numbers) ->
+            table.row(
+                Integer.toString(numbers.size()),
+                fate.copy(),
+                fate.outcome(),
+                Words.ranges(numbers)));
+    return table;
+  }
+
+  private void confirm() {
+    if (!acceptsLoss) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "nothing was changed; to go on, repeat with --accept-loss");
+    }
+    if (yes) {
+      return;
+    }
+    Console console =
+        Terminal.console()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.USAGE,
+                        "a recovery must be confirmed, and there is no terminal to ask at; repeat with --yes"));
+    if (!Terminal.agrees(console, "Lose these data of '" + name + "' for good?")) {
+      throw new CommandFailure(ExitCode.FAILURE, "nothing was changed");
+    }
+  }
+
+  private void tell(String line) {
+    shared.err().println(Visible.line(line));
+    shared.err().flush();
+  }
+}

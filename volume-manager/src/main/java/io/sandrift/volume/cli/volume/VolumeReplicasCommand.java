@@ -1,0 +1,116 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.cli.Warnings;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume replicas}. */
+@Command(
+    name = "replicas",
+    description = {
+      "Change on how many servers a volume is kept. It stays in use.",
+      "Shows the progress until it is so; the servers go on if this command is ended."
+    },
+    footer = {"  sandrift volume replicas db 3", "  sandrift volume replicas db 2 --no-wait"})
+final class VolumeReplicasCommand implements Runnable {
+
+  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Parameters(index = "1", paramLabel = "N", description = "How many copies, 1 to 3.")
+  private int replicas;
+
+  @Option(names = "--no-wait", description = "Only begin; 'volume show' tells how far it is.")
+  private boolean isImpatient;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "120",
+      description = "How long to wait while nothing advances (default ${DEFAULT-VALUE}).")
+  private int timeoutSeconds = 120;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    AdminClient client = shared.connect();
+    String path = ApiPaths.VOLUMES + "/" + name;
+    JsonNode changed =
+        client.put(
+            path + "/properties", JsonNodeFactory.instance.objectNode().put("replicas", replicas));
+    Warnings.tell(changed, shared.format(), shared.err());
+    if (changed.has("relatives")) {
+      shared
+          .err()
+          .println(
+              Visible.line("This holds for its relatives too: " + VolumeViews.relatives(changed)));
+      shared.err().flush();
+    }
+    JsonNode volume = isImpatient ? changed : watch(client, path);
+    shared.print(
+        volume, () -> VolumeViews.redundancy(TextTable.ofPairs(), volume.path("redundancy")));
+  }
+
+  private JsonNode watch(AdminClient client, String path) {
+    String last = "";
+    long advanced = System.nanoTime();
+    while (true) {
+      JsonNode volume = client.get(path);
+      if (volume.path("replicas").asInt() != replicas) {
+        throw new CommandFailure(
+            ExitCode.FAILURE,
+            "somebody else has set its replicas to " + volume.path("replicas").asInt());
+      }
+      JsonNode redundancy = volume.path("redundancy");
+      boolean isComplete = VolumeViews.isComplete(redundancy);
+      int surplus = redundancy.at("/partitions/surplus").asInt();
+      if (isComplete && surplus == 0) {
+        return volume;
+      }
+      String line =
+          isComplete
+              ? "dropping copies of " + Words.counted(surplus, "partition")
+              : Visible.line(redundancy.path("summary").asText("it isn't open at this server yet"));
+      if (!line.equals(last)) {
+        shared.err().println(line);
+        shared.err().flush();
+        last = line;
+        advanced = System.nanoTime();
+      } else if (System.nanoTime() - advanced > TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
+        throw new CommandFailure(
+            ExitCode.FAILURE,
+            "nothing has advanced for %d s, and the servers keep trying; %s"
+                .formatted(
+                    timeoutSeconds,
+                    Visible.line(
+                        redundancy.path("advice").asText("see 'sandrift cluster status'"))));
+      }
+      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.Warnings;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift volume resize}. */
+@Command(
+    name = "resize",
+    description =
+        "Make a volume larger; it can't become smaller. Initiators see the new size when they"
+            + " rescan.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE + ", or the size is less than now",
+      ExitCode.NOT_FOUND_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = "  sandrift volume resize scratch --size 20GiB")
+final class VolumeResizeCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = {"-s", "--size"},
+      required = true,
+      paramLabel = "SIZE",
+      converter = SizeConverter.class,
+      description = "New size, at most 64TiB, such as 20GiB; rounded up to whole blocks.")
+  private @Nullable ByteSize size;
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Mixin private OutputOption output = new OutputOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    if (size == null) {
+      throw new IllegalStateException("picocli requires it");
+    }
+    AdminClient server = admin.connect();
+    String path = ApiPaths.VOLUMES + "/" + name;
+    int blockBytes = server.get(path).path("blockBytes").asInt(1);
+    JsonNode volume =
+        server.put(
+            path + "/size",
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("sizeBytes", size.roundedUpTo(blockBytes).bytes()));
+    output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
+    Warnings.tell(volume, output.format(), spec.commandLine().getErr());
+  }
+}

@@ -1,0 +1,67 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.Warnings;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift volume set}. */
+@Command(
+    name = "set",
+    description = "Change how a volume is used. Sessions that are there stay as they are.",
+    mixinStandardHelpOptions = true,
+    modelTransformer = PropertyOptions.OfChange.class,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      ExitCode.NOT_FOUND_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  sandrift volume set db --multipath", "  sandrift volume set db --no-multipath"})
+final class VolumeSetCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Mixin private OutputOption output = new OutputOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    ObjectNode changes = PropertyOptions.asked(spec);
+    if (changes.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "say what to change: "
+              + PropertyOptions.changeable().stream()
+                  .map(PropertyOptions::name)
+                  .collect(Collectors.joining(", ")));
+    }
+    JsonNode volume = admin.connect().put(ApiPaths.VOLUMES + "/" + name + "/properties", changes);
+    output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
+    Warnings.tell(volume, output.format(), spec.commandLine().getErr());
+  }
+}

@@ -1,0 +1,127 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.snapshot.SnapshotViews;
+import io.sandrift.volume.text.Words;
+import java.util.Set;
+
+/** The admin API's volumes as tables. */
+final class VolumeViews {
+
+  private VolumeViews() {}
+
+  static TextTable list(JsonNode volumes) {
+    TextTable table =
+        TextTable.headed("NAME", "SIZE", "USED", "ONLINE", "SESSIONS", "COPIES", "STATE", "URL");
+    for (JsonNode volume : volumes) {
+      table.row(
+          volume.path("name").asText(),
+          size(volume, "sizeBytes"),
+          used(volume),
+          volume.path("online").asBoolean() ? "yes" : "no",
+          volume.path("sessions").asText(),
+          copies(volume.path("redundancy")),
+          volume.at("/redundancy/state").asText("-"),
+          volume.path("urls").path(0).asText("-"));
+    }
+    return table;
+  }
+
+  static TextTable one(JsonNode volume) {
+    TextTable table =
+        TextTable.ofPairs()
+            .row("Name", volume.path("name").asText())
+            .row(
+                "Used",
+                volume.has("countedAt")
+                    ? "counted with " + volume.path("countedAt").asText()
+                    : used(volume));
+    if (volume.path("replicas").asInt() > 1 && !volume.has("countedAt")) {
+      table.row("Used by all copies", size(volume, "allocatedBytes"));
+    }
+    lineage(table, volume);
+    VolumeProperties.ALL.stream()
+        .filter(property -> volume.has(property.field()) && !property.isLimit())
+        .forEach(
+            property -> table.row(property.title(), property.shown(volume.path(property.field()))));
+    LimitViews.addTo(table, volume);
+    redundancy(table, volume.path("redundancy"))
+        .row("Created", volume.path("created").asText())
+        .row("Id", volume.path("id").asText())
+        .row("Online", volume.path("online").asBoolean() ? "yes" : "no")
+        .row("Sessions", volume.path("sessions").asText())
+        .row(
+            "Local I/O",
+            Math.round(100 * volume.path("localShare").asDouble(1)) + " % at this server")
+        .row("Target", volume.path("target").asText());
+    volume.path("urls").forEach(url -> table.row("URL", url.asText()));
+    return table;
+  }
+
+  private static void lineage(TextTable pairs, JsonNode volume) {
+    if (volume.path("snapshots").asInt() > 0) {
+      pairs.row("Snapshots", volume.path("snapshots").asText() + ", counted in what is used");
+    }
+    if (volume.has("origin")) {
+      pairs.row("Clone of", volume.at("/origin/name").asText("a snapshot that is deleted"));
+    }
+    if (volume.has("relatives")) {
+      pairs.row("Relatives", relatives(volume) + "; they share their space and their servers");
+    }
+  }
+
+  /** The server names the first few. */
+  static String relatives(JsonNode volume) {
+    JsonNode names = volume.at("/relatives/names");
+    int more = volume.at("/relatives/count").asInt() - names.size();
+    return SnapshotViews.listed(names) + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  /** Adds the rows that say how safe a volume is, if the server tells. */
+  static TextTable redundancy(TextTable pairs, JsonNode redundancy) {
+    if (redundancy.isMissingNode()) {
+      return pairs;
+    }
+    pairs
+        .row("Copies", copies(redundancy))
+        .row("State", state(redundancy))
+        .row("One more loss", redundancy.at("/nextLoss/summary").asText());
+    int sharing = redundancy.at("/partitions/sharingAZone").asInt();
+    if (sharing > 0) {
+      pairs.row("Zones", "copies share a zone in " + Words.counted(sharing, "partition"));
+    }
+    return redundancy.has("advice")
+        ? pairs.row("What to do", redundancy.path("advice").asText())
+        : pairs;
+  }
+
+  static String state(JsonNode redundancy) {
+    return redundancy.path("state").asText() + ": " + redundancy.path("summary").asText();
+  }
+
+  /** Whether it has all the copies that it should have. */
+  static boolean isComplete(JsonNode redundancy) {
+    return Set.of("whole", "single-copy").contains(redundancy.path("state").asText());
+  }
+
+  private static String copies(JsonNode redundancy) {
+    return redundancy.isMissingNode()
+        ? "-"
+        : redundancy.path("copies").asText() + "/" + redundancy.path("wanted").asText();
+  }
+
+  /** What one copy takes, or with which relative that is counted. */
+  static String used(JsonNode volume) {
+    if (volume.has("countedAt")) {
+      return "in:" + volume.path("countedAt").asText();
+    }
+    return size(volume, volume.has("dataBytes") ? "dataBytes" : "allocatedBytes");
+  }
+
+  private static String size(JsonNode volume, String field) {
+    return new ByteSize(volume.path(field).asLong()).toString();
+  }
+}

@@ -1,0 +1,67 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.Silent;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeMixin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume why}. */
+@Command(
+    name = "why",
+    description = {
+      "Say why a volume is slow, and what to do.",
+      "All servers watch it for a few seconds, so ask while the slow work is running."
+    },
+    footer = {"  sandrift volume why db", "  sandrift volume why db --seconds 10 -o json"})
+final class VolumeWhyCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "How long to watch, 1 to 10 (default ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    JsonNode why = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/why?seconds=" + seconds);
+    shared.print(why, () -> table(why));
+    Silent.tell(why, shared.err());
+  }
+
+  private static TextTable table(JsonNode why) {
+    TextTable table =
+        TextTable.ofPairs()
+            .row(
+                why.path("volume").asText(),
+                LimitViews.use(why.path("use"))
+                    + ", queue depth "
+                    + why.path("queueDepth").asText());
+    for (JsonNode finding : why.path("findings")) {
+      table
+          .row("", "")
+          .row(
+              LimitViews.percent(finding.path("share")) + " " + finding.path("cause").asText(),
+              finding.path("summary").asText())
+          .row("", finding.path("advice").asText());
+    }
+    return table;
+  }
+}

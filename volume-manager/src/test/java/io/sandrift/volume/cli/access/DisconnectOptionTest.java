@@ -1,0 +1,28 @@
+package io.sandrift.volume.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Test;
+
+class DisconnectOptionTest {
+
+  @Test
+  void whoIsStillThereCanBeDisconnected() throws Exception {
+    assertThat(remaining("{\"sessions\":[{},{}]}"))
+        .startsWith("2 sessions go on")
+        .contains("with --disconnect");
+  }
+
+  @Test
+  void whoseSessionCouldNotBeEndedIsNotToldToTryTheSame() throws Exception {
+    assertThat(remaining("{\"sessions\":[{}],\"disconnected\":[]}"))
+        .startsWith("1 session goes on")
+        .contains("older version")
+        .doesNotContain("--disconnect");
+  }
+
+  private static String remaining(String access) throws Exception {
+    return DisconnectOption.remaining(new ObjectMapper().readTree(access));
+  }
+}
