@@ -14,9 +14,9 @@ import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Liveness;
-import io.sandrift.server.block.Extents;
-import io.sandrift.server.block.OwnedVolume;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.iscsi.LoginWindow;
 import io.sandrift.server.hosting.lun.ClusterUnits;
@@ -247,14 +247,14 @@ final class SimulatedServer {
   }
 
   /** A volume without data. */
-  record Placed(Volume volume, PartitionMap map) implements HostedVolume {
+  record Placed(Volume volume, PartitionMap map) implements HostedLineage {
     @Override
-    public OwnedVolume owned() {
+    public LineageGates owned() {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Extents extents() {
+    public ExtentUsage extents() {
       throw new UnsupportedOperationException();
     }
 

@@ -97,7 +97,7 @@ public class BlockRequest {
   private long viewNumber;
   private View view = View.PLAIN;
   private @Nullable NexusGate nexus;
-  private @Nullable Ticket ticket;
+  private @Nullable RetryToken ticket;
   private int mismatchOffset;
   private @Nullable BitSet allocated;
 
@@ -205,11 +205,11 @@ public class BlockRequest {
   }
 
   /** Null unless it is a COMPARE AND WRITE to a replicated partition. */
-  public final @Nullable Ticket ticket() {
+  public final @Nullable RetryToken ticket() {
     return ticket;
   }
 
-  public final void setTicket(@Nullable Ticket ticket) {
+  public final void setTicket(@Nullable RetryToken ticket) {
     this.ticket = ticket;
   }
 

@@ -19,5 +19,5 @@ public interface NexusEpochs {
   void release(Volume volume, String nexus, long epoch);
 
   /** The valid logins, as of a moment after this call. */
-  CompletableFuture<Logins> logins(Volume volume);
+  CompletableFuture<ValidLogins> logins(Volume volume);
 }

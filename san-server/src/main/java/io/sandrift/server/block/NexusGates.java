@@ -26,7 +26,7 @@ final class NexusGates {
   private final LinkedHashMap<String, Long> left = new LinkedHashMap<>();
   private long floor;
   private boolean isRetired;
-  private @Nullable Logins logins;
+  private @Nullable ValidLogins logins;
 
   /**
    * @param next where the gates lead to
@@ -100,8 +100,8 @@ final class NexusGates {
     return isRetired;
   }
 
-  /** See {@link OwnedVolume#admitOnly}. */
-  CompletableFuture<Void> admitOnly(Logins valid) {
+  /** See {@link LineageGates#admitOnly}. */
+  CompletableFuture<Void> admitOnly(ValidLogins valid) {
     List<NexusGate> fenced;
     synchronized (this) {
       if (logins == null || logins.asOf() <= valid.asOf()) {

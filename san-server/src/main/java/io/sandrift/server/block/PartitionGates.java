@@ -58,7 +58,7 @@ final class PartitionGates implements Stage, EndListener {
 
   /**
    * Lets through what concerns all partitions here, if all that the sender's map places here still
-   * are; {@link RangeAttempts} says what follows from that.
+   * are; {@link RangeRequestRetry} says what follows from that.
    */
   private void toAll(BlockRequest request) {
     for (PartitionGate gate : gates) {

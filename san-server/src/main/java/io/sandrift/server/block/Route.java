@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The first stage, one for each nexus: sends a request to the owner of its partition, see {@link
- * Attempts}, or to all owners of its range, see {@link RangeAttempts}.
+ * RequestRetry}, or to all owners of its range, see {@link RangeRequestRetry}.
  *
  * <p>Requests come on any thread, mostly on the nexus's own event loop, where remote owners are
  * asked; local ones are asked on the thread that calls.
@@ -37,7 +37,7 @@ public final class Route implements Stage, AutoCloseable {
   private final long viewNumber;
   private final ServerId self;
   private final Stage local;
-  private final Owners owners;
+  private final PrimaryLocator owners;
   private final ScheduledExecutorService loop;
   private final Duration patience;
   private final Runnable onFenced;
@@ -46,7 +46,7 @@ public final class Route implements Stage, AutoCloseable {
   private final Map<ServerId, LongAdder> remoteOperations = new ConcurrentHashMap<>();
 
   /** Touched on the loop only. */
-  private final Map<ServerId, PartitionOwner> remotes = new HashMap<>();
+  private final Map<ServerId, RemotePrimary> remotes = new HashMap<>();
 
   private volatile boolean isClosed;
   private volatile boolean isFenced;
@@ -65,7 +65,7 @@ public final class Route implements Stage, AutoCloseable {
       long viewNumber,
       ServerId self,
       Stage local,
-      Owners owners,
+      PrimaryLocator owners,
       ScheduledExecutorService loop,
       Duration patience,
       Runnable onFenced) {
@@ -94,10 +94,10 @@ public final class Route implements Stage, AutoCloseable {
 
   @Override
   public void submit(BlockRequest request) {
-    Attempts attempts =
+    RequestRetry attempts =
         request.operation().concernsBytes()
-            ? new Attempts(this, request)
-            : new RangeAttempts(this, request);
+            ? new RequestRetry(this, request)
+            : new RangeRequestRetry(this, request);
     attempts.begin();
   }
 
@@ -113,9 +113,9 @@ public final class Route implements Stage, AutoCloseable {
     isClosed = true;
     onLoop(
         () -> {
-          List<PartitionOwner> ways = new ArrayList<>(remotes.values());
+          List<RemotePrimary> ways = new ArrayList<>(remotes.values());
           remotes.clear();
-          ways.forEach(PartitionOwner::close);
+          ways.forEach(RemotePrimary::close);
         });
   }
 
@@ -197,8 +197,8 @@ public final class Route implements Stage, AutoCloseable {
     return members;
   }
 
-  Ticket nextTicket() {
-    return new Ticket(tickets.incrementAndGet(), 0);
+  RetryToken nextTicket() {
+    return new RetryToken(tickets.incrementAndGet(), 0);
   }
 
   boolean isOutOfPatience(long begunNanos) {
@@ -251,7 +251,7 @@ public final class Route implements Stage, AutoCloseable {
   }
 
   /** On the loop. */
-  private PartitionOwner remote(ServerId server) {
+  private RemotePrimary remote(ServerId server) {
     return remotes.computeIfAbsent(server, owners::find);
   }
 

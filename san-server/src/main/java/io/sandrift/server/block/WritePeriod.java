@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that a {@link LineageGate} lets in while its views stay the same. Safe for all
+ * The writes that a {@link SnapshotGate} lets in while its views stay the same. Safe for all
  * threads.
  */
 final class WritePeriod implements EndListener {

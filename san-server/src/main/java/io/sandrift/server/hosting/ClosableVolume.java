@@ -1,10 +1,10 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.replication.ReplicatedVolume;
 
 /** An open lineage, as seen by the code that decides whether to close it. Thread-safe. */
-public interface ClosableVolume extends HostedVolume {
+public interface ClosableVolume extends HostedLineage {
 
   /** Whether a nexus is open at it, or it was asked for lately. */
   boolean isInUse();

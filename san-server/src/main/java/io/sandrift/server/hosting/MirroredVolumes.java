@@ -1,9 +1,9 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.Extents;
-import io.sandrift.server.block.KnownVolume;
-import io.sandrift.server.block.KnownVolumes;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -18,21 +18,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The lineages as the copy of the catalog and the store have them. Keeps nothing itself. */
-record MirroredVolumes(CatalogMirror mirror, ExtentStore store) implements KnownVolumes {
+record MirroredVolumes(CatalogMirror mirror, ExtentStore store) implements KnownLineages {
 
   @Override
-  public Optional<KnownVolume> find(VolumeId id) {
+  public Optional<KnownLineage> find(VolumeId id) {
     List<Volume> members = mirror.volumesOf(id);
     return mirror
         .map(id)
         .filter(map -> !members.isEmpty())
         .map(
             map ->
-                new KnownVolume(
+                new KnownLineage(
                     carrier(members),
                     map,
                     lineageOrPlain(id),
-                    store.find(id).map(Extents.class::cast)));
+                    store.find(id).map(ExtentUsage.class::cast)));
   }
 
   private static Volume carrier(List<Volume> members) {

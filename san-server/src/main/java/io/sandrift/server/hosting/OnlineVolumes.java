@@ -1,10 +1,10 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.KnownVolumes;
+import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The lineages that are open at this server, and the volumes and snapshots of all lineages that
  * initiators can mount. Changed by {@link VolumeFollower}, asked on any thread.
  */
-public final class OnlineVolumes implements HostedVolumes {
+public final class OnlineVolumes implements HostedLineages {
 
   /** Guarded by this, like the others. */
   private final Map<VolumeId, OpenLineage> lineages = new HashMap<>();
@@ -45,9 +45,9 @@ public final class OnlineVolumes implements HostedVolumes {
 
   private final Set<OnlineDisk> openDisks = new HashSet<>();
   private final Set<VolumeId> unusable = new HashSet<>();
-  private final KnownVolumes known;
-  private volatile Function<VolumeId, CompletableFuture<HostedVolume>> opener =
-      HostedVolumes.super::open;
+  private final KnownLineages known;
+  private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
+      HostedLineages.super::open;
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
@@ -55,7 +55,7 @@ public final class OnlineVolumes implements HostedVolumes {
 
   /** Of a server that keeps every volume open. */
   public OnlineVolumes() {
-    this.known = KnownVolumes.NONE;
+    this.known = KnownLineages.NONE;
   }
 
   public OnlineVolumes(CatalogMirror mirror, ExtentStore store) {
@@ -63,17 +63,17 @@ public final class OnlineVolumes implements HostedVolumes {
   }
 
   @Override
-  public KnownVolumes known() {
+  public KnownLineages known() {
     return known;
   }
 
   @Override
-  public CompletableFuture<HostedVolume> open(VolumeId id) {
+  public CompletableFuture<HostedLineage> open(VolumeId id) {
     return opener.apply(id);
   }
 
   /** Says what {@link #open} does. */
-  public void openBy(Function<VolumeId, CompletableFuture<HostedVolume>> byId) {
+  public void openBy(Function<VolumeId, CompletableFuture<HostedLineage>> byId) {
     opener = byId;
   }
 
@@ -93,12 +93,12 @@ public final class OnlineVolumes implements HostedVolumes {
   }
 
   @Override
-  public Optional<HostedVolume> hosted(VolumeId id) {
-    return lineage(id).map(HostedVolume.class::cast);
+  public Optional<HostedLineage> hosted(VolumeId id) {
+    return lineage(id).map(HostedLineage.class::cast);
   }
 
   @Override
-  public synchronized List<HostedVolume> allHosted() {
+  public synchronized List<HostedLineage> allHosted() {
     return List.copyOf(lineages.values());
   }
 

@@ -2,17 +2,17 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.Extents;
+import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.NexusGate;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.NexusLogin;
 import io.sandrift.server.net.peer.PeerLinks;
-import io.sandrift.server.net.peer.PeerOwner;
+import io.sandrift.server.net.peer.PeerPrimary;
 import io.sandrift.server.replication.ReplicatedVolume;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -55,9 +55,9 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
 
   private final ServerId self;
   private final StripeLayout layout;
-  private final OwnedVolume owned;
+  private final LineageGates owned;
   private final ReplicatedVolume replicas;
-  private final Extents extents;
+  private final ExtentUsage extents;
   private final PartitionMapFollower follower;
   private final MapSource maps;
   private final PeerLinks links;
@@ -70,9 +70,9 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
       Volume volume,
       ServerId self,
       StripeLayout layout,
-      OwnedVolume owned,
+      LineageGates owned,
       ReplicatedVolume replicas,
-      Extents extents,
+      ExtentUsage extents,
       PartitionMapFollower follower,
       PeerLinks links,
       NexusEpochs epochs,
@@ -134,12 +134,12 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
   }
 
   @Override
-  public OwnedVolume owned() {
+  public LineageGates owned() {
     return owned;
   }
 
   @Override
-  public Extents extents() {
+  public ExtentUsage extents() {
     return extents;
   }
 
@@ -236,7 +236,7 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
             login.viewNumber(),
             self,
             gate,
-            server -> new PeerOwner(links, loop, server, volume, login, epochs),
+            server -> new PeerPrimary(links, loop, server, volume, login, epochs),
             loop,
             patience,
             onFenced);

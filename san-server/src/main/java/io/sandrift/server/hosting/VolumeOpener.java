@@ -2,7 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.peer.PeerLinks;
@@ -58,7 +58,7 @@ public final class VolumeOpener {
    * Kept when the opening of a volume fails and is tried again: its gates know who has been let in
    * and who fenced.
    */
-  private final Map<VolumeId, OwnedVolume> owned = new HashMap<>();
+  private final Map<VolumeId, LineageGates> owned = new HashMap<>();
 
   /**
    * @param loop for what this server itself does with volumes
@@ -98,9 +98,9 @@ public final class VolumeOpener {
     int unitBytes = volume.fixed().stripeUnitBytes();
     StripeLayout layout = new StripeLayout(unitBytes, volume.fixed().partitions());
     LocalVolume replica = store.replica(volume.id(), unitBytes);
-    OwnedVolume share = owned.get(volume.id());
+    LineageGates share = owned.get(volume.id());
     if (share == null) {
-      share = new OwnedVolume(self, layout, replica, map);
+      share = new LineageGates(self, layout, replica, map);
       owned.put(volume.id(), share);
     } else {
       share.follow(map);

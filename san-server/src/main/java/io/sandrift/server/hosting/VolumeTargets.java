@@ -2,7 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
@@ -283,7 +283,7 @@ public final class VolumeTargets implements Presentation {
   }
 
   /** The lineage behind a target, if the target is open. */
-  public Optional<HostedVolume> find(String target) {
+  public Optional<HostedLineage> find(String target) {
     return online(target).flatMap(OnlineDisk::opened).map(OpenDisk::lineage);
   }
 

@@ -15,7 +15,7 @@
  * requests open them; {@code idle} opens them for background work, and closes them.
  *
  * <p>Wired by the node, asked by admin, repartition and client distribution on any thread. To all
- * of them a lineage at this server is a {@link io.sandrift.server.block.HostedVolume}. Imports what
+ * of them a lineage at this server is a {@link io.sandrift.server.block.HostedLineage}. Imports what
  * a volume is made of: its store, its partitions' owners, the logical unit, the target.
  */
 @NullMarked

@@ -31,7 +31,7 @@ import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.iscsi.session.SessionLimits;
 import io.sandrift.server.iscsi.session.SessionOwner;
 import io.sandrift.server.net.DataInFlight;
-import io.sandrift.server.net.Listening;
+import io.sandrift.server.net.ListenerOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -195,10 +195,10 @@ public final class TargetServer implements AutoCloseable {
     return () -> portal.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
   }
 
-  private Listening listening() {
+  private ListenerOptions listening() {
     Class<? extends ServerChannel> type =
         isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-    return new Listening(eventLoops, type, SEND_MARKS, this::accept);
+    return new ListenerOptions(eventLoops, type, SEND_MARKS, this::accept);
   }
 
   /** Enables measurement of new sessions; existing ones aren't counted. */

@@ -1,8 +1,8 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.PartitionActivity;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.Target;
@@ -29,7 +29,7 @@ final class MeasuredNode implements MeasuredServer {
   private final ExtentStore store;
   private final TargetPortals portals;
   private final VolumeTargets targets;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final Qos qos;
   private final BooleanSupplier isDiskOut;
   private volatile StoreUsage lastUsage = new StoreUsage(0, 0, 0);
@@ -39,7 +39,7 @@ final class MeasuredNode implements MeasuredServer {
       ExtentStore store,
       TargetPortals portals,
       VolumeTargets targets,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Qos qos,
       BooleanSupplier isDiskOut) {
     this.isDiskOut = isDiskOut;
@@ -71,7 +71,7 @@ final class MeasuredNode implements MeasuredServer {
   @Override
   public List<MeasuredResource> resources() {
     List<MeasuredResource> resources = new ArrayList<>();
-    for (HostedVolume volume : volumes.allHosted()) {
+    for (HostedLineage volume : volumes.allHosted()) {
       for (PartitionActivity partition : volume.owned().activity()) {
         resources.add(
             new MeasuredResource(

@@ -10,7 +10,7 @@ import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.service.NodeReport;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.SystemLoad;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.distribution.Surroundings;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
@@ -39,7 +39,7 @@ final class NodeDistribution implements Surroundings {
   private final Membership membership;
   private final NodeLoad load;
   private final VolumeTargets targets;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final Qos qos;
 
   NodeDistribution(
@@ -47,7 +47,7 @@ final class NodeDistribution implements Surroundings {
       Membership membership,
       NodeLoad load,
       VolumeTargets targets,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Qos qos) {
     this.self = self;
     this.membership = membership;

@@ -16,7 +16,7 @@ import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.load.view.TrendPoint;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.metrics.CommandMeasure;
@@ -74,7 +74,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       ExtentStore store,
       TargetPortals portals,
       VolumeTargets targets,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Qos qos,
       BooleanSupplier isDiskOut,
       Clock clock)

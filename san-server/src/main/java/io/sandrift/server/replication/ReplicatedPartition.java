@@ -6,7 +6,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.Stage;
-import io.sandrift.server.block.Ticket;
+import io.sandrift.server.block.RetryToken;
 import io.sandrift.server.replication.protocol.Leading;
 import io.sandrift.server.replication.protocol.Outcome;
 import io.sandrift.server.replication.protocol.Range;
@@ -146,7 +146,7 @@ final class ReplicatedPartition implements Stage {
       case ZERO -> leading.write(epoch, range, Payload.zeros(request.view()), reply);
       case OR -> leading.change(epoch, epoch, range, new AtomicChange(request), null, reply);
       case COMPARE_AND_WRITE -> {
-        Ticket ticket = request.ticket();
+        RetryToken ticket = request.ticket();
         long first = ticket != null && ticket.isInDoubt() ? ticket.inDoubtSince() : epoch;
         RequestId id =
             ticket == null ? null : new RequestId(nexus.nexus(), nexus.epoch(), ticket.number());

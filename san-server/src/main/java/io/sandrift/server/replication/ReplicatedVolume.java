@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.replication.protocol.Outcome;
 import io.sandrift.server.replication.protocol.Readiness;
 import io.sandrift.server.replication.protocol.Replica;
@@ -42,7 +42,7 @@ public final class ReplicatedVolume {
 
   private final Site site;
   private final VolumeStore store;
-  private final OwnedVolume owned;
+  private final LineageGates owned;
   private final Batched fences;
   private final Set<Reply> awaited = new HashSet<>();
   private volatile Volume volume;
@@ -63,7 +63,7 @@ public final class ReplicatedVolume {
       Volume volume,
       PartitionMap map,
       VolumeStore store,
-      OwnedVolume owned,
+      LineageGates owned,
       NexusEpochs epochs) {
     this.site = site;
     this.volume = volume;
@@ -329,7 +329,7 @@ public final class ReplicatedVolume {
     return store;
   }
 
-  OwnedVolume owned() {
+  LineageGates owned() {
     return owned;
   }
 

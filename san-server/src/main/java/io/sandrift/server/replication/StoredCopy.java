@@ -9,7 +9,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LineageGate;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.LocalCopy;
@@ -35,14 +35,14 @@ final class StoredCopy implements LocalCopy {
   private static final Duration WAIT_FOR_QUEUE = Duration.ofMillis(5);
 
   private final VolumeStore store;
-  private final LineageGate views;
+  private final SnapshotGate views;
   private final StripeLayout layout;
   private final int partition;
   private final PartitionLedger ledger;
   private final ReplicaLoop loop;
   private volatile boolean isClosed;
 
-  StoredCopy(VolumeStore store, LineageGate views, int partition, ReplicaLoop loop) {
+  StoredCopy(VolumeStore store, SnapshotGate views, int partition, ReplicaLoop loop) {
     this.store = store;
     this.views = views;
     this.layout = store.layout();

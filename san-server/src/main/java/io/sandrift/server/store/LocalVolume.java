@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.block.Extents;
+import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A thread that is in one of its methods must not be interrupted: that would close the files.
  */
-public final class LocalVolume implements Stage, Extents {
+public final class LocalVolume implements Stage, ExtentUsage {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalVolume.class);
 

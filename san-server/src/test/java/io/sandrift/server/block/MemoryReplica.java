@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * A replica in memory, for tests: completes on the executor that it is given, fails as it is told,
  * and counts flushes. Every operation is atomic.
  */
-public final class MemoryReplica implements Stage, Extents {
+public final class MemoryReplica implements Stage, ExtentUsage {
 
   private final int unitBytes;
   private final Map<Long, byte[]> units = new ConcurrentHashMap<>();

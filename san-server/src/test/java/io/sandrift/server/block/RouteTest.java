@@ -414,7 +414,7 @@ class RouteTest {
     return owners.computeIfAbsent(server, id -> new FakeOwner());
   }
 
-  private static final class FakeOwner implements PartitionOwner {
+  private static final class FakeOwner implements RemotePrimary {
 
     private final Queue<IoStatus> answers = new ConcurrentLinkedQueue<>();
     private final List<BlockRequest> requests = new CopyOnWriteArrayList<>();

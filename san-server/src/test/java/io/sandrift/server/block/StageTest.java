@@ -109,7 +109,7 @@ class StageTest {
     ServerId self = new ServerId("a");
     PartitionMap map =
         new PartitionMap(VolumeId.random(), 0, List.of(PartitionEntry.first(List.of(self))));
-    OwnedVolume volume = new OwnedVolume(self, new StripeLayout(UNIT, 1), copying, map);
+    LineageGates volume = new LineageGates(self, new StripeLayout(UNIT, 1), copying, map);
     List<NexusGate> logins = new ArrayList<>();
     volume.open("n", 1, 0, null, logins::add);
 

@@ -12,7 +12,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.net.Trace;
@@ -454,7 +454,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofHours(1))) {
       volumes.start();
-      HostedVolume before = online.hosted(volume.id()).orElseThrow();
+      HostedLineage before = online.hosted(volume.id()).orElseThrow();
       Volume clone = cloneOfMonday();
       catalog.delete(volume.name());
 

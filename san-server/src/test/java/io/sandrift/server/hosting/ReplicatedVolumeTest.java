@@ -12,7 +12,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.NexusGate;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.replication.JoinPace;
@@ -326,7 +326,7 @@ class ReplicatedVolumeTest {
   @Test
   void extentsOfAReplicaCanBeFreedOnlyAfterItIsDropped() {
     place(A, B);
-    OwnedVolume owned = servers.get(B).volume().owned();
+    LineageGates owned = servers.get(B).volume().owned();
     assertThat(owned.lendLeftovers(0)).isNull();
 
     place(A);

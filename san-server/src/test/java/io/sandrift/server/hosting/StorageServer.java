@@ -6,7 +6,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
@@ -117,7 +117,7 @@ public final class StorageServer implements AutoCloseable {
     return volume;
   }
 
-  public HostedVolume hosted() {
+  public HostedLineage hosted() {
     return volume;
   }
 

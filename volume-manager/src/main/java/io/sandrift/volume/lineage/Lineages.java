@@ -99,7 +99,7 @@ public final class Lineages {
    *
    * @param schedule the one that asks; empty if a user does
    */
-  public Taking begin(List<SnapshotName> names, String schedule) {
+  public PendingCut begin(List<SnapshotName> names, String schedule) {
     if (names.isEmpty() || Set.copyOf(names).size() < names.size()) {
       throw new LineageException(Reason.REFUSED, "name at least one snapshot, and each once");
     }
@@ -122,7 +122,7 @@ public final class Lineages {
             transaction.put(
                 LineageRules.begin(lineage, volume, names.get(i).name(), now, schedule, session));
           }
-          return new Taking(transaction.changed());
+          return new PendingCut(transaction.changed());
         });
   }
 
@@ -131,12 +131,12 @@ public final class Lineages {
    *
    * @return their lineages
    */
-  public List<Lineage> finish(Taking taking) {
+  public List<Lineage> finish(PendingCut taking) {
     return endCut(taking, LineageRules::finish);
   }
 
   /** Removes what is left of a cut's points, unless it was finished. */
-  public void abandon(Taking taking) {
+  public void abandon(PendingCut taking) {
     endCut(taking, (lineage, cut) -> LineageRules.abandon(lineage, cut::contains));
   }
 
@@ -151,7 +151,7 @@ public final class Lineages {
         point -> !liveSessions.contains(point.coordinator()) || point.taken().isBefore(overdue);
     for (Lineage lineage : all()) {
       if (lineage.beingTaken().stream().anyMatch(isOrphan)) {
-        abandon(new Taking(List.of(lineage)));
+        abandon(new PendingCut(List.of(lineage)));
       }
     }
   }
@@ -216,7 +216,7 @@ public final class Lineages {
         });
   }
 
-  private List<Lineage> endCut(Taking taking, BiFunction<Lineage, List<Point>, Lineage> rule) {
+  private List<Lineage> endCut(PendingCut taking, BiFunction<Lineage, List<Point>, Lineage> rule) {
     return znodes.change(
         transaction -> {
           List<Lineage> ended = new ArrayList<>();

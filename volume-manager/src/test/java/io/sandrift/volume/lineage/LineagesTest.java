@@ -23,7 +23,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void aCutIsReadAsItWasWritten() throws Exception {
-    Taking taking = lineages.begin(List.of(MONDAY), "1h");
+    PendingCut taking = lineages.begin(List.of(MONDAY), "1h");
     assertThat(lineages.all()).isEqualTo(taking.lineages());
     assertThat(lineage().points())
         .containsExactly(
@@ -59,7 +59,7 @@ class LineagesTest extends WithLineages {
   @Test
   void aCutThatHasLostAVolumeIsFinishedNowhere() {
     Volume log = migrated("log");
-    Taking taking = begin("db:x", "log:x");
+    PendingCut taking = begin("db:x", "log:x");
     catalog.delete(log.name());
     assertRefused(Reason.BUSY, "given up", () -> lineages.finish(taking));
     lineages.abandon(taking);
@@ -68,7 +68,7 @@ class LineagesTest extends WithLineages {
 
   @Test
   void abandoningLeavesAFinishedCutAndTheNextOneAlone() {
-    Taking first = begin("db:x");
+    PendingCut first = begin("db:x");
     lineages.finish(first);
     begin("db:y");
     lineages.abandon(first);
@@ -122,7 +122,7 @@ class LineagesTest extends WithLineages {
   @Test
   void changesWhoseAnswersAreLostHappenOnceAndSucceed() {
     try (MeddledClient client = meddled()) {
-      Taking taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "");
+      PendingCut taking = at(client.losingAnAnswer()).begin(List.of(MONDAY), "");
       at(client.losingAnAnswer()).finish(taking);
       at(client.losingAnAnswer()).rollback(MONDAY);
       assertThat(at(client.losingAnAnswer()).clone(MONDAY, spec("test")).created()).isTrue();

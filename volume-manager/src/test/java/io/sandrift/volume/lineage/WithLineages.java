@@ -35,7 +35,7 @@ abstract class WithLineages extends WithZooKeeper {
     return new Lineages(client, () -> now, Duration.ZERO);
   }
 
-  Taking begin(String... names) {
+  PendingCut begin(String... names) {
     return lineages.begin(Stream.of(names).map(SnapshotName::parse).toList(), "");
   }
 

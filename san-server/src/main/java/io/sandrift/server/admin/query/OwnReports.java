@@ -1,7 +1,7 @@
 package io.sandrift.server.admin.query;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.replication.ReplicaControl;
@@ -41,8 +41,8 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
   /** By the ids of the lineages that aren't whole here. */
   @Override
   public Map<String, Report> get() {
-    Map<HostedVolume, Map<Integer, Report.Replica>> notable = new HashMap<>();
-    for (HostedVolume volume : volumes.allHosted()) {
+    Map<HostedLineage, Map<Integer, Report.Replica>> notable = new HashMap<>();
+    for (HostedLineage volume : volumes.allHosted()) {
       Map<Integer, Report.Replica> its = notable(volume);
       int wanted = volume.volume().live().replicas();
       if (!its.isEmpty() || held(volume).anyMatch(entry -> entry.inSync().size() < wanted)) {
@@ -73,7 +73,7 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
         lineage.toString(), reports.getOrDefault(lineage.toString(), Report.NOTHING).with(fault));
   }
 
-  private Map<Integer, Report.Replica> notable(HostedVolume volume) {
+  private Map<Integer, Report.Replica> notable(HostedLineage volume) {
     PartitionMap map = volume.map();
     Map<Integer, Report.Replica> notable = new HashMap<>();
     for (ReplicaStanding standing : replicas.standings(volume.volume().id())) {
@@ -95,11 +95,11 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
         && !standing.isUnsure();
   }
 
-  private long partitionBytes(HostedVolume volume) {
+  private long partitionBytes(HostedLineage volume) {
     return served.served(volume.volume().id()).allocatedBytes() / Math.max(1, held(volume).count());
   }
 
-  private Stream<PartitionEntry> held(HostedVolume volume) {
+  private Stream<PartitionEntry> held(HostedLineage volume) {
     return volume.map().entries().stream().filter(entry -> entry.inSync().contains(self));
   }
 

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.volume.catalog.CatalogException;
@@ -60,7 +60,7 @@ public final class Redundancies {
   private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
 
   private final ServerStatus status;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final Supplier<List<Volume>> listed;
   private final Supplier<Map<String, Report>> own;
   private final PeerQuestions peers;
@@ -78,7 +78,7 @@ public final class Redundancies {
   public Redundancies(
       ServerStatus status,
       CatalogMirror mirror,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Supplier<Map<String, Report>> own,
       PeerQuestions peers,
       Duration rebuildAfter) {
@@ -88,7 +88,7 @@ public final class Redundancies {
   /** The same for the volumes that are open here, and no others. */
   public Redundancies(
       ServerStatus status,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Supplier<List<Volume>> online,
       Supplier<Map<String, Report>> own,
       PeerQuestions peers,
@@ -99,7 +99,7 @@ public final class Redundancies {
   private Redundancies(
       ServerStatus status,
       Optional<CatalogMirror> mirror,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Supplier<List<Volume>> listed,
       Supplier<Map<String, Report>> own,
       PeerQuestions peers,
@@ -283,7 +283,7 @@ public final class Redundancies {
     /** Empty until the volume is placed. An open volume may know a newer map than the mirror. */
     public Optional<Redundancy> of(Volume volume) {
       Optional<PackedMap> mirrored = mirror.flatMap(copy -> copy.map(volume.lineage()));
-      Optional<PartitionMap> open = volumes.hosted(volume.lineage()).map(HostedVolume::map);
+      Optional<PartitionMap> open = volumes.hosted(volume.lineage()).map(HostedLineage::map);
       return open.filter(map -> map.version() > mirrored.map(PackedMap::version).orElse(-1))
           .map(PackedMap::of)
           .or(() -> mirrored)

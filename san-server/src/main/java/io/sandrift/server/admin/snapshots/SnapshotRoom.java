@@ -3,7 +3,7 @@ package io.sandrift.server.admin.snapshots;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Shares;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.LineageException;
@@ -18,10 +18,10 @@ public final class SnapshotRoom {
 
   private static final int LEAST_FREE_PERCENT = 5;
 
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final Shares shares;
 
-  public SnapshotRoom(HostedVolumes volumes, Shares shares) {
+  public SnapshotRoom(HostedLineages volumes, Shares shares) {
     this.volumes = volumes;
     this.shares = shares;
   }

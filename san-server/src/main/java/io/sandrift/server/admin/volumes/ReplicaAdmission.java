@@ -5,7 +5,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.volume.catalog.Volume;
@@ -36,7 +36,7 @@ public final class ReplicaAdmission {
    */
   public ReplicaAdmission(
       ServerStatus status,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Predicate<ServerId> isDraining,
       Supplier<List<ServerId>> absentAndOlder,
       String setting) {

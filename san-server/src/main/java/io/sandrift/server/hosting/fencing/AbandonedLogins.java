@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -77,7 +77,7 @@ public final class AbandonedLogins {
   }
 
   /** Shuts out for other servers from now on, in the lineage that they name. */
-  public void start(Function<VolumeId, Optional<HostedVolume>> volumes) {
+  public void start(Function<VolumeId, Optional<HostedLineage>> volumes) {
     peers.serve(
         TOPIC,
         (from, lineage) ->
@@ -89,7 +89,7 @@ public final class AbandonedLogins {
   }
 
   /** To be called just before the nexus's epoch is taken; fails without ZooKeeper. */
-  public CompletableFuture<Void> endBefore(HostedVolume volume, String nexus) {
+  public CompletableFuture<Void> endBefore(HostedLineage volume, String nexus) {
     if (volume.map().entries().stream().noneMatch(PartitionEntry::isReplicated)) {
       return completedFuture(null);
     }
@@ -110,7 +110,7 @@ public final class AbandonedLogins {
         .orTimeout(LOGIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private CompletableFuture<Void> end(HostedVolume volume, NexusScope scope, int logins) {
+  private CompletableFuture<Void> end(HostedLineage volume, NexusScope scope, int logins) {
     if (logins <= FEW) {
       return readAndEnd(volume, scope, new ConcurrentHashMap<>());
     }
@@ -130,7 +130,7 @@ public final class AbandonedLogins {
   }
 
   private CompletableFuture<Void> endInCrowd(
-      HostedVolume volume, NexusScope scope, Crowd crowd, CuratorEvent members) {
+      HostedLineage volume, NexusScope scope, Crowd crowd, CuratorEvent members) {
     Map<LoginPlace, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
     if (members.getStat() == null) {
       return readAndEnd(volume, scope, areLost);
@@ -174,7 +174,7 @@ public final class AbandonedLogins {
    * @param areLost the answers so far, so that each server is asked once
    */
   private CompletableFuture<Void> readAndEnd(
-      HostedVolume volume, NexusScope scope, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+      HostedLineage volume, NexusScope scope, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
     return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope::contains)
         .thenCompose(
             logins ->
@@ -220,7 +220,7 @@ public final class AbandonedLogins {
   }
 
   /** An unresponsive server loses leadership, and its successor reads the logins. */
-  private CompletableFuture<Void> shutOut(HostedVolume volume, List<LoginPlace> ended) {
+  private CompletableFuture<Void> shutOut(HostedLineage volume, List<LoginPlace> ended) {
     if (ended.isEmpty()) {
       return completedFuture(null);
     }

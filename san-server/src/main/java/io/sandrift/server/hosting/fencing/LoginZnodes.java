@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.fencing;
 
-import io.sandrift.server.block.Logins;
+import io.sandrift.server.block.ValidLogins;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.apache.zookeeper.OpResult;
  * @param lastListChange when one was last made or deleted: a login that isn't listed has ended by
  *     then, or begins later
  */
-public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements Logins {
+public record LoginZnodes(Map<String, Long> epochs, long lastListChange) implements ValidLogins {
 
   private static final int READS_IN_ONE = 1000;
 
@@ -34,13 +34,13 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
    *
    * @param path of their parent
    */
-  static CompletableFuture<Logins> read(CuratorFramework zookeeper, String path) {
+  static CompletableFuture<ValidLogins> read(CuratorFramework zookeeper, String path) {
     return ask(zookeeper.sync(), path)
         .thenCompose(synced -> ask(zookeeper.getChildren(), path))
         .thenCompose(list -> epochs(zookeeper, path, list));
   }
 
-  private static CompletableFuture<Logins> epochs(
+  private static CompletableFuture<ValidLogins> epochs(
       CuratorFramework zookeeper, String path, CuratorEvent list) {
     if (list.getStat() == null) {
       return CompletableFuture.completedFuture(new LoginZnodes(Map.of(), 0));

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.fencing;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.lun.LoginFence;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
@@ -96,7 +96,7 @@ public final class LostLogins {
   }
 
   /** The fence of one target's logical unit. */
-  public LoginFence fence(HostedVolume volume, NexusScope scope) {
+  public LoginFence fence(HostedLineage volume, NexusScope scope) {
     String parent = NexusEpochZnodes.path(volume.volume().id());
     return new LoginFence() {
       @Override
@@ -121,7 +121,7 @@ public final class LostLogins {
   }
 
   /** See {@link LoginFence#shutOutRevoked}. */
-  public CompletableFuture<Void> shutOutRevoked(HostedVolume volume) {
+  public CompletableFuture<Void> shutOutRevoked(HostedLineage volume) {
     return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.volume().id()))
         .thenCompose(
             valid -> {

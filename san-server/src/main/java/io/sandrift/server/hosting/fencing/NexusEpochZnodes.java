@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.Logins;
+import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -98,7 +98,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   @Override
-  public CompletableFuture<Logins> logins(Volume volume) {
+  public CompletableFuture<ValidLogins> logins(Volume volume) {
     return LoginZnodes.read(zookeeper, NEXUSES + "/" + volume.id());
   }
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.idle;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.replication.reconcile.Outlook;
 import io.sandrift.volume.catalog.VolumeId;
@@ -80,13 +80,13 @@ final class Backlog {
     return volumes
         .known()
         .find(id)
-        .flatMap(KnownVolume::extents)
+        .flatMap(KnownLineage::extents)
         .filter(some -> some.unitLimit() > 0)
         .isPresent();
   }
 
   private void review(VolumeId id, boolean mayHaveLeftovers) {
-    KnownVolume volume = volumes.known().find(id).orElse(null);
+    KnownLineage volume = volumes.known().find(id).orElse(null);
     boolean isOpen = volumes.hosted(id).isPresent();
     if (mayHaveLeftovers || isOpen) {
       // The reconciler sweeps open volumes by itself.

@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.idle;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.ClosableVolume;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
@@ -210,9 +210,9 @@ public final class IdleVolumes implements AutoCloseable {
         && (!hasPassed(watch(volume).changedAt, STUCK) || backlog.needsWork(id));
   }
 
-  private CompletableFuture<HostedVolume> openEverywhere(VolumeId id, Duration time) {
+  private CompletableFuture<HostedLineage> openEverywhere(VolumeId id, Duration time) {
     if (hosting.keepsAllOpen() && volumes.hosted(id).isPresent()) {
-      return hosting.open(id, time).thenApply(HostedVolume.class::cast);
+      return hosting.open(id, time).thenApply(HostedLineage.class::cast);
     }
     Set<ServerId> others = new HashSet<>(volumes.mapOf(id).map(this::holders).orElse(Set.of()));
     others.remove(self);
@@ -233,7 +233,7 @@ public final class IdleVolumes implements AutoCloseable {
   }
 
   /** Completes when its replicas are there, and tell their standings. */
-  private CompletableFuture<HostedVolume> openHere(VolumeId id, Duration time) {
+  private CompletableFuture<HostedLineage> openHere(VolumeId id, Duration time) {
     return hosting
         .open(id, time)
         .thenCompose(opened -> opened.replicas().tellStandings().thenApply(told -> opened));

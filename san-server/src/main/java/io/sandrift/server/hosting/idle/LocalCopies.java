@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting.idle;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.Extents;
-import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.VolumeLedger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
@@ -66,8 +66,8 @@ final class LocalCopies {
   /**
    * Whether the store has extents of partitions that aren't placed here. Takes time for each unit.
    */
-  boolean hasLeftovers(KnownVolume volume) {
-    Extents extents = volume.extents().filter(some -> some.unitLimit() > 0).orElse(null);
+  boolean hasLeftovers(KnownLineage volume) {
+    ExtentUsage extents = volume.extents().filter(some -> some.unitLimit() > 0).orElse(null);
     if (extents == null) {
       return false;
     }

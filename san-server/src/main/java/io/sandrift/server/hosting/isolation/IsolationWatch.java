@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.isolation;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.isolation.Isolation.Heard;
 import io.sandrift.server.hosting.isolation.Isolation.Verdict;
@@ -141,7 +141,7 @@ public final class IsolationWatch implements AutoCloseable {
   }
 
   /** None of a volume with one copy: a second one is only on its way, and replaces no server. */
-  private static List<PartitionEntry> entries(HostedVolume volume) {
+  private static List<PartitionEntry> entries(HostedLineage volume) {
     return volume.volume().live().replicas() > 1 ? volume.map().entries() : List.of();
   }
 

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.KnownLineage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
@@ -23,13 +23,13 @@ final class Collector {
 
   private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
 
-  private final HostedLineages lineages;
+  private final CutLineages lineages;
   private final Consumer<Lineage> guard;
   private final BooleanSupplier goOn;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private Map<VolumeId, PassTimes> times = Map.of();
 
-  Collector(HostedLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
+  Collector(CutLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
     this.guard = guard;
     this.lineages = lineages;
     this.goOn = goOn;
@@ -59,7 +59,7 @@ final class Collector {
 
   /** Returns whether the next round has to look again. A closed lineage needs no routine passes. */
   private boolean look(VolumeId id, PassTimes its) {
-    HostedVolume open = lineages.volumes().hosted(id).orElse(null);
+    HostedLineage open = lineages.volumes().hosted(id).orElse(null);
     if (open != null) {
       Lineage lineage = open.owned().lineageGate().lineage();
       if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), System.nanoTime())) {
@@ -68,7 +68,7 @@ final class Collector {
       return lineage.number() > 0;
     }
 
-    KnownVolume closed = lineages.volumes().known().find(id).orElse(null);
+    KnownLineage closed = lineages.volumes().known().find(id).orElse(null);
     if (closed == null || closed.extents().isEmpty() || PassTimes.ended(closed.lineage()) == 0) {
       return false;
     }

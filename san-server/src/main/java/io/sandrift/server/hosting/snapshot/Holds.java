@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.block.LineageGate;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
@@ -67,13 +67,13 @@ final class Holds {
                 (gate, number) -> CompletableFuture.completedFuture(gate.hasHeld(number))));
   }
 
-  private static CompletableFuture<Boolean> learn(LineageGate gate, long number) {
+  private static CompletableFuture<Boolean> learn(SnapshotGate gate, long number) {
     Lineage known = gate.lineage();
     return (known.number() < number ? gate.refresh() : gate.follow(known))
         .thenApply(learnt -> gate.lineage().number() >= number);
   }
 
-  private CompletableFuture<Boolean> hold(LineageGate gate, long number, long millis) {
+  private CompletableFuture<Boolean> hold(SnapshotGate gate, long number, long millis) {
     CompletableFuture<Boolean> held = gate.hold(number);
     try {
       timer.schedule(
@@ -85,7 +85,7 @@ final class Holds {
   }
 
   private CompletableFuture<Boolean> each(
-      Map<UUID, Long> numbers, BiFunction<LineageGate, Long, CompletableFuture<Boolean>> step) {
+      Map<UUID, Long> numbers, BiFunction<SnapshotGate, Long, CompletableFuture<Boolean>> step) {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     for (Map.Entry<UUID, Long> one : numbers.entrySet()) {
       all =

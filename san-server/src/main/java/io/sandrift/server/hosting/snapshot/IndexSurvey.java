@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.block.LineageGate;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.SnapshotGate;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.store.LocalVolume;
@@ -46,9 +46,9 @@ final class IndexSurvey {
 
   record Usage(Map<Long, ViewUsage> byView) {}
 
-  private final HostedLineages lineages;
+  private final CutLineages lineages;
 
-  IndexSurvey(HostedLineages lineages) {
+  IndexSurvey(CutLineages lineages) {
     this.lineages = lineages;
   }
 
@@ -112,11 +112,11 @@ final class IndexSurvey {
   }
 
   private Map<Long, View> views(Share share) {
-    OwnedVolume owned = lineages.get(new VolumeId(share.lineage())).owned();
+    LineageGates owned = lineages.get(new VolumeId(share.lineage())).owned();
     if (!share.partitions().stream().allMatch(owned::owns)) {
       throw refusal("partitions are changing their servers");
     }
-    LineageGate gate = owned.lineageGate();
+    SnapshotGate gate = owned.lineageGate();
     if (gate.lineage().version() < share.version()) {
       Setback.await(gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
     }

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LineageGate;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ interface OpenLineages {
   /**
    * @throws Setback if it isn't open here
    */
-  LineageGate gate(VolumeId lineage);
+  SnapshotGate gate(VolumeId lineage);
 
   /** Its map, no older than this call. */
   CompletableFuture<PartitionMap> freshMap(VolumeId lineage);

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.Membership;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.Point;
@@ -24,14 +24,14 @@ final class Orphans {
 
   private final CuratorFramework zookeeper;
   private final Lineages lineages;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final Predicate<VolumeId> isBeingCutHere;
   private Set<Point> seenBefore = Set.of();
 
   Orphans(
       CuratorFramework zookeeper,
       Lineages lineages,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       Predicate<VolumeId> isBeingCutHere) {
     this.zookeeper = zookeeper;
     this.lineages = lineages;

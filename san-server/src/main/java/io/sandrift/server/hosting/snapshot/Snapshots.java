@@ -2,7 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.idle.Rounds;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -18,7 +18,7 @@ import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.lineage.Taking;
+import io.sandrift.volume.lineage.PendingCut;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -76,7 +76,7 @@ public final class Snapshots implements AutoCloseable {
 
   private final VolumeCatalog catalog;
   private final Lineages lineages;
-  private final HostedLineages hosted;
+  private final CutLineages hosted;
   private final PeerCalls calls;
   private final Mesh mesh;
   private final Surveys surveys;
@@ -97,13 +97,13 @@ public final class Snapshots implements AutoCloseable {
       CuratorFramework zookeeper,
       VolumeCatalog catalog,
       Lineages lineages,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       ExtentStore store,
       Function<VolumeId, CompletableFuture<IoStatus>> flush,
       PeerCalls calls) {
     this.catalog = catalog;
     this.lineages = lineages;
-    this.hosted = new HostedLineages(volumes, store, flush);
+    this.hosted = new CutLineages(volumes, store, flush);
     this.calls = calls.since(PROTOCOL);
     this.mesh = new Mesh(this.calls, Runnable::run);
     this.surveys = new Surveys(hosted, mesh);
@@ -174,7 +174,7 @@ public final class Snapshots implements AutoCloseable {
   private List<Point> takeOnce(
       List<SnapshotName> names, String schedule, Set<VolumeId> ids, AtomicInteger cuts) {
     Cut cut = new Cut(ids, hosted, mesh);
-    Taking taking = unlessBusy(() -> lineages.begin(names, schedule));
+    PendingCut taking = unlessBusy(() -> lineages.begin(names, schedule));
     beingCut.addAll(ids);
     try {
       cut.announce(taking.lineages());

@@ -123,7 +123,7 @@ public final class CallLinks implements PeerCalls {
           if (!stands) {
             answer.completeExceptionally(unreachable(to, connection.reason()));
           } else if (connection.version() < version) {
-            outcome.failed(Reason.OLDER_VERSION, Topics.tooOld(to, links.self()));
+            outcome.failed(Reason.OLDER_VERSION, TopicHandlers.tooOld(to, links.self()));
           }
         });
   }

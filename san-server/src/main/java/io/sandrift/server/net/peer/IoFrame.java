@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
-import io.sandrift.server.block.Ticket;
+import io.sandrift.server.block.RetryToken;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ record IoFrame(
     int offset,
     int length,
     ByteBuf data,
-    @Nullable Ticket ticket)
+    @Nullable RetryToken ticket)
     implements PeerFrame {
 
   /**
@@ -66,10 +66,10 @@ record IoFrame(
 
   static IoFrame read(ByteBuf header, int at, ByteBuf data) {
     int operation = header.getUnsignedByte(at + 1);
-    Ticket ticket = null;
+    RetryToken ticket = null;
     if (operation == WITH_TICKET && data.isReadable(TICKET_BYTES)) {
       operation = OPERATIONS.indexOf(Operation.COMPARE_AND_WRITE);
-      ticket = new Ticket(data.readLong(), data.readLong());
+      ticket = new RetryToken(data.readLong(), data.readLong());
     }
     if (operation >= OPERATIONS.size()) {
       throw new MalformedFrameException("there is no operation " + operation);

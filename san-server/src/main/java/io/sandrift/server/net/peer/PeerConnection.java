@@ -60,7 +60,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final Channel channel;
   private final PeerFrameDecoder decoder;
   private final FrameSender sender;
-  private final UnderWay underWay;
+  private final PendingRequests underWay;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
   private final HelloFrame hello;
@@ -84,7 +84,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.limits = limits;
     this.channel = channel;
     this.hello = handshake.hello(lane);
-    this.underWay = new UnderWay(limits);
+    this.underWay = new PendingRequests(limits);
     this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
     this.sender = new FrameSender(channel);
     this.ticks = new Rounds(channel.eventLoop(), TICK, this::tick);
@@ -156,7 +156,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     List<Consumer<Boolean>> told = List.copyOf(waiting);
     waiting.clear();
     told.forEach(listener -> listener.accept(false));
-    underWay.takeAll().forEach(Pending::cutOff);
+    underWay.takeAll().forEach(PendingRequest::cutOff);
   }
 
   /**
@@ -224,7 +224,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     sender.send(new CallFrame(id, topic, request));
   }
 
-  private int enter(Pending request) {
+  private int enter(PendingRequest request) {
     if (underWay.isEmpty()) {
       lastHeardNanos = System.nanoTime();
       ticks.wake();
@@ -238,7 +238,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     if (frame instanceof AnswerFrame answer && state == State.OPEN) {
       answered(answer);
     } else if (frame instanceof CallFailedFrame failure && state == State.OPEN) {
-      Pending call = underWay.take(failure.id());
+      PendingRequest call = underWay.take(failure.id());
       if (call != null) {
         call.failed(failure);
       }
@@ -286,7 +286,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void answered(AnswerFrame answer) {
-    Pending request = underWay.take(answer.id());
+    PendingRequest request = underWay.take(answer.id());
     if (request == null) {
       // A PING's.
       answer.release();

@@ -40,7 +40,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Lanes lanes;
   private final Class<? extends Channel> channelType;
   private final Function<ServerId, Optional<InetSocketAddress>> addresses;
-  private final PeerNames names = new PeerNames();
+  private final PeerAddressResolver names = new PeerAddressResolver();
   private final Map<Way, OfLoop> loops = new ConcurrentHashMap<>();
   private volatile boolean isClosed;
 

@@ -6,9 +6,9 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.DataInFlight;
-import io.sandrift.server.net.Listening;
+import io.sandrift.server.net.ListenerOptions;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,8 +42,8 @@ public final class PeerServer implements AutoCloseable {
   private final Lanes lanes;
   private final EventLoopGroup eventLoops;
   private final Class<? extends ServerChannel> channelType;
-  private final Map<VolumeId, OwnedVolume> volumes = new ConcurrentHashMap<>();
-  private final Topics topics;
+  private final Map<VolumeId, LineageGates> volumes = new ConcurrentHashMap<>();
+  private final TopicHandlers topics;
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger count = new AtomicInteger();
   private volatile DataInFlight dataInFlight = new DataInFlight(DataInFlight.limit(0));
@@ -80,7 +80,7 @@ public final class PeerServer implements AutoCloseable {
       PeerVersions versions) {
     this.security = security;
     this.handshake = new Handshake(self, security.secret(), versions);
-    this.topics = new Topics(self);
+    this.topics = new TopicHandlers(self);
     this.limits = limits;
     this.lanes = lanes;
     this.eventLoops = eventLoops;
@@ -104,7 +104,7 @@ public final class PeerServer implements AutoCloseable {
    */
   public synchronized InetSocketAddress listen(InetSocketAddress address) throws IOException {
     listening =
-        new Listening(eventLoops, channelType, SEND_MARKS, this::accept)
+        new ListenerOptions(eventLoops, channelType, SEND_MARKS, this::accept)
             .on(address, "peer address", "peer.address");
     // What is accepted inherits it, and is never paced as the system's own would have it.
     limits.congestionControl().use(listening);
@@ -112,7 +112,7 @@ public final class PeerServer implements AutoCloseable {
   }
 
   /** Serves this volume's partitions from now on. */
-  public void publish(VolumeId id, OwnedVolume volume) {
+  public void publish(VolumeId id, LineageGates volume) {
     volumes.put(id, volume);
   }
 
@@ -134,11 +134,11 @@ public final class PeerServer implements AutoCloseable {
     return opener.apply(id);
   }
 
-  Topics topics() {
+  TopicHandlers topics() {
     return topics;
   }
 
-  @Nullable OwnedVolume volume(VolumeId id) {
+  @Nullable LineageGates volume(VolumeId id) {
     return volumes.get(id);
   }
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.block.IoStatus;
 
 /** A call under way. */
-record PendingCall(Listener listener) implements Pending {
+record PendingCall(Listener listener) implements PendingRequest {
 
   /** Receives its end. */
   interface Listener {

@@ -8,7 +8,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /** A block request under way. */
-record PendingIo(BlockRequest request) implements Pending {
+record PendingIo(BlockRequest request) implements PendingRequest {
 
   @Override
   public boolean isReplicated() {

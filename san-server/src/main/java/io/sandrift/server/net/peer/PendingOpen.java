@@ -3,7 +3,7 @@ package io.sandrift.server.net.peer;
 import io.sandrift.server.block.IoStatus;
 
 /** The opening of a nexus under way. */
-record PendingOpen(Listener listener) implements Pending {
+record PendingOpen(Listener listener) implements PendingRequest {
 
   /** Receives its end. */
   interface Listener {

@@ -10,7 +10,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.NexusGate;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.DataShare;
 import io.sandrift.server.net.Trace;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +29,12 @@ final class ServedNexuses {
   /** Nexuses open over one connection. */
   private static final int MAX_HANDLES = 1 << 16;
 
-  private record Opened(OwnedVolume volume, NexusGate gate, long viewNumber) {}
+  private record Opened(LineageGates volume, NexusGate gate, long viewNumber) {}
 
   private final PeerServer server;
   private final Channel channel;
   private final FrameSender sender;
-  private final DataRoom room;
+  private final PeerBackpressure room;
   private final IntObjectMap<Opened> handles = new IntObjectHashMap<>();
   private int lastHandle;
   private boolean isStopped;
@@ -43,10 +43,10 @@ final class ServedNexuses {
     this.server = server;
     this.channel = channel;
     this.sender = sender;
-    this.room = new DataRoom(channel, share, this::begin);
+    this.room = new PeerBackpressure(channel, share, this::begin);
   }
 
-  DataRoom room() {
+  PeerBackpressure room() {
     return room;
   }
 
@@ -83,7 +83,7 @@ final class ServedNexuses {
     if (isStopped) {
       return;
     }
-    OwnedVolume volume = server.volume(open.volume());
+    LineageGates volume = server.volume(open.volume());
     if (volume == null || handles.size() >= MAX_HANDLES) {
       // It starts, or has not heard of the volume yet.
       sender.send(AnswerFrame.of(open.id(), IoStatus.UNAVAILABLE));
@@ -97,7 +97,7 @@ final class ServedNexuses {
         gate -> sender.later(() -> opened(open, from, volume, gate)));
   }
 
-  private void opened(OpenFrame open, ServerId from, OwnedVolume volume, @Nullable NexusGate gate) {
+  private void opened(OpenFrame open, ServerId from, LineageGates volume, @Nullable NexusGate gate) {
     if (gate == null && volume.isRetired() && !isStopped) {
       sender.send(AnswerFrame.of(open.id(), IoStatus.UNAVAILABLE));
     } else if (gate == null) {

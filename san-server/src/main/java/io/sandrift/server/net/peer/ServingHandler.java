@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection from another server: lets it in, and hands what it asks to {@link ServedNexuses}
- * and {@link Topics}. Confined to its event loop, which is the one of the {@linkplain Lanes lane}
+ * and {@link TopicHandlers}. Confined to its event loop, which is the one of the {@linkplain Lanes lane}
  * that the peer names, from READY on; requests end on any thread and come back to it.
  *
  * <pre>
@@ -44,7 +44,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
   private final PeerLimits limits;
   private final FrameSender sender;
   private final ServedNexuses nexuses;
-  private final Topics topics;
+  private final TopicHandlers topics;
 
   private State state = State.GREETING;
   private @Nullable HelloFrame hello;
@@ -73,7 +73,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
     this.topics = server.topics();
   }
 
-  private DataRoom room() {
+  private PeerBackpressure room() {
     return nexuses.room();
   }
 

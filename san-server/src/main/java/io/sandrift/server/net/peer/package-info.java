@@ -4,14 +4,14 @@
  *
  * <pre>
  *   who asks                                      who answers
- *   PeerOwner, CallLinks ──▶ PeerConnection ═══▶ ServingHandler ──▶ ServedNexuses, Topics
+ *   PeerPrimary, CallLinks ──▶ PeerConnection ═══▶ ServingHandler ──▶ ServedNexuses, Topics
  *                                     PeerFrame: a record for each kind
  * </pre>
  *
  * <p>What grows, grows by versions: see {@link io.sandrift.server.net.peer.PeerVersions}. A new
  * kind of frame is a record, a constant of {@code FrameKind}, and a branch where it is received.
  *
- * <p>Used by the node's wiring, {@code block} (through its port {@code PartitionOwner}) and whoever
+ * <p>Used by the node's wiring, {@code block} (through its port {@code RemotePrimary}) and whoever
  * asks other servers. One connection per event loop and peer; a connection is confined to its event
  * loop. Imports block, flight, Netty and load-monitor's membership; knows neither SCSI nor iSCSI.
  */

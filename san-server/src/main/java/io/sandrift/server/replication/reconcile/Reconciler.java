@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ReplicaControl;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class Reconciler implements AutoCloseable {
    */
   public Reconciler(
       ServerId self,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       ClusterView cluster,
       ReplicaControl control,
       PeerCalls calls,

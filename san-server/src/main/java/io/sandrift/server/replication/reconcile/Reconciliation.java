@@ -2,8 +2,8 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStanding;
 import io.sandrift.volume.catalog.VolumeId;
@@ -49,7 +49,7 @@ final class Reconciliation {
   }
 
   private final ServerId self;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final ClusterView cluster;
   private final ReplicaControl control;
   private final MoveOrders orders;
@@ -69,7 +69,7 @@ final class Reconciliation {
 
   Reconciliation(
       ServerId self,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       ClusterView cluster,
       ReplicaControl control,
       MoveOrders orders,
@@ -120,9 +120,9 @@ final class Reconciliation {
   }
 
   private void followVolumes() {
-    List<HostedVolume> all = volumes.allHosted();
+    List<HostedLineage> all = volumes.allHosted();
     boolean hasOtherHolders = false;
-    for (HostedVolume hosted : all) {
+    for (HostedLineage hosted : all) {
       VolumeId id = hosted.volume().id();
       WatchedVolume volume = known.computeIfAbsent(id, key -> new WatchedVolume(hosted));
       hasOtherHolders |= volume.follow(hosted, orders.moves(id));

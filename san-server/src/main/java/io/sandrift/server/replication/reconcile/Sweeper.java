@@ -1,10 +1,10 @@
 package io.sandrift.server.replication.reconcile;
 
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LentPartition;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,21 +23,21 @@ final class Sweeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
 
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
 
   /** The volumes that were swept, and how many partitions replicas had given back by then. */
-  private final Map<OwnedVolume, Integer> swept = new HashMap<>();
+  private final Map<LineageGates, Integer> swept = new HashMap<>();
 
-  Sweeper(HostedVolumes volumes) {
+  Sweeper(HostedLineages volumes) {
     this.volumes = volumes;
   }
 
   /** Costs little unless a replica was dropped. Returns false if something has to wait. */
   boolean sweep() {
-    List<HostedVolume> all = volumes.allHosted();
-    swept.keySet().retainAll(all.stream().map(HostedVolume::owned).collect(Collectors.toSet()));
+    List<HostedLineage> all = volumes.allHosted();
+    swept.keySet().retainAll(all.stream().map(HostedLineage::owned).collect(Collectors.toSet()));
     boolean isDone = true;
-    for (HostedVolume volume : all) {
+    for (HostedLineage volume : all) {
       int givenBack = volume.owned().givenBack();
       if (swept.getOrDefault(volume.owned(), -1) == givenBack || sweep(volume)) {
         swept.put(volume.owned(), givenBack);
@@ -48,7 +48,7 @@ final class Sweeper {
     return isDone;
   }
 
-  private boolean sweep(HostedVolume volume) {
+  private boolean sweep(HostedLineage volume) {
 
     int[] left =
         IntStream.range(0, volume.layout().partitions())
@@ -65,12 +65,12 @@ final class Sweeper {
     return isDone;
   }
 
-  private static LongStream units(HostedVolume volume, int partition) {
+  private static LongStream units(HostedLineage volume, int partition) {
     return volume.extents().unitsOf(volume.layout(), partition);
   }
 
   /** Borrows the partition for one unit only: it may be placed here again at any time. */
-  private static boolean erase(HostedVolume volume, int partition, long unit) {
+  private static boolean erase(HostedLineage volume, int partition, long unit) {
     LentPartition lent = volume.owned().lendLeftovers(partition);
     if (lent == null) {
       return false;

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -23,7 +23,7 @@ final class WatchedVolume {
   private static final long SIZES_KNOWN_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final Map<Integer, LedPartition> unsettled = new TreeMap<>();
-  private HostedVolume hosted;
+  private HostedLineage hosted;
   private PartitionMap map;
   private Set<ServerId> holders = Set.of();
   private int wanted;
@@ -33,13 +33,13 @@ final class WatchedVolume {
   private long @Nullable [] sizes;
   private long sizedAt;
 
-  WatchedVolume(HostedVolume hosted) {
+  WatchedVolume(HostedLineage hosted) {
     this.hosted = hosted;
     this.map = hosted.map();
   }
 
   /** Takes up how the volume is now; returns whether other servers hold it than before. */
-  boolean follow(HostedVolume current, List<Move> currentMoves) {
+  boolean follow(HostedLineage current, List<Move> currentMoves) {
     hosted = current;
     PartitionMap currentMap = current.map();
     int replicas = current.volume().live().replicas();

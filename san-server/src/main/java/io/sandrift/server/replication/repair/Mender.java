@@ -2,8 +2,8 @@ package io.sandrift.server.replication.repair;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.idle.Rounds;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
@@ -51,7 +51,7 @@ public final class Mender implements AutoCloseable {
 
   private final StoreDamage damage;
   private final Scrubber scrubber;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final Replication replication;
   private final VolumeCatalog catalog;
   private final ScheduledExecutorService thread =
@@ -63,7 +63,7 @@ public final class Mender implements AutoCloseable {
   private long endedNanos;
 
   public Mender(
-      ExtentStore store, HostedVolumes volumes, Replication replication, VolumeCatalog catalog) {
+      ExtentStore store, HostedLineages volumes, Replication replication, VolumeCatalog catalog) {
     this.damage = store.damage();
     this.scrubber = store.scrubber();
     this.volumes = volumes;
@@ -132,7 +132,7 @@ public final class Mender implements AutoCloseable {
         volumes.open(id).exceptionally(failure -> null).join();
       }
     }
-    for (HostedVolume volume : volumes.allHosted()) {
+    for (HostedLineage volume : volumes.allHosted()) {
       Lineage lineage = volume.owned().lineageGate().lineage();
       for (long unit : damage.units(lineage.id())) {
         if (thread.isShutdown()) {

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.repartition;
 
-import io.sandrift.server.block.HostedVolume;
+import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.PartitionTraffic;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -26,11 +26,11 @@ final class PartitionRates {
   private long lastNanos;
 
   /** Looks at the counters. */
-  void measure(List<HostedVolume> volumes, long nowNanos) {
+  void measure(List<HostedLineage> volumes, long nowNanos) {
     Map<Place, Known> next = new HashMap<>();
     double seconds = Math.max(1e-3, (nowNanos - lastNanos) / 1e9);
     double weight = 1 - Math.exp(-seconds / SMOOTHING_SECONDS);
-    for (HostedVolume volume : volumes) {
+    for (HostedLineage volume : volumes) {
       for (int p = 0; p < volume.layout().partitions(); p++) {
         if (!volume.owned().owns(p)) {
           continue;

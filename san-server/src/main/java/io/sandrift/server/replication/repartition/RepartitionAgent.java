@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
 import io.sandrift.server.replication.repartition.Troubles.Trouble;
@@ -46,7 +46,7 @@ public final class RepartitionAgent implements AutoCloseable {
   private static final int MAX_ATTEMPTS = 40;
 
   private final ServerId self;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final PartitionMaps maps;
   private final PlanRecords records;
   private final Supplier<Optional<String>> obstacle;
@@ -76,7 +76,7 @@ public final class RepartitionAgent implements AutoCloseable {
    */
   public RepartitionAgent(
       ServerId self,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       PartitionMaps maps,
       PlanRecords records,
       Supplier<Optional<String>> obstacle,

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.repartition;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.SystemLoad;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
@@ -110,7 +110,7 @@ public final class Repartitioner implements AutoCloseable {
   public Repartitioner(
       ServerId self,
       VolumeCatalog catalog,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       PeerCalls calls,
       PartitionMaps maps,
       PlanRecords records,

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.reconcile.MoveOrders;
 import io.sandrift.server.replication.reconcile.MoveStatus;
 import io.sandrift.volume.catalog.VolumeId;
@@ -29,7 +29,7 @@ final class ReplicaMoves {
   private static final long SHARING_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ServerId self;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final MoveOrders orders;
   private final ReplicaPace pace;
 
@@ -38,7 +38,7 @@ final class ReplicaMoves {
 
   private long followedAt;
 
-  ReplicaMoves(ServerId self, HostedVolumes volumes, MoveOrders orders, ReplicaPace pace) {
+  ReplicaMoves(ServerId self, HostedLineages volumes, MoveOrders orders, ReplicaPace pace) {
     this.self = self;
     this.volumes = volumes;
     this.orders = orders;

@@ -8,10 +8,10 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
-import io.sandrift.server.block.Extents;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
-import io.sandrift.server.block.KnownVolume;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.volume.catalog.Volume;
@@ -56,7 +56,7 @@ final class StandingSurvey implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ServerId self;
-  private final HostedVolumes volumes;
+  private final HostedLineages volumes;
   private final PeerCalls calls;
   private final StoreRoom room;
   private final Supplier<List<Member>> members;
@@ -89,7 +89,7 @@ final class StandingSurvey implements AutoCloseable {
    */
   StandingSurvey(
       ServerId self,
-      HostedVolumes volumes,
+      HostedLineages volumes,
       PeerCalls calls,
       StoreRoom room,
       Supplier<List<Member>> members,
@@ -228,7 +228,7 @@ final class StandingSurvey implements AutoCloseable {
             .put("capacityBytes", room.capacityBytes())
             .put("freeBytes", Math.max(0, room.freeBytes()));
     ArrayNode all = node.putArray("volumes");
-    for (HostedVolume volume : volumes.allHosted()) {
+    for (HostedLineage volume : volumes.allHosted()) {
       ArrayNode partitions =
           all.addObject().put("id", volume.volume().id().toString()).putArray("partitions");
       long[] used = volume.extents().bytesByPartition(volume.layout());
@@ -259,8 +259,8 @@ final class StandingSurvey implements AutoCloseable {
   }
 
   /** Leaves out empty partitions and all rates, which are read as 0. */
-  private void encode(KnownVolume closed, Set<ServerId> present, ArrayNode all) {
-    Extents extents = closed.extents().filter(some -> some.unitLimit() > 0).orElse(null);
+  private void encode(KnownLineage closed, Set<ServerId> present, ArrayNode all) {
+    ExtentUsage extents = closed.extents().filter(some -> some.unitLimit() > 0).orElse(null);
     if (extents == null) {
       return;
     }

@@ -2,10 +2,10 @@ package io.sandrift.server.admin.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.Extents;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A catalog in memory, all of whose volumes are served at once. */
-public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedVolumes {
+public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedLineages {
 
   private final Map<VolumeName, Volume> volumes = new ConcurrentSkipListMap<>();
 
@@ -104,17 +104,17 @@ public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedVo
   }
 
   @Override
-  public Optional<HostedVolume> hosted(VolumeId id) {
+  public Optional<HostedLineage> hosted(VolumeId id) {
     return allHosted().stream().filter(each -> each.volume().id().equals(id)).findAny();
   }
 
   @Override
-  public List<HostedVolume> allHosted() {
-    return volumes.values().stream().<HostedVolume>map(Mapped::new).toList();
+  public List<HostedLineage> allHosted() {
+    return volumes.values().stream().<HostedLineage>map(Mapped::new).toList();
   }
 
   /** A volume with a map, and without bytes. */
-  private record Mapped(Volume volume) implements HostedVolume {
+  private record Mapped(Volume volume) implements HostedLineage {
     @Override
     public PartitionMap map() {
       return new PartitionMap(
@@ -130,12 +130,12 @@ public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedVo
     }
 
     @Override
-    public OwnedVolume owned() {
+    public LineageGates owned() {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Extents extents() {
+    public ExtentUsage extents() {
       throw new UnsupportedOperationException();
     }
   }

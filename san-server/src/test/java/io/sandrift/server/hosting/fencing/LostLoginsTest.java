@@ -7,7 +7,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryPeers;
-import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.hosting.lun.LoginFence;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -54,7 +54,7 @@ class LostLoginsTest {
           volume.id(),
           0,
           Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(List.of(HERE))));
-  private final MemoryVolume primary = new MemoryVolume(HERE, volume, map, Optional::empty);
+  private final MemoryLineage primary = new MemoryLineage(HERE, volume, map, Optional::empty);
   private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
   private final LostLogins lost = new LostLogins(HERE, zookeeper, peers.at(HERE));
   private final LostLogins ofOther = new LostLogins(OTHER, zookeeper, peers.at(OTHER));
@@ -237,7 +237,7 @@ class LostLoginsTest {
             0,
             Collections.nCopies(map.size(), PartitionEntry.first(List.of(HERE, OTHER))));
 
-    abandoned.endBefore(new MemoryVolume(HERE, volume, replicated, Optional::empty), "new").get();
+    abandoned.endBefore(new MemoryLineage(HERE, volume, replicated, Optional::empty), "new").get();
   }
 
   private boolean wasLost() throws Exception {

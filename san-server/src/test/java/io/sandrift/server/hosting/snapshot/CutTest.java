@@ -7,8 +7,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LineageGate;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.SnapshotGate;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.VolumeId;
@@ -169,11 +169,11 @@ class CutTest {
     final List<Long> layers = new ArrayList<>();
 
     final Map<String, PeerCalls.Handler> handlers = new HashMap<>();
-    final LineageGate gate;
+    final SnapshotGate gate;
 
     Server(ServerId id) {
       gate =
-          new OwnedVolume(
+          new LineageGates(
                   id, new StripeLayout(1 << 16, 2), write -> layers.add(write.view().from()), map)
               .lineageGate();
       gate.begin(stored, () -> CompletableFuture.completedFuture(stored));
@@ -189,7 +189,7 @@ class CutTest {
     }
 
     @Override
-    public LineageGate gate(VolumeId lineage) {
+    public SnapshotGate gate(VolumeId lineage) {
       return gate;
     }
 

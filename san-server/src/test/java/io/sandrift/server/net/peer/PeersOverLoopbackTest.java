@@ -19,12 +19,12 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.HoldingReplica;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.Logins;
+import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.OwnedVolume;
-import io.sandrift.server.block.PartitionOwner;
+import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.block.RemotePrimary;
 import io.sandrift.server.block.ProbeRequest;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Route;
@@ -91,7 +91,7 @@ class PeersOverLoopbackTest {
   private final PartitionMap map =
       new PartitionMap(volume.id(), 0, List.of(PartitionEntry.first(List.of(B))));
   private final StripeLayout layout = new StripeLayout(UNIT, 1);
-  private final OwnedVolume owned = new OwnedVolume(B, layout, store, map);
+  private final LineageGates owned = new LineageGates(B, layout, store, map);
   private final UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(true, true);
   private final FakeEpochs epochs = new FakeEpochs();
   private PeerServer server;
@@ -262,7 +262,7 @@ class PeersOverLoopbackTest {
 
     PeerLinks others = links(SECURITY, link.address());
     epochs.current = 2;
-    PeerOwner newer = owner(others, 2);
+    PeerPrimary newer = owner(others, 2);
     CompletableFuture<Void> opening = onLoop(newer::open).thenCompose(future -> future);
     ProbeRequest write =
         new ProbeRequest(
@@ -345,7 +345,7 @@ class PeersOverLoopbackTest {
             Lanes.NONE,
             NioSocketChannel.class,
             peer -> Optional.of(link.address()));
-    PeerOwner owner = owner(1);
+    PeerPrimary owner = owner(1);
     List<ProbeRequest> requests = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       ProbeRequest request =
@@ -556,19 +556,19 @@ class PeersOverLoopbackTest {
         peer -> Optional.of(address));
   }
 
-  private PeerOwner owner(long epoch) {
+  private PeerPrimary owner(long epoch) {
     return owner(links, epoch);
   }
 
-  private PeerOwner owner(PeerLinks by, long epoch) {
-    return new PeerOwner(by, loop, B, volume, new NexusLogin("n", epoch, 0, new Trace(7)), epochs);
+  private PeerPrimary owner(PeerLinks by, long epoch) {
+    return new PeerPrimary(by, loop, B, volume, new NexusLogin("n", epoch, 0, new Trace(7)), epochs);
   }
 
   private Route routed() {
     return routed(owner(1));
   }
 
-  private Route routed(PeerOwner remote) {
+  private Route routed(PeerPrimary remote) {
     return new Route(
         layout,
         new MapSource() {
@@ -592,7 +592,7 @@ class PeersOverLoopbackTest {
   }
 
   /** Server a owns nothing. */
-  private static final class Nowhere implements PartitionOwner {
+  private static final class Nowhere implements RemotePrimary {
 
     @Override
     public void submit(BlockRequest request) {
@@ -614,7 +614,7 @@ class PeersOverLoopbackTest {
     private volatile long current = 1;
 
     @Override
-    public CompletableFuture<Logins> logins(Volume volume) {
+    public CompletableFuture<ValidLogins> logins(Volume volume) {
       throw new AssertionError("peers ask for one login at a time");
     }
 

@@ -17,7 +17,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryReplica;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.DataInFlight;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.VolumeId;
@@ -74,7 +74,7 @@ class ServingHandlerTest {
   private void publish(MemoryReplica store) {
     server.publish(
         volume,
-        new OwnedVolume(
+        new LineageGates(
             SELF,
             new StripeLayout(UNIT, 1),
             store,

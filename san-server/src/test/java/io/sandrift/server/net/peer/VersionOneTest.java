@@ -16,7 +16,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.EndListener;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryReplica;
-import io.sandrift.server.block.OwnedVolume;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -88,7 +88,7 @@ class VersionOneTest {
             NioServerSocketChannel.class);
     server.publish(
         VOLUME,
-        new OwnedVolume(
+        new LineageGates(
             ANSWERING,
             new StripeLayout(UNIT, 1),
             new MemoryReplica(UNIT),

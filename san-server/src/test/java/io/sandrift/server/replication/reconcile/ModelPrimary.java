@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.ReplicaControl;
@@ -53,7 +53,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   int questions;
 
   private final Map<ServerId, Admission> admissions = new HashMap<>();
-  private final MemoryVolume hosted;
+  private final MemoryLineage hosted;
   private final Reconciliation reconciliation;
   private PartitionMap map;
   private long now;
@@ -70,7 +70,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     map =
         new PartitionMap(
             volume.id(), 0, Collections.nCopies(entries.length, PartitionEntry.first(ids("a"))));
-    hosted = new MemoryVolume(id('a'), volume, map, () -> Optional.of(map));
+    hosted = new MemoryLineage(id('a'), volume, map, () -> Optional.of(map));
     IntStream.range(0, mebibytes * entries.length).forEach(unit -> hosted.write(unit, 1));
     IntStream.range(0, entries.length).forEach(p -> change(p, entries[p]));
     Builds builds = new Builds(this, this, () -> now);

@@ -7,7 +7,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.MemoryReplica;
-import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -40,7 +40,7 @@ class SweeperTest {
           0);
   private PartitionMap map =
       new PartitionMap(volume.id(), 0, Collections.nCopies(2, PartitionEntry.first(A)));
-  private final MemoryVolume hosted = new MemoryVolume(id('a'), volume, map, this::newest);
+  private final MemoryLineage hosted = new MemoryLineage(id('a'), volume, map, this::newest);
   private final MemoryReplica store = hosted.extents();
   private final Sweeper sweeper = new Sweeper(hosted);
   private boolean isZooKeeperAway;

@@ -10,8 +10,8 @@ import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryPeers;
@@ -125,7 +125,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
   }
 
   /** One server, how it is doing, and a host that is logged in there. */
-  final class Server implements HostedVolumes, StoreRoom {
+  final class Server implements HostedLineages, StoreRoom {
 
     final ServerId id;
     final Repartitioner repartitioner;
@@ -258,12 +258,12 @@ final class MovingCluster implements ClusterView, AutoCloseable {
     }
 
     @Override
-    public Optional<HostedVolume> hosted(VolumeId lineage) {
+    public Optional<HostedLineage> hosted(VolumeId lineage) {
       return allHosted().stream().filter(hosted -> hosted.volume().id().equals(lineage)).findAny();
     }
 
     @Override
-    public List<HostedVolume> allHosted() {
+    public List<HostedLineage> allHosted() {
       return isDeleted ? List.of() : List.of(storage.hosted());
     }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.replication.repartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -38,7 +38,7 @@ class PartitionRatesTest {
               PartitionEntry.first(List.of(SELF)),
               PartitionEntry.first(List.of(new ServerId("other")))));
 
-  private final MemoryVolume volume = new MemoryVolume(SELF, VOLUME, MAP, () -> Optional.of(MAP));
+  private final MemoryLineage volume = new MemoryLineage(SELF, VOLUME, MAP, () -> Optional.of(MAP));
   private final PartitionRates rates = new PartitionRates();
   private int seconds;
 

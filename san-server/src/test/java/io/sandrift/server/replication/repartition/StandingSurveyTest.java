@@ -12,9 +12,9 @@ import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.BlockRequest;
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
-import io.sandrift.server.block.MemoryVolume;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.volume.catalog.Volume;
@@ -63,8 +63,8 @@ class StandingSurveyTest {
           Stream.of(A, B, SILENT).map(owner -> PartitionEntry.first(List.of(owner))).toList());
 
   private final Map<ServerId, PeerCalls.Handler> handlers = new ConcurrentHashMap<>();
-  private final MemoryVolume atA = hosted(A);
-  private final MemoryVolume atB = hosted(B);
+  private final MemoryLineage atA = hosted(A);
+  private final MemoryLineage atB = hosted(B);
   private final StandingSurvey surveyOfA = survey(A, atA, 1000, 600);
   private final StandingSurvey surveyOfB = survey(B, atB, 500, -1);
 
@@ -126,21 +126,21 @@ class StandingSurveyTest {
         0);
   }
 
-  private static MemoryVolume hosted(ServerId self) {
-    return new MemoryVolume(self, VOLUME, MAP, () -> Optional.of(MAP));
+  private static MemoryLineage hosted(ServerId self) {
+    return new MemoryLineage(self, VOLUME, MAP, () -> Optional.of(MAP));
   }
 
   private StandingSurvey survey(
-      ServerId self, MemoryVolume volume, long capacityBytes, long freeBytes) {
-    HostedVolumes volumes =
-        new HostedVolumes() {
+      ServerId self, MemoryLineage volume, long capacityBytes, long freeBytes) {
+    HostedLineages volumes =
+        new HostedLineages() {
           @Override
-          public Optional<HostedVolume> hosted(VolumeId id) {
+          public Optional<HostedLineage> hosted(VolumeId id) {
             return id.equals(VOLUME.id()) ? Optional.of(volume) : Optional.empty();
           }
 
           @Override
-          public List<HostedVolume> allHosted() {
+          public List<HostedLineage> allHosted() {
             return List.of(volume);
           }
         };

@@ -7,9 +7,9 @@ import java.util.List;
  *
  * @param lineages as they were written; their points that are being taken are this cut's
  */
-public record Taking(List<Lineage> lineages) {
+public record PendingCut(List<Lineage> lineages) {
 
-  public Taking {
+  public PendingCut {
     lineages = List.copyOf(lineages);
   }
 }

@@ -4,8 +4,8 @@ import io.sandrift.load.membership.ServerId;
 
 /** Finds the way to an owner, for one nexus of one volume. */
 @FunctionalInterface
-public interface Owners {
+public interface PrimaryLocator {
 
   /** A new way to {@code server}, which need not be reachable now. Must not block. */
-  PartitionOwner find(ServerId server);
+  RemotePrimary find(ServerId server);
 }

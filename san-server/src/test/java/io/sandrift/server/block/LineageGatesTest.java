@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partitions 0 and 1 are here, 2 and 3 elsewhere. */
-class OwnedVolumeTest {
+class LineageGatesTest {
 
   private static final ServerId HERE = new ServerId("here");
   private static final ServerId ELSEWHERE = new ServerId("elsewhere");
@@ -30,7 +30,7 @@ class OwnedVolumeTest {
               0,
               List.of(entry(HERE), entry(HERE), entry(ELSEWHERE), entry(HERE)))
           .moved(3, List.of(ELSEWHERE), List.of(ELSEWHERE));
-  private final OwnedVolume volume = new OwnedVolume(HERE, new StripeLayout(UNIT, 4), store, map);
+  private final LineageGates volume = new LineageGates(HERE, new StripeLayout(UNIT, 4), store, map);
   private final NexusGate gate = open("n", 1);
 
   @Test
@@ -105,7 +105,7 @@ class OwnedVolumeTest {
   @Test
   void anAtomicRequestOverMoreUnitsThanPartitionsEntersEachOnce() {
     PartitionMap two = new PartitionMap(VolumeId.random(), 0, List.of(entry(HERE), entry(HERE)));
-    OwnedVolume small = new OwnedVolume(HERE, new StripeLayout(UNIT, 2), kept -> {}, two);
+    LineageGates small = new LineageGates(HERE, new StripeLayout(UNIT, 2), kept -> {}, two);
     List<NexusGate> opened = new ArrayList<>();
     small.open("n", 1, 0, null, opened::add);
     ProbeRequest atomic =

@@ -8,16 +8,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A volume that is open at this server, whether it owns some of it or not. Safe for all threads.
  */
-public interface HostedVolume {
+public interface HostedLineage {
 
   /** As it is now. */
   Volume volume();
 
   /** Its gates. */
-  OwnedVolume owned();
+  LineageGates owned();
 
   /** What this server's store has of it, whether the map places that here or not. */
-  Extents extents();
+  ExtentUsage extents();
 
   /** The newest map that this server has heard of. */
   PartitionMap map();

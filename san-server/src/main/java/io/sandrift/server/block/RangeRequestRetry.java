@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * 5.22) covers what any nexus wrote, through whichever server, and only the owner knows. One that
  * has nothing to sync says so at once, without touching its disk.
  */
-final class RangeAttempts extends Attempts {
+final class RangeRequestRetry extends RequestRetry {
 
   private final Route route;
   private final BlockRequest request;
@@ -39,7 +39,7 @@ final class RangeAttempts extends Attempts {
   /** Units, from the first on, that have an extent at their owner. Guarded by itself. */
   private final BitSet found = new BitSet();
 
-  RangeAttempts(Route route, BlockRequest request) {
+  RangeRequestRetry(Route route, BlockRequest request) {
     super(route, request);
     this.route = route;
     this.request = request;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * partitions can't know whether their last owner has held, so it counts all points; a cut that it
  * spoils by that is refused, and tried again.
  */
-public final class LineageGate implements Stage {
+public final class SnapshotGate implements Stage {
 
   /** More are answered with UNAVAILABLE, and initiators come again. */
   private static final int MAX_HELD = 16 * 1024;
@@ -46,7 +46,7 @@ public final class LineageGate implements Stage {
 
   private record Known(Lineage lineage, Map<Long, View> views) {}
 
-  LineageGate(VolumeId id, Stage next) {
+  SnapshotGate(VolumeId id, Stage next) {
     Lineage plain = Lineage.plain(id);
     this.next = next;
     this.known = new Known(plain, plain.views());

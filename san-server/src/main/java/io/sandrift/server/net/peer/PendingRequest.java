@@ -5,7 +5,7 @@ import io.sandrift.server.block.BlockRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the answer to one request, or its absence. On the connection's event loop. */
-interface Pending {
+interface PendingRequest {
 
   /** Takes the frame's data. */
   void answered(AnswerFrame answer);

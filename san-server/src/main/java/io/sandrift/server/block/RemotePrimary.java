@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Called on the nexus's own thread. An attempt that could not reach the owner ends with
  * UNAVAILABLE if nothing was sent, and with CUT_OFF if the request may have arrived.
  */
-public interface PartitionOwner extends Stage, AutoCloseable {
+public interface RemotePrimary extends Stage, AutoCloseable {
 
   /**
    * Lets the owner know of the nexus before the first request. Fails when it can't be reached or

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S12")
-class LineageGateTest {
+class SnapshotGateTest {
   private static final VolumeId ID = VolumeId.random();
   private static final List<Point> MONDAY =
       List.of(
@@ -27,7 +27,7 @@ class LineageGateTest {
       new Lineage(ID, 2, 2, List.of(new Branch(0, 0, null), new Branch(2, 1, ID)), MONDAY);
 
   private final List<BlockRequest> passed = new ArrayList<>();
-  private final LineageGate gate = new LineageGate(ID, passed::add);
+  private final SnapshotGate gate = new SnapshotGate(ID, passed::add);
 
   @Test
   void aSnapshotIsNeverWritten() {

@@ -18,24 +18,24 @@ import java.util.function.Supplier;
  * One server's part of a volume: its store in memory, its gates, and a client that has logged in
  * there.
  */
-public final class MemoryVolume implements HostedVolume, HostedVolumes {
+public final class MemoryLineage implements HostedLineage, HostedLineages {
 
   /** Where maps come from; empty when the volume has none any more. */
   private final Supplier<Optional<PartitionMap>> newest;
 
   private final MemoryReplica memory;
-  private final OwnedVolume owned;
+  private final LineageGates owned;
   private volatile NexusGate gate;
   private final Volume volume;
   private volatile PartitionMap map;
 
-  public MemoryVolume(
+  public MemoryLineage(
       ServerId self, Volume volume, PartitionMap map, Supplier<Optional<PartitionMap>> newest) {
     this.volume = volume;
     this.map = map;
     this.newest = newest;
     this.memory = new MemoryReplica(volume.fixed().stripeUnitBytes());
-    owned = new OwnedVolume(self, layout(), memory, map);
+    owned = new LineageGates(self, layout(), memory, map);
     gate = login(1);
   }
 
@@ -76,7 +76,7 @@ public final class MemoryVolume implements HostedVolume, HostedVolumes {
   }
 
   @Override
-  public OwnedVolume owned() {
+  public LineageGates owned() {
     return owned;
   }
 
@@ -103,12 +103,12 @@ public final class MemoryVolume implements HostedVolume, HostedVolumes {
   }
 
   @Override
-  public Optional<HostedVolume> hosted(VolumeId id) {
+  public Optional<HostedLineage> hosted(VolumeId id) {
     return Optional.of(this);
   }
 
   @Override
-  public List<HostedVolume> allHosted() {
+  public List<HostedLineage> allHosted() {
     return hosted(volume.id()).stream().toList();
   }
 }

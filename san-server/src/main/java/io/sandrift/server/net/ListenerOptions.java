@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * @param sendMarks of what they accept: when it is unwritable, and when writable again
  * @param accept given each connection, on its event loop, before anything is read
  */
-public record Listening(
+public record ListenerOptions(
     EventLoopGroup loops,
     Class<? extends ServerChannel> type,
     WriteBufferWaterMark sendMarks,

@@ -13,8 +13,8 @@ import java.util.Optional;
  * @param volume its carrier
  * @param extents empty if the store has nothing of it
  */
-public record KnownVolume(
-    Volume volume, PackedMap map, Lineage lineage, Optional<Extents> extents) {
+public record KnownLineage(
+    Volume volume, PackedMap map, Lineage lineage, Optional<ExtentUsage> extents) {
 
   public VolumeId id() {
     return volume.id();

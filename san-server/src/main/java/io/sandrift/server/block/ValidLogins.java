@@ -1,7 +1,7 @@
 package io.sandrift.server.block;
 
 /** The logins to a volume that were valid at some moment. Immutable. */
-public interface Logins {
+public interface ValidLogins {
   /** Grows with each login and logout: of two the greater is the later. */
   long asOf();
 

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S12")
-class UnderWayTest {
+class PendingRequestsTest {
 
-  private final UnderWay underWay = new UnderWay(PeerLimits.DEFAULT);
+  private final PendingRequests underWay = new PendingRequests(PeerLimits.DEFAULT);
 
   @Test
   void aRequestThatHangsIsSeenAmongOthersThatEnd() {

@@ -5,7 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.PartitionOwner;
+import io.sandrift.server.block.RemotePrimary;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * itself, its epoch is looked up first, and only after the connection stands: a peer that was
  * restarted has forgotten whom it had fenced, and this server may have slept through a newer login.
  */
-public final class PeerOwner implements PartitionOwner {
+public final class PeerPrimary implements RemotePrimary {
 
   /** Most requests that wait for the opening; further ones are refused and retried. */
   private static final int MAX_WAITING = 4096;
@@ -56,7 +56,7 @@ public final class PeerOwner implements PartitionOwner {
   /**
    * @param loop the nexus's own, on which all methods are called
    */
-  public PeerOwner(
+  public PeerPrimary(
       PeerLinks links,
       EventLoop loop,
       ServerId server,

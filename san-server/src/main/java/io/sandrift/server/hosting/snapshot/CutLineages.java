@@ -1,9 +1,9 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.block.HostedVolume;
-import io.sandrift.server.block.HostedVolumes;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.LineageGate;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LocalVolume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -13,32 +13,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The lineages among what this server hosts. */
-record HostedLineages(
-    HostedVolumes volumes,
+record CutLineages(
+    HostedLineages volumes,
     ExtentStore store,
     Function<VolumeId, CompletableFuture<IoStatus>> flushes)
     implements OpenLineages {
 
-  HostedVolume get(VolumeId lineage) {
-    Optional<HostedVolume> open = volumes.hosted(lineage);
+  HostedLineage get(VolumeId lineage) {
+    Optional<HostedLineage> open = volumes.hosted(lineage);
     if (open.isEmpty()) {
       volumes.open(lineage); // for the next attempt
     }
-    return open.orElseThrow(HostedLineages::notOpen);
+    return open.orElseThrow(CutLineages::notOpen);
   }
 
   LocalVolume extents(VolumeId lineage) {
-    return store.find(lineage).orElseThrow(HostedLineages::notOpen);
+    return store.find(lineage).orElseThrow(CutLineages::notOpen);
   }
 
   @Override
-  public LineageGate gate(VolumeId lineage) {
+  public SnapshotGate gate(VolumeId lineage) {
     return get(lineage).owned().lineageGate();
   }
 
   @Override
   public CompletableFuture<PartitionMap> freshMap(VolumeId lineage) {
-    return volumes.open(lineage).thenCompose(HostedVolume::refresh);
+    return volumes.open(lineage).thenCompose(HostedLineage::refresh);
   }
 
   @Override

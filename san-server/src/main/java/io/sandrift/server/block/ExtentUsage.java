@@ -4,7 +4,7 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.stream.LongStream;
 
 /** The space that a store keeps for a lineage, all layers together. Safe for all threads. */
-public interface Extents {
+public interface ExtentUsage {
 
   /** No unit from this one on takes any. */
   long unitLimit();

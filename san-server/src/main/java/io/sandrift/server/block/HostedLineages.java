@@ -10,33 +10,33 @@ import java.util.concurrent.CompletableFuture;
  * The volumes that are open at this server, and the way to those that are closed. Safe for all
  * threads; doesn't block.
  */
-public interface HostedVolumes {
+public interface HostedLineages {
 
-  Optional<HostedVolume> hosted(VolumeId id);
+  Optional<HostedLineage> hosted(VolumeId id);
 
-  List<HostedVolume> allHosted();
+  List<HostedLineage> allHosted();
 
-  default KnownVolumes known() {
-    return KnownVolumes.NONE;
+  default KnownLineages known() {
+    return KnownLineages.NONE;
   }
 
   /**
    * Opens a volume if it is closed, at its other servers too, and keeps it open for a while. Fails
    * if that isn't possible within seconds.
    */
-  default CompletableFuture<HostedVolume> open(VolumeId id) {
+  default CompletableFuture<HostedLineage> open(VolumeId id) {
     return CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
   }
 
   /** The newest map that this server has of a volume, open or closed. */
   default Optional<PartitionMap> mapOf(VolumeId id) {
     return hosted(id)
-        .map(HostedVolume::map)
+        .map(HostedLineage::map)
         .or(() -> known().find(id).map(closed -> closed.map().unpack()));
   }
 
   /** The same volume as it is now, since it may have grown; as it was if it isn't open any more. */
-  default HostedVolume current(HostedVolume volume) {
+  default HostedLineage current(HostedLineage volume) {
     return hosted(volume.volume().id()).orElse(volume);
   }
 }

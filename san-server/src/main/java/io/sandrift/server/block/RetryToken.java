@@ -7,7 +7,7 @@ package io.sandrift.server.block;
  * @param inDoubtSince the epoch of the first attempt that may have been carried out; 0 if there was
  *     none
  */
-public record Ticket(long number, long inDoubtSince) {
+public record RetryToken(long number, long inDoubtSince) {
   public boolean isInDoubt() {
     return inDoubtSince != 0;
   }

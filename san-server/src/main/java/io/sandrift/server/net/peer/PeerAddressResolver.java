@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * Finds the addresses of peers' host names on threads of its own: the system's resolver blocks, and
  * may do so for seconds. A connection's limit of time includes it.
  */
-final class PeerNames extends AddressResolverGroup<InetSocketAddress> {
+final class PeerAddressResolver extends AddressResolverGroup<InetSocketAddress> {
 
   private static final int THREADS = 2;
 
@@ -28,7 +28,7 @@ final class PeerNames extends AddressResolverGroup<InetSocketAddress> {
 
   private final Executor resolving;
 
-  PeerNames() {
+  PeerAddressResolver() {
     ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
             THREADS,

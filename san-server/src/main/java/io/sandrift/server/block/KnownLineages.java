@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** All lineages, open or closed. Lags a little behind ZooKeeper. Safe for all threads. */
-public interface KnownVolumes {
+public interface KnownLineages {
 
   /** For a server that keeps every volume open. */
-  KnownVolumes NONE = new KnownVolumes() {};
+  KnownLineages NONE = new KnownLineages() {};
 
   /** Empty until its partitions are placed. */
-  default Optional<KnownVolume> find(VolumeId id) {
+  default Optional<KnownLineage> find(VolumeId id) {
     return Optional.empty();
   }
 

@@ -14,7 +14,7 @@ import io.sandrift.volume.partition.PartitionMap;
  *
  * <p>That goes on for as long as the route has patience.
  */
-class Attempts implements EndListener {
+class RequestRetry implements EndListener {
 
   private static final long FIRST_PAUSE_MILLIS = 10;
   private static final long LONGEST_PAUSE_MILLIS = 500;
@@ -32,7 +32,7 @@ class Attempts implements EndListener {
 
   private int failures;
 
-  Attempts(Route route, BlockRequest request) {
+  RequestRetry(Route route, BlockRequest request) {
     this.route = route;
     this.request = request;
     this.map = route.map();
@@ -90,9 +90,9 @@ class Attempts implements EndListener {
     if (status == IoStatus.FENCED) {
       route.fenced();
     }
-    Ticket ticket = request.ticket();
+    RetryToken ticket = request.ticket();
     if (status == IoStatus.CUT_OFF && ticket != null && !ticket.isInDoubt()) {
-      request.setTicket(new Ticket(ticket.number(), request.epoch()));
+      request.setTicket(new RetryToken(ticket.number(), request.epoch()));
     }
     if (mayBeTriedAgain(status, wasHere)) {
       again(status);
@@ -102,7 +102,7 @@ class Attempts implements EndListener {
   }
 
   private boolean isInDoubt() {
-    Ticket ticket = request.ticket();
+    RetryToken ticket = request.ticket();
     return ticket != null && ticket.isInDoubt();
   }
 

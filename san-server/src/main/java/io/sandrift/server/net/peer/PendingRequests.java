@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The requests that one connection's peer owes an answer to, by their number. Confined to the
  * connection's event loop.
  */
-final class UnderWay implements PeerFrameDecoder.Destination {
+final class PendingRequests implements PeerFrameDecoder.Destination {
 
   private final PeerLimits limits;
-  private final IntObjectMap<Pending> pending = new IntObjectHashMap<>();
+  private final IntObjectMap<PendingRequest> pending = new IntObjectHashMap<>();
   private int lastId;
   private long cost;
 
@@ -27,7 +27,7 @@ final class UnderWay implements PeerFrameDecoder.Destination {
 
   private long markedAt;
 
-  UnderWay(PeerLimits limits) {
+  PendingRequests(PeerLimits limits) {
     this.limits = limits;
   }
 
@@ -36,12 +36,12 @@ final class UnderWay implements PeerFrameDecoder.Destination {
   }
 
   /** Whether another request may be sent now. */
-  boolean hasRoom(Pending request) {
+  boolean hasRoom(PendingRequest request) {
     return pending.size() < limits.requests() && cost + request.cost() <= limits.bytes();
   }
 
   /** Takes a request in, and gives it its number. */
-  int add(Pending request) {
+  int add(PendingRequest request) {
     do {
       lastId++;
     } while (lastId == 0 || pending.containsKey(lastId));
@@ -52,8 +52,8 @@ final class UnderWay implements PeerFrameDecoder.Destination {
   }
 
   /** The request whose answer has come; null if none of that number is under way. */
-  @Nullable Pending take(int id) {
-    Pending request = pending.remove(id);
+  @Nullable PendingRequest take(int id) {
+    PendingRequest request = pending.remove(id);
     if (request != null) {
       cost -= request.cost();
       owedBytes -= FrameHeader.BYTES + request.answerBytes();
@@ -75,8 +75,8 @@ final class UnderWay implements PeerFrameDecoder.Destination {
   }
 
   /** All that were under way; none is any more. */
-  List<Pending> takeAll() {
-    List<Pending> all = new ArrayList<>(pending.values());
+  List<PendingRequest> takeAll() {
+    List<PendingRequest> all = new ArrayList<>(pending.values());
     pending.clear();
     cost = 0;
     owedBytes = 0;
@@ -88,7 +88,7 @@ final class UnderWay implements PeerFrameDecoder.Destination {
     if (kind != FrameKind.ANSWER || AnswerFrame.status(header, at) != IoStatus.OK) {
       return null;
     }
-    Pending request = pending.get(FrameHeader.id(header, at));
+    PendingRequest request = pending.get(FrameHeader.id(header, at));
     return request == null ? null : request.destination(length);
   }
 

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What this server answers to calls, its own among them. Safe for all threads. */
-final class Topics {
+final class TopicHandlers {
 
   private record Topic(int since, PeerCalls.BufferHandler handler) {}
 
   private final ServerId self;
   private final Map<String, Topic> topics = new ConcurrentHashMap<>();
 
-  Topics(ServerId self) {
+  TopicHandlers(ServerId self) {
     this.self = self;
   }
 

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Limits the memory of one peer's requests. Writes bring their data, so reading the socket is
  * paused. Reads wait here, and later requests pass them. Confined to the channel's event loop.
  */
-final class DataRoom {
+final class PeerBackpressure {
 
   /** With more data at the store, reads wait, and more writes aren't received. */
   private static final long MAX_HELD_BYTES = 32L << 20;
@@ -33,7 +33,7 @@ final class DataRoom {
   /**
    * @param begin carries out a read that has waited
    */
-  DataRoom(Channel channel, DataShare share, Consumer<IoFrame> begin) {
+  PeerBackpressure(Channel channel, DataShare share, Consumer<IoFrame> begin) {
     this.channel = channel;
     this.share = share;
     this.begin = begin;

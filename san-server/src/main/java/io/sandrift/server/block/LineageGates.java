@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * <p>That holds for partitions with one copy. Those with several are {@linkplain #lend lent} to
  * their replicas, which take their requests {@linkplain #interpose between the two gates}.
  */
-public final class OwnedVolume {
+public final class LineageGates {
 
   private final ServerId self;
   private final StripeLayout layout;
   private final PartitionGates partitions;
   private final NexusGates nexuses;
-  private final LineageGate lineage;
+  private final SnapshotGate lineage;
   private volatile Stage behindNexuses;
 
   /** Guarded by this. */
@@ -44,13 +44,13 @@ public final class OwnedVolume {
    * @param store holds the bytes; asked only for units of partitions that are owned
    * @param map as it is now; see {@link #follow}
    */
-  public OwnedVolume(ServerId self, StripeLayout layout, Stage store, PartitionMap map) {
+  public LineageGates(ServerId self, StripeLayout layout, Stage store, PartitionMap map) {
     this.self = self;
     this.layout = layout;
     this.partitions = new PartitionGates(layout, map.version(), store);
     this.behindNexuses = partitions;
     this.newest = map;
-    this.lineage = new LineageGate(map.volume(), request -> behindNexuses.submit(request));
+    this.lineage = new SnapshotGate(map.volume(), request -> behindNexuses.submit(request));
     this.nexuses = new NexusGates(lineage);
     follow(map);
   }
@@ -88,7 +88,7 @@ public final class OwnedVolume {
   }
 
   /** The stage that gives requests their view, right behind the nexus gates. */
-  public LineageGate lineageGate() {
+  public SnapshotGate lineageGate() {
     return lineage;
   }
 
@@ -157,7 +157,7 @@ public final class OwnedVolume {
    *
    * @return completes when what the others had under way has ended
    */
-  public CompletableFuture<Void> admitOnly(Logins valid) {
+  public CompletableFuture<Void> admitOnly(ValidLogins valid) {
     return nexuses.admitOnly(valid);
   }
 
