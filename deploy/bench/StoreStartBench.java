@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.index.IndexBatch;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.server.store.index.VolumeSummary;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,7 +12,7 @@ import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.SystemFiles;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreStartBench {
   private static final int UNIT = 1 << 20;
-  private static final int PIECES = UNIT / Blocks.PIECE_BYTES;
+  private static final int PIECES = UNIT / BlockMasks.PIECE_BYTES;
   private static final int UNITS_AT_ONCE = 1024;
 
   /** Each snapshot is followed by writes to one unit in so many. */
@@ -94,7 +94,7 @@ final class StoreStartBench {
       }
     }
     makeFiles(store.family(UNIT), homeSlots);
-    makeFiles(store.family(Blocks.PIECE_BYTES), pieceSlots);
+    makeFiles(store.family(BlockMasks.PIECE_BYTES), pieceSlots);
   }
 
   private void enter(IndexBatch batch, VolumeSummary volume, int first) throws RocksDBException {
@@ -103,7 +103,7 @@ final class StoreStartBench {
       for (int number = 1 + unit % CHANGED; number <= snapshots; number += CHANGED) {
         Layer.Draft draft = Layer.empty(new LayerKey(0, number), PIECES).draft();
         for (int piece = 0; piece < PIECES; piece++) {
-          draft.set(piece, new Patch(pieceSlots++, Blocks.ALL, 0));
+          draft.set(piece, new Patch(pieceSlots++, BlockMasks.ALL, 0));
         }
         batch.putLayer(volume, unit, draft.finish(0, 0));
       }
@@ -111,7 +111,7 @@ final class StoreStartBench {
   }
 
   /** Sparse ones of full length, with checksums. Closes each, to need few descriptors. */
-  private void makeFiles(SlotFamily family, long slots) throws Exception {
+  private void makeFiles(SlotPool family, long slots) throws Exception {
     long perFile = FileLayer.FILE_BYTES / family.slotBytes();
     CheckedFiles files =
         new CheckedFiles(
@@ -120,7 +120,7 @@ final class StoreStartBench {
       Path path = family.path(family.fileIndexOf(first));
       long length = Math.min(perFile, slots - first) * family.slotBytes();
       try (CheckedFile file = files.open(path)) {
-        file.write(ByteBuffer.allocate(Blocks.BYTES), length - Blocks.BYTES);
+        file.write(ByteBuffer.allocate(BlockMasks.BYTES), length - BlockMasks.BYTES);
         file.upkeep().finish();
       }
       store.index().putFile(path.getFileName().toString(), length);
@@ -136,9 +136,9 @@ final class StoreStartBench {
               BlockRequest.Operation.WRITE,
               units + i,
               0,
-              Unpooled.wrappedBuffer(new byte[Blocks.BYTES]),
+              Unpooled.wrappedBuffer(new byte[BlockMasks.BYTES]),
               0,
-              Blocks.BYTES,
+              BlockMasks.BYTES,
               (request, status) -> ended.complete(status));
       write.setView(new View(0, snapshots, View.NOW, null));
       store.replica(id(i % volumes), UNIT).submit(write);

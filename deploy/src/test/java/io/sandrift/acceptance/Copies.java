@@ -8,7 +8,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -161,7 +161,7 @@ final class Copies implements AutoCloseable {
   private void compare(
       Server server, ExtentStore store, String volume, PartitionMap map, byte[] image)
       throws Exception {
-    LocalVolume extents = store.replica(map.volume(), UNIT_BYTES);
+    LineageStore extents = store.replica(map.volume(), UNIT_BYTES);
     View view = view(volume, map.volume());
     for (int unit = 0; unit < UNITS; unit++) {
       if (map.entry(unit % PARTITIONS).inSync().contains(new ServerId(server.id()))) {
@@ -173,7 +173,7 @@ final class Copies implements AutoCloseable {
     }
   }
 
-  private static byte[] read(LocalVolume extents, View view, int unit) {
+  private static byte[] read(LineageStore extents, View view, int unit) {
     byte[] bytes = new byte[UNIT_BYTES];
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
     BlockRequest read =

@@ -10,7 +10,7 @@ import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.ReplicatedVolume;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -97,7 +97,7 @@ public final class VolumeOpener {
     PartitionMap map = place(volume);
     int unitBytes = volume.fixed().stripeUnitBytes();
     StripeLayout layout = new StripeLayout(unitBytes, volume.fixed().partitions());
-    LocalVolume replica = store.replica(volume.id(), unitBytes);
+    LineageStore replica = store.replica(volume.id(), unitBytes);
     LineageGates share = owned.get(volume.id());
     if (share == null) {
       share = new LineageGates(self, layout, replica, map);

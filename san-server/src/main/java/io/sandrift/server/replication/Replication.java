@@ -15,7 +15,7 @@ import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Replicas;
 import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.EntryChanges;
@@ -127,7 +127,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** Takes up a volume, or finds it again. Blocks on the disk. */
   public ReplicatedVolume open(
-      Volume volume, PartitionMap map, LocalVolume extents, LineageGates owned, NexusEpochs epochs) {
+      Volume volume, PartitionMap map, LineageStore extents, LineageGates owned, NexusEpochs epochs) {
     ReplicatedVolume opened =
         volumes.computeIfAbsent(
             volume.id(),

@@ -3,7 +3,7 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.replication.protocol.Salvage;
-import io.sandrift.server.store.checksum.Sectors;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 
@@ -11,12 +11,12 @@ import java.util.BitSet;
  * What a store can read of a range, in the view of that number. On the wire: the number, then bytes
  * and lost sectors, each behind its length.
  */
-record SalvagedSectors(long view, Sectors sectors) implements Salvage {
+record SalvagedSectors(long view, ReadableSectors sectors) implements Salvage {
 
   /** Throws as {@link Fields} does. */
   static SalvagedSectors read(ByteBuf in) {
     return new SalvagedSectors(
-        in.readLong(), new Sectors(ByteBuffer.wrap(counted(in)), BitSet.valueOf(counted(in))));
+        in.readLong(), new ReadableSectors(ByteBuffer.wrap(counted(in)), BitSet.valueOf(counted(in))));
   }
 
   private static byte[] counted(ByteBuf in) {

@@ -17,7 +17,7 @@ import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.Salvage;
 import io.sandrift.server.store.PieceHistory;
-import io.sandrift.server.store.checksum.Sectors;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -176,7 +176,7 @@ final class StoredCopy implements LocalCopy {
   }
 
   private static boolean isWholeSectors(Range range) {
-    return range.offset() % Sectors.BYTES == 0 && range.length() % Sectors.BYTES == 0;
+    return range.offset() % ReadableSectors.BYTES == 0 && range.length() % ReadableSectors.BYTES == 0;
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.VolumeLedger;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.function.BooleanSupplier;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  */
 record VolumeStore(
     StripeLayout layout,
-    LocalVolume extents,
+    LineageStore extents,
     VolumeLedger ledger,
     DiskWatch watch,
     BooleanSupplier hasRoom,
@@ -26,7 +26,7 @@ record VolumeStore(
 
   static VolumeStore of(
       Volume volume,
-      LocalVolume extents,
+      LineageStore extents,
       VolumeLedger ledger,
       DiskWatch watch,
       BooleanSupplier hasRoom,
@@ -51,7 +51,7 @@ record VolumeStore(
         });
   }
 
-  private static void flush(LocalVolume extents, Consumer<Boolean> then) {
+  private static void flush(LineageStore extents, Consumer<Boolean> then) {
     IoCompletion ended = status -> then.accept(status == IoStatus.OK);
     extents.submit(new BlockRequest(Operation.FLUSH, 0, 0, 0, ended));
   }

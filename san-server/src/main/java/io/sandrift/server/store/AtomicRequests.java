@@ -15,9 +15,9 @@ final class AtomicRequests {
 
   private final UnitIo io;
   private final int unitBytes;
-  private final IoGate gate;
+  private final IoDispatcher gate;
 
-  AtomicRequests(UnitIo io, int unitBytes, IoGate gate) {
+  AtomicRequests(UnitIo io, int unitBytes, IoDispatcher gate) {
     this.io = io;
     this.unitBytes = unitBytes;
     this.gate = gate;
@@ -25,7 +25,7 @@ final class AtomicRequests {
 
   IoStatus write(BlockRequest request) {
     try (UnitLocks.Held held = lock(request)) {
-      return writeLocked(request, LocalVolume.data(request));
+      return writeLocked(request, LineageStore.data(request));
     }
   }
 
@@ -38,7 +38,7 @@ final class AtomicRequests {
       if (status != IoStatus.OK) {
         return status;
       }
-      int difference = current.flip().mismatch(LocalVolume.data(request));
+      int difference = current.flip().mismatch(LineageStore.data(request));
       if (difference >= 0) {
         request.setMismatchOffset(difference);
         return IoStatus.MISCOMPARE;
@@ -59,7 +59,7 @@ final class AtomicRequests {
         return status;
       }
       current.flip();
-      ByteBuffer operand = LocalVolume.data(request);
+      ByteBuffer operand = LineageStore.data(request);
       for (int i = 0; i < length; i++) {
         current.put(i, (byte) (current.get(i) | operand.get(i)));
       }

@@ -2,7 +2,7 @@ package io.sandrift.server.store;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoCompletion;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -51,7 +51,7 @@ public final class DiskTimes {
   IoCompletion followCopy(IoCompletion completion) {
     long began = System.nanoTime();
     return status -> {
-      listeners.forEach(listener -> listener.copied(Blocks.PIECE_BYTES, System.nanoTime() - began));
+      listeners.forEach(listener -> listener.copied(BlockMasks.PIECE_BYTES, System.nanoTime() - began));
       completion.done(status);
     };
   }

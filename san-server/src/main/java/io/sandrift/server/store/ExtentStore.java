@@ -10,10 +10,10 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.SystemFiles;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.ExtentIndex;
-import io.sandrift.server.store.index.Generations;
+import io.sandrift.server.store.index.FlushGenerations;
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.server.store.scrub.Scrubber;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.server.store.slot.Writeback;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
@@ -67,13 +67,13 @@ public final class ExtentStore implements AutoCloseable {
   private final RunRecord run;
   private final boolean hasLostPower;
   private final Syncer syncer;
-  private final Reclaimer reclaimer;
+  private final SlotReclaimer reclaimer;
   private final Writeback writeback;
   private final Thread writebackThread;
   private final ExecutorService ioThreads;
-  private final IoGate gate = new IoGate();
+  private final IoDispatcher gate = new IoDispatcher();
   private final DiskTimes times = new DiskTimes();
-  private final FailureRun failures = new FailureRun();
+  private final DiskFailureDetector failures = new DiskFailureDetector();
   private final DiskSpace space;
   private final StoreLayers layers;
   private final CheckedFiles checkedFiles;
@@ -90,15 +90,15 @@ public final class ExtentStore implements AutoCloseable {
   private final Queue<UnitLocks> lockSets = new ArrayDeque<>();
 
   /** Guarded by this. */
-  private final Map<VolumeId, LocalVolume> volumes = new HashMap<>();
+  private final Map<VolumeId, LineageStore> volumes = new HashMap<>();
 
   /** By slot size. Guarded by this. */
-  private final Map<Integer, SlotFamily> families = new HashMap<>();
+  private final Map<Integer, SlotPool> families = new HashMap<>();
 
   private boolean isClosed;
   private volatile boolean hasLastSyncFailed;
 
-  /** For {@link StoreOpening}, which enters what the index knows, and then starts it. */
+  /** For {@link StoreOpener}, which enters what the index knows, and then starts it. */
   ExtentStore(
       Path directory,
       StoreOptions options,
@@ -116,7 +116,7 @@ public final class ExtentStore implements AutoCloseable {
     this.run = run;
     this.hasLostPower = hasLostPower;
     this.syncer = new Syncer(index);
-    this.reclaimer = new Reclaimer(syncer);
+    this.reclaimer = new SlotReclaimer(syncer);
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
@@ -164,12 +164,12 @@ public final class ExtentStore implements AutoCloseable {
 
   static ExtentStore open(Path directory, StoreOptions options, FileLayer layer)
       throws StoreException {
-    return new StoreOpening(directory, options, layer).open();
+    return new StoreOpener(directory, options, layer).open();
   }
 
   /** This server's share of a volume, made on first use. */
-  public LocalVolume replica(VolumeId id, int unitBytes) throws StoreException {
-    LocalVolume volume = find(id).orElse(null);
+  public LineageStore replica(VolumeId id, int unitBytes) throws StoreException {
+    LineageStore volume = find(id).orElse(null);
     if (volume == null) {
       volume = add(id, unitBytes);
     }
@@ -185,13 +185,13 @@ public final class ExtentStore implements AutoCloseable {
     return volume;
   }
 
-  private LocalVolume add(VolumeId id, int unitBytes) throws StoreException {
+  private LineageStore add(VolumeId id, int unitBytes) throws StoreException {
     synchronized (adding) {
-      LocalVolume meanwhile = find(id).orElse(null);
+      LineageStore meanwhile = find(id).orElse(null);
       try {
         return meanwhile != null
             ? meanwhile
-            : enter(index.addVolume(id, unitBytes), Generations.NONE);
+            : enter(index.addVolume(id, unitBytes), FlushGenerations.NONE);
       } catch (RocksDBException e) {
         throw new StoreException(
             "volume " + id + " can't be entered into the extent index: " + e.getMessage(), e);
@@ -200,7 +200,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** This server's share of a volume, if it has been made. */
-  public synchronized Optional<LocalVolume> find(VolumeId id) {
+  public synchronized Optional<LineageStore> find(VolumeId id) {
     return Optional.ofNullable(volumes.get(id));
   }
 
@@ -211,7 +211,7 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Frees all that a volume has here, durably. Does nothing for an unknown volume. */
   public void delete(VolumeId id) throws StoreException {
-    LocalVolume volume;
+    LineageStore volume;
     synchronized (this) {
       volume = volumes.get(id);
     }
@@ -237,7 +237,7 @@ public final class ExtentStore implements AutoCloseable {
 
   /** How many bytes of extents a volume has here. */
   public synchronized long allocatedBytes(VolumeId id) {
-    LocalVolume volume = volumes.get(id);
+    LineageStore volume = volumes.get(id);
     return volume == null ? 0 : volume.allocatedBytes();
   }
 
@@ -350,7 +350,7 @@ public final class ExtentStore implements AutoCloseable {
     return hasLostPower;
   }
 
-  FailureRun failures() {
+  DiskFailureDetector failures() {
     return failures;
   }
 
@@ -358,7 +358,7 @@ public final class ExtentStore implements AutoCloseable {
     return times;
   }
 
-  IoGate gate() {
+  IoDispatcher gate() {
     return gate;
   }
 
@@ -386,7 +386,7 @@ public final class ExtentStore implements AutoCloseable {
     return clearer;
   }
 
-  synchronized List<SlotFamily> families() {
+  synchronized List<SlotPool> families() {
     return List.copyOf(families.values());
   }
 
@@ -395,7 +395,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** A slot that reads as zeros, or -1 when the store or the disk is full. */
-  long takeSlot(SlotFamily slots, long now) {
+  long takeSlot(SlotPool slots, long now) {
     boolean isFull = !space.hasRoom(now);
     if (!isBelowCapacity(slots.slotBytes()) || (isFull && slots.hasHoles())) {
       return -1;
@@ -405,7 +405,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** Whether a part of a slot may be written: on a full disk, what takes no more of it. */
-  boolean mayWrite(SlotFamily slots, long slot, int offset, int length, long now)
+  boolean mayWrite(SlotPool slots, long slot, int offset, int length, long now)
       throws IOException {
     return space.hasRoom(now)
         || slots.isSolid(slot, offset, length)
@@ -413,7 +413,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** To be called when the index has no entry for the slot any more, or never had. */
-  void giveBack(SlotFamily slots, long slot) {
+  void giveBack(SlotPool slots, long slot) {
     slots.free(slot);
     reclaimer.wake();
   }
@@ -436,12 +436,12 @@ public final class ExtentStore implements AutoCloseable {
    * Flushes pending layers and drops unused maps. Returns whether there may be more to do later.
    */
   private boolean tendVolumes() {
-    List<LocalVolume> all;
+    List<LineageStore> all;
     synchronized (this) {
       all = List.copyOf(volumes.values());
     }
     boolean hasWork = false;
-    for (LocalVolume volume : all) {
+    for (LineageStore volume : all) {
       if (volume.records().generations().hasPending()) {
         volume.flush(status -> {});
         hasWork = true;
@@ -461,19 +461,19 @@ public final class ExtentStore implements AutoCloseable {
 
   // ---- Opening and closing.
 
-  synchronized SlotFamily family(int slotBytes) {
+  synchronized SlotPool family(int slotBytes) {
     return families.computeIfAbsent(
         slotBytes,
         bytes -> {
-          SlotFamily family = new SlotFamily(checkedFiles, writeback, directory, bytes);
+          SlotPool family = new SlotPool(checkedFiles, writeback, directory, bytes);
           reclaimer.add(family);
           return family;
         });
   }
 
   /** Enters a volume that the index knows. */
-  synchronized LocalVolume enter(VolumeSummary summary, long syncedGeneration) {
-    LocalVolume volume = new LocalVolume(this, summary, syncedGeneration);
+  synchronized LineageStore enter(VolumeSummary summary, long syncedGeneration) {
+    LineageStore volume = new LineageStore(this, summary, syncedGeneration);
     volumes.put(summary.id(), volume);
     return volume;
   }
@@ -483,8 +483,8 @@ public final class ExtentStore implements AutoCloseable {
    *
    * @param used the slots that have an owner, for each family that has any
    */
-  void start(Map<SlotFamily, BitSet> used) throws IOException, RocksDBException {
-    for (SlotFamily family : families.values()) {
+  void start(Map<SlotPool, BitSet> used) throws IOException, RocksDBException {
+    for (SlotPool family : families.values()) {
       syncer.inherit(family, family.begin(used.getOrDefault(family, new BitSet())));
     }
     index.noteSumsKept();
@@ -522,7 +522,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   private synchronized void closeFiles() {
-    for (SlotFamily family : families.values()) {
+    for (SlotPool family : families.values()) {
       try (family) {
         syncer.syncInherited();
         for (Map.Entry<String, Long> file : family.syncAll().entrySet()) {

@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.file.Zeros;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
@@ -20,20 +20,20 @@ final class LayeredIo {
   }
 
   /** One read for each run of blocks in the same slot. */
-  Fetch read(long unit, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait)
+  ReadResult read(long unit, ResolvedUnit map, int offset, ByteBuffer destination, boolean mayWait)
       throws IOException {
     long home = records.home(unit);
     int end = offset + destination.remaining();
-    Fetch all = Fetch.ZEROS;
-    for (int at = offset; at < end && all != Fetch.WOULD_WAIT; ) {
+    ReadResult all = ReadResult.ZEROS;
+    for (int at = offset; at < end && all != ReadResult.WOULD_WAIT; ) {
       int slot = map.slotAt(at);
-      int to = Blocks.next(at);
+      int to = BlockMasks.next(at);
       while (to < end && map.slotAt(to) == slot) {
-        to += Blocks.BYTES;
+        to += BlockMasks.BYTES;
       }
       ByteBuffer part = take(destination, Math.min(to, end) - at);
-      Fetch run = records.slots().read(home, slot, at, part, mayWait);
-      all = run == Fetch.ZEROS ? all : run;
+      ReadResult run = records.slots().read(home, slot, at, part, mayWait);
+      all = run == ReadResult.ZEROS ? all : run;
       at = to;
     }
     return all;
@@ -58,14 +58,14 @@ final class LayeredIo {
     ResolvedUnit map = records.resolve(unit, view, true);
     int end = offset + length;
     // The blocks at the edges first: they may need the slot that the others would leave empty.
-    int first = Math.min(end, Blocks.next(offset + Blocks.BYTES - 1) - Blocks.BYTES);
-    int last = Math.max(first, end - end % Blocks.BYTES);
+    int first = Math.min(end, BlockMasks.next(offset + BlockMasks.BYTES - 1) - BlockMasks.BYTES);
+    int last = Math.max(first, end - end % BlockMasks.BYTES);
     try (UnitEdit edit = new UnitEdit(records, unit, map.open())) {
       zeroPart(unit, map, edit, offset, first);
       zeroPart(unit, map, edit, last, end);
       for (int at = first; at < last; ) {
         int to = endOfRun(map, at, last);
-        edit.zero(target(map, at), Blocks.pieceOf(at), blocksWithData(map, at, to));
+        edit.zero(target(map, at), BlockMasks.pieceOf(at), blocksWithData(map, at, to));
         at = to;
       }
       edit.commit(map);
@@ -89,20 +89,20 @@ final class LayeredIo {
 
   private static int blocksWithData(ResolvedUnit map, int from, int to) {
     int blocks = 0;
-    for (int at = from; at < to; at += Blocks.BYTES) {
-      blocks |= map.slotAt(at) == Patch.NO_SLOT ? 0 : Blocks.at(at);
+    for (int at = from; at < to; at += BlockMasks.BYTES) {
+      blocks |= map.slotAt(at) == Patch.NO_SLOT ? 0 : BlockMasks.at(at);
     }
     return blocks;
   }
 
   /** A run is a part of one block, or whole blocks of one piece that go to the same layer. */
   private static int endOfRun(ResolvedUnit map, int at, int end) {
-    int to = Math.min(end, Blocks.next(at));
-    while (at % Blocks.BYTES == 0
-        && to + Blocks.BYTES <= end
-        && to % Blocks.PIECE_BYTES != 0
+    int to = Math.min(end, BlockMasks.next(at));
+    while (at % BlockMasks.BYTES == 0
+        && to + BlockMasks.BYTES <= end
+        && to % BlockMasks.PIECE_BYTES != 0
         && map.targetAt(to) == map.targetAt(at)) {
-      to += Blocks.BYTES;
+      to += BlockMasks.BYTES;
     }
     return to;
   }
@@ -111,13 +111,13 @@ final class LayeredIo {
       long unit, ResolvedUnit map, UnitEdit edit, int at, ByteBuffer source, long now)
       throws IOException {
     LayerKey key = target(map, at);
-    if (source.remaining() >= Blocks.BYTES
-        || (edit.patch(key, Blocks.pieceOf(at)).held() & Blocks.at(at)) != 0) {
+    if (source.remaining() >= BlockMasks.BYTES
+        || (edit.patch(key, BlockMasks.pieceOf(at)).held() & BlockMasks.at(at)) != 0) {
       edit.write(key, at, source, now);
       return;
     }
-    int start = at - at % Blocks.BYTES;
-    ByteBuffer block = ByteBuffer.allocate(Blocks.BYTES);
+    int start = at - at % BlockMasks.BYTES;
+    ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     long[] damaged = records.slots().salvage(records.home(unit), map.slotAt(start), start, block);
     if (damaged != null) {
       // The sectors that aren't written stay lost in the new layer.

@@ -1,9 +1,9 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.RegionMarks;
+import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.Threads;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that keeps small what a power cut takes: it clears the {@link RegionMarks} of what
+ * The thread that keeps small what a power cut takes: it clears the {@link StaleChecksumMap} of what
  * wasn't written for a minute, and makes durable what was found damaged. It also has pending layers
  * flushed, for hosts that never flush, and unused maps dropped. It sleeps while there is none of
  * that.
@@ -32,7 +32,7 @@ final class MarkClearer implements AutoCloseable {
   /** The kernel has written most pages back by then, so that the syncs cost little. */
   private static final long CLEARING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Supplier<List<SlotFamily>> families;
+  private final Supplier<List<SlotPool>> families;
   private final Syncer syncer;
   private final BooleanSupplier tendVolumes;
   private final Thread thread = new Thread(this::run, "store-marks");
@@ -48,7 +48,7 @@ final class MarkClearer implements AutoCloseable {
   /**
    * @param tendVolumes returns whether it is to be called again
    */
-  MarkClearer(Supplier<List<SlotFamily>> families, Syncer syncer, BooleanSupplier tendVolumes) {
+  MarkClearer(Supplier<List<SlotPool>> families, Syncer syncer, BooleanSupplier tendVolumes) {
     this.tendVolumes = tendVolumes;
     this.families = families;
     this.syncer = syncer;
@@ -111,7 +111,7 @@ final class MarkClearer implements AutoCloseable {
         return; // the syncer has logged it
       }
     }
-    for (SlotFamily family : families.get()) {
+    for (SlotPool family : families.get()) {
       family
           .openFiles()
           .forEach(

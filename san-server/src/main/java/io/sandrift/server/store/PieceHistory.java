@@ -2,8 +2,8 @@ package io.sandrift.server.store;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sandrift.server.store.checksum.Sum;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   first branch (8) number (8)    next branch (8) number (8), both 0 in the last part
  *   for each layer, in order:
  *   branch (8) number (8) held (2) zeroed (2) damaged (2), and 4 KiB for each block that is held,
- *     then the low bits of the {@link Sum} (4) of each of those that is damaged
+ *     then the low bits of the {@link BlockChecksum} (4) of each of those that is damaged
  * </pre>
  *
  * <p>It neither retains nor releases its buffer, and doesn't move its indices.
@@ -58,25 +58,25 @@ public final class PieceHistory {
 
     /** The sum of a block if it is damaged, else none. */
     long damageAt(int offset) {
-      int block = Blocks.at(offset);
+      int block = BlockMasks.at(offset);
       return (damaged & block) == 0
-          ? Sum.NONE
-          : Sum.damaged(sums.getInt(Integer.bitCount(damaged & (block - 1)) * Integer.BYTES));
+          ? BlockChecksum.NONE
+          : BlockChecksum.damaged(sums.getInt(Integer.bitCount(damaged & (block - 1)) * Integer.BYTES));
     }
 
     /** As {@link VolumeSlots#salvage} gives it. */
-    long @Nullable [] damageIn(Blocks.Run run) {
+    long @Nullable [] damageIn(BlockMasks.Run run) {
       return damaged == 0
           ? null
-          : IntStream.range(0, run.length() / Blocks.BYTES)
-              .mapToLong(i -> damageAt(run.offset() + i * Blocks.BYTES))
+          : IntStream.range(0, run.length() / BlockMasks.BYTES)
+              .mapToLong(i -> damageAt(run.offset() + i * BlockMasks.BYTES))
               .toArray();
     }
 
     /** The bytes of adjacent blocks that are held. */
     ByteBuffer bytes(int offset, int length) {
       return data.nioBuffer(
-          Integer.bitCount(held & (Blocks.at(offset) - 1)) * Blocks.BYTES, length);
+          Integer.bitCount(held & (BlockMasks.at(offset) - 1)) * BlockMasks.BYTES, length);
     }
   }
 
@@ -136,7 +136,7 @@ public final class PieceHistory {
       require(
           (held & zeroed) == 0 && (damaged & ~held) == 0 && (zeroed == 0 || !key.isBase()),
           "a mask");
-      int length = Integer.bitCount(held) * Blocks.BYTES;
+      int length = Integer.bitCount(held) * BlockMasks.BYTES;
       int sumBytes = Integer.bitCount(damaged) * Integer.BYTES;
       require(in.readableBytes() >= length + sumBytes, "its length");
       layers.put(

@@ -3,7 +3,7 @@ package io.sandrift.server.store;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.layer.UnitLayers;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.util.List;
@@ -50,12 +50,12 @@ public final class StoreDamage {
   /** The units of a lineage that have damaged slots. Blocks, and may read all its records. */
   public SortedSet<Long> units(VolumeId lineage) throws StoreException {
     SortedSet<Long> units = new TreeSet<>();
-    LocalVolume volume = store.find(lineage).orElse(null);
+    LineageStore volume = store.find(lineage).orElse(null);
     if (volume == null) {
       return units;
     }
     UnitRecords records = volume.records();
-    SlotFamily pieces = records.slots().pieces();
+    SlotPool pieces = records.slots().pieces();
     try {
       if (hasDamage(volume.slots())) {
         store
@@ -94,11 +94,11 @@ public final class StoreDamage {
 
   /** What these views show of a unit's damage. Blocks. */
   public List<DamagedRange> ranges(VolumeId lineage, long unit, Map<Long, View> views) {
-    LocalVolume volume = store.find(lineage).orElse(null);
+    LineageStore volume = store.find(lineage).orElse(null);
     return volume == null ? List.of() : volume.damage(unit, views);
   }
 
-  private static boolean hasDamage(SlotFamily slots) {
+  private static boolean hasDamage(SlotPool slots) {
     return slots.openFiles().values().stream().anyMatch(file -> file.damage().count() > 0);
   }
 

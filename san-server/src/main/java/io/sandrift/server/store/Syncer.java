@@ -4,9 +4,9 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.Threads;
 import io.sandrift.server.store.index.ExtentIndex;
-import io.sandrift.server.store.index.Generations;
+import io.sandrift.server.store.index.FlushGenerations;
 import io.sandrift.server.store.index.IndexDatabase;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * its next round: one {@code fdatasync} for each file that any of their volumes wrote to, then one
  * sync of the index's log.
  *
- * <p>The round of a {@link LoneWriter} runs on the thread that asks for it.
+ * <p>The round of a {@link SingleWriterDetector} runs on the thread that asks for it.
  *
  * <p>An index without space keeps its changes, and the next flush tries again.
  *
@@ -43,12 +43,12 @@ final class Syncer implements AutoCloseable {
 
   private static final int MAX_INLINE_BYTES = 64 << 10;
 
-  private record Flush(LocalVolume volume, IoCompletion completion) {}
+  private record Flush(LineageStore volume, IoCompletion completion) {}
 
   private final ExtentIndex index;
   private final LinkedBlockingQueue<Runnable> requests = new LinkedBlockingQueue<>();
   private final List<Flush> waiting = new ArrayList<>();
-  private final LoneWriter loneWriter = new LoneWriter();
+  private final SingleWriterDetector loneWriter = new SingleWriterDetector();
 
   /** Held for a round: a flush relies on the rounds before it for the marks that they took. */
   private final ReentrantLock round = new ReentrantLock();
@@ -64,7 +64,7 @@ final class Syncer implements AutoCloseable {
   private final Object syncingFile = new Object();
 
   /** The files that the last run may have left dirty, in any volume. The first flush syncs them. */
-  private final Map<SlotFamily, Set<Integer>> inherited = new ConcurrentHashMap<>();
+  private final Map<SlotPool, Set<Integer>> inherited = new ConcurrentHashMap<>();
 
   private volatile Runnable onFailure = () -> {};
   private volatile boolean isFailed;
@@ -84,7 +84,7 @@ final class Syncer implements AutoCloseable {
   }
 
   /** Called before the start. */
-  void inherit(SlotFamily family, Set<Integer> files) {
+  void inherit(SlotPool family, Set<Integer> files) {
     if (!files.isEmpty()) {
       inherited.put(family, files);
     }
@@ -117,7 +117,7 @@ final class Syncer implements AutoCloseable {
     return syncNanos.sum();
   }
 
-  LoneWriter loneWriter() {
+  SingleWriterDetector loneWriter() {
     return loneWriter;
   }
 
@@ -126,7 +126,7 @@ final class Syncer implements AutoCloseable {
    *
    * @param mayWait whether the calling thread may do a short sync itself
    */
-  void flush(LocalVolume volume, boolean mayWait, IoCompletion completion) {
+  void flush(LineageStore volume, boolean mayWait, IoCompletion completion) {
     // Another flush may have taken the marks of a write, and not its generation.
     boolean isDurable =
         inherited.isEmpty()
@@ -156,7 +156,7 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  private boolean isShort(LocalVolume volume) {
+  private boolean isShort(LineageStore volume) {
     return loneWriter.mayFlushInline(volume)
         && fileSyncs.get() == 0
         && !volume.dirty().isMapDirty()
@@ -184,7 +184,7 @@ final class Syncer implements AutoCloseable {
 
   private void serveAndUnlock(List<Flush> batch) {
     long began = System.nanoTime();
-    Set<LocalVolume> mapped = new HashSet<>();
+    Set<LineageStore> mapped = new HashSet<>();
     IoStatus status;
     try {
       status = sync(batch, mapped);
@@ -218,9 +218,9 @@ final class Syncer implements AutoCloseable {
    *
    * @param mapped takes in the volumes whose maps have changed; NO_SPACE is for them alone
    */
-  private IoStatus sync(List<Flush> batch, Set<LocalVolume> mapped) {
-    Map<SlotFamily, Set<Integer>> files = new HashMap<>();
-    Map<Generations, Long> ended = new HashMap<>();
+  private IoStatus sync(List<Flush> batch, Set<LineageStore> mapped) {
+    Map<SlotPool, Set<Integer>> files = new HashMap<>();
+    Map<FlushGenerations, Long> ended = new HashMap<>();
     for (Flush flush : batch) {
       UnitRecords records = flush.volume.records();
       // Before the marks are taken, so that they stand for all of its writes.
@@ -232,7 +232,7 @@ final class Syncer implements AutoCloseable {
       files
           .computeIfAbsent(records.slots().pieces(), family -> new TreeSet<>())
           .addAll(flush.volume.dirty().takePieceFiles());
-      if (flush.volume.dirty().takeMap() || generation != Generations.NONE) {
+      if (flush.volume.dirty().takeMap() || generation != FlushGenerations.NONE) {
         mapped.add(flush.volume);
       }
     }
@@ -261,8 +261,8 @@ final class Syncer implements AutoCloseable {
    * Makes files durable, on the calling thread. A failure is all flushes' failure from then on,
    * whoever asked: clients' data may be among what was lost, and the kernel tells it only once.
    */
-  void syncFiles(Map<SlotFamily, Set<Integer>> files) throws IOException {
-    for (Map.Entry<SlotFamily, Set<Integer>> entry : files.entrySet()) {
+  void syncFiles(Map<SlotPool, Set<Integer>> files) throws IOException {
+    for (Map.Entry<SlotPool, Set<Integer>> entry : files.entrySet()) {
       for (int file : entry.getValue()) {
         fileSyncs.incrementAndGet();
         try {
@@ -274,9 +274,9 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  private void noteSynced(Map<Generations, Long> ended) throws RocksDBException {
+  private void noteSynced(Map<FlushGenerations, Long> ended) throws RocksDBException {
     try {
-      for (Map.Entry<Generations, Long> generation : ended.entrySet()) {
+      for (Map.Entry<FlushGenerations, Long> generation : ended.entrySet()) {
         if (!isFailed) {
           generation.getKey().noteSynced(generation.getValue());
         }
@@ -289,7 +289,7 @@ final class Syncer implements AutoCloseable {
     }
   }
 
-  private void syncFile(SlotFamily slots, int file) throws IOException {
+  private void syncFile(SlotPool slots, int file) throws IOException {
     long length;
     synchronized (syncingFile) {
       if (isFailed) {

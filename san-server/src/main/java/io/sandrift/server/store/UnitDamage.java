@@ -1,8 +1,8 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.checksum.Sectors;
-import io.sandrift.server.store.checksum.Sum;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
 import io.sandrift.volume.lineage.View;
@@ -47,8 +47,8 @@ final class UnitDamage {
         .forEach(
             (number, view) -> {
               ResolvedUnit map = ResolvedUnit.of(layers, view);
-              for (int at = 0; at < records.unitBytes(); at += Blocks.BYTES) {
-                if (slots.isDamaged(home, map.slotAt(at), at, Blocks.BYTES)) {
+              for (int at = 0; at < records.unitBytes(); at += BlockMasks.BYTES) {
+                if (slots.isDamaged(home, map.slotAt(at), at, BlockMasks.BYTES)) {
                   readers
                       .computeIfAbsent(new Place(map.slotAt(at), at), first -> new ArrayList<>())
                       .add(number);
@@ -59,9 +59,9 @@ final class UnitDamage {
     readers.forEach(
         (place, numbers) -> {
           boolean goesOn =
-              numbers.equals(readers.get(new Place(place.slot, place.offset - Blocks.BYTES)));
+              numbers.equals(readers.get(new Place(place.slot, place.offset - BlockMasks.BYTES)));
           int start = goesOn ? ranges.remove(ranges.size() - 1).offset() : place.offset;
-          ranges.add(new DamagedRange(unit, start, place.offset + Blocks.BYTES - start, numbers));
+          ranges.add(new DamagedRange(unit, start, place.offset + BlockMasks.BYTES - start, numbers));
         });
     return ranges;
   }
@@ -69,20 +69,20 @@ final class UnitDamage {
   /**
    * @param into all lost so far
    */
-  void salvage(@Nullable View view, int offset, Sectors into) throws RocksDBException {
+  void salvage(@Nullable View view, int offset, ReadableSectors into) throws RocksDBException {
     if (view == null) {
       return;
     }
     ResolvedUnit map = records.resolve(unit, view, false);
-    ByteBuffer block = ByteBuffer.allocate(Blocks.BYTES);
+    ByteBuffer block = ByteBuffer.allocate(BlockMasks.BYTES);
     int lost = 0;
     for (int sector = 0; sector < into.count(); sector++) {
-      int at = offset + sector * Sectors.BYTES;
-      int within = at % Blocks.BYTES;
+      int at = offset + sector * ReadableSectors.BYTES;
+      int within = at % BlockMasks.BYTES;
       if (sector == 0 || within == 0) {
         lost = read(map.slotAt(at), at - within, block);
       }
-      if ((lost & (1 << (within / Sectors.BYTES))) == 0) {
+      if ((lost & (1 << (within / ReadableSectors.BYTES))) == 0) {
         into.put(sector, block, within);
       }
     }
@@ -92,34 +92,34 @@ final class UnitDamage {
   private int read(int slot, int offset, ByteBuffer block) {
     try {
       long[] damaged = slots.salvage(home, slot, offset, block.clear());
-      return damaged == null ? 0 : Sum.lostSectors(damaged[0], Sum.crc(block, 0));
+      return damaged == null ? 0 : BlockChecksum.lostSectors(damaged[0], BlockChecksum.crc(block, 0));
     } catch (IOException e) {
-      return Sum.ALL_SECTORS; // a disk replaces a bad sector when it is written
+      return BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
     }
   }
 
   /** With the lock held alone. */
-  void mend(@Nullable View view, int offset, Sectors good) throws IOException, RocksDBException {
+  void mend(@Nullable View view, int offset, ReadableSectors good) throws IOException, RocksDBException {
     if (view == null) {
       return;
     }
-    Sectors here = Sectors.lost(good.bytes().capacity());
+    ReadableSectors here = ReadableSectors.lost(good.bytes().capacity());
     salvage(view, offset, here);
     BitSet wanted = here.lost();
     wanted.andNot(good.lost());
     ResolvedUnit map = records.resolve(unit, view, false);
     for (int sector = wanted.nextSetBit(0); sector >= 0; ) {
-      int at = offset + sector * Sectors.BYTES;
-      int end = offset + wanted.nextClearBit(sector) * Sectors.BYTES;
-      int to = Blocks.next(at);
+      int at = offset + sector * ReadableSectors.BYTES;
+      int end = offset + wanted.nextClearBit(sector) * ReadableSectors.BYTES;
+      int to = BlockMasks.next(at);
       while (to < end && map.slotAt(to) == map.slotAt(at)) {
-        to += Blocks.BYTES;
+        to += BlockMasks.BYTES;
       }
       int length = Math.min(to, end) - at;
       records.merges().cancel(unit); // they may have copied the damage
       slots.write(
           home, map.slotAt(at), at, good.bytes().slice(at - offset, length), System.nanoTime());
-      sector = wanted.nextSetBit(sector + length / Sectors.BYTES);
+      sector = wanted.nextSetBit(sector + length / ReadableSectors.BYTES);
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.index.UnitMap;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
@@ -25,7 +25,7 @@ import org.rocksdb.RocksDBException;
  */
 final class UnitEdit implements AutoCloseable {
 
-  private record Hole(int slot, Blocks.Run run) {}
+  private record Hole(int slot, BlockMasks.Run run) {}
 
   private final UnitRecords records;
   private final VolumeSlots slots;
@@ -62,9 +62,9 @@ final class UnitEdit implements AutoCloseable {
    */
   void write(LayerKey key, int offset, ByteBuffer source, long @Nullable [] damaged, long now)
       throws IOException {
-    int piece = Blocks.pieceOf(offset);
+    int piece = BlockMasks.pieceOf(offset);
     Patch patch = patch(key, piece);
-    int added = Blocks.touched(piece, offset, source.remaining()) & ~patch.held();
+    int added = BlockMasks.touched(piece, offset, source.remaining()) & ~patch.held();
     int slot = patch.slot() == Patch.NO_SLOT ? takeSlot(key) : patch.slot();
     if (added != 0) {
       set(key, piece, new Patch(slot, patch.held() | added, patch.zeroed()));
@@ -73,7 +73,7 @@ final class UnitEdit implements AutoCloseable {
     slots.write(home(), slot, offset, source, damaged, now);
   }
 
-  private int takeSlot(LayerKey key) throws Refusal {
+  private int takeSlot(LayerKey key) throws IoStatusException {
     if (home() != UnitMap.NONE) {
       int slot = slots.takePiece();
       taken.add(slot);
@@ -89,7 +89,7 @@ final class UnitEdit implements AutoCloseable {
   void zero(LayerKey key, int piece, int blocks) {
     Patch patch = patch(key, piece);
     shrink(key, piece, patch.with(patch.held() & ~blocks, patch.zeroed() | blocks));
-    Blocks.runs(piece, patch.held() & blocks)
+    BlockMasks.runs(piece, patch.held() & blocks)
         .forEach(run -> holes.add(new Hole(patch.slot(), run)));
   }
 

@@ -3,12 +3,12 @@ package io.sandrift.server.store;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.checksum.ChecksumException;
-import io.sandrift.server.store.checksum.RegionMarks;
+import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.index.IndexDatabase;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
 import io.sandrift.server.store.layer.ResolvedUnit;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
@@ -40,13 +40,13 @@ final class UnitIo {
   private final VolumeId id;
   private final UnitRecords records;
   private final StoreLayers layers;
-  private final FailureRun failures;
+  private final DiskFailureDetector failures;
   private final UnitLocks locks;
   private final PlainIo plain;
   private final LayeredIo layered;
   private volatile boolean isRetired;
 
-  UnitIo(VolumeId id, UnitRecords records, StoreLayers layers, FailureRun failures) {
+  UnitIo(VolumeId id, UnitRecords records, StoreLayers layers, DiskFailureDetector failures) {
     this.id = id;
     this.records = records;
     this.locks = records.locks();
@@ -87,7 +87,7 @@ final class UnitIo {
   }
 
   /**
-   * Whether a write would begin in a region that has its {@link RegionMarks mark}. Asked without
+   * Whether a write would begin in a region that has its {@link StaleChecksumMap mark}. Asked without
    * the lock.
    */
   boolean isPrepared(BlockRequest write) {
@@ -95,7 +95,7 @@ final class UnitIo {
   }
 
   /** Waits for that mark before it takes the unit's lock, which an event loop may want. */
-  IoStatus prepareAndWrite(IoGate gate, BlockRequest write, ByteBuffer source) {
+  IoStatus prepareAndWrite(IoDispatcher gate, BlockRequest write, ByteBuffer source) {
     try {
       if (!isRetired) {
         records.slots().prepare(records.home(write.unit()), likelySlot(write));
@@ -115,11 +115,11 @@ final class UnitIo {
     ResolvedUnit map = isLayered ? records.resolved(unit, write.view(), false) : null;
     return map == null || map.open().isEmpty() || map.view().from() != write.view().from()
         ? Patch.NO_SLOT
-        : map.open().get(map.open().size() - 1).patch(Blocks.pieceOf(write.offset())).slot();
+        : map.open().get(map.open().size() - 1).patch(BlockMasks.pieceOf(write.offset())).slot();
   }
 
   /** Null if it would have to wait for the unit's lock, or is found to need the disk. */
-  @Nullable IoStatus readAtOnce(IoGate gate, BlockRequest request, ByteBuffer destination) {
+  @Nullable IoStatus readAtOnce(IoDispatcher gate, BlockRequest request, ByteBuffer destination) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.tryReadLock();
     if (stamp == 0) {
@@ -135,7 +135,7 @@ final class UnitIo {
   /**
    * @param wasTried by {@link #readAtOnce}; then the cache isn't asked again
    */
-  IoStatus read(IoGate gate, BlockRequest request, ByteBuffer destination, boolean wasTried) {
+  IoStatus read(IoDispatcher gate, BlockRequest request, ByteBuffer destination, boolean wasTried) {
     StampedLock lock = locks.of(request.unit());
     long stamp = lock.readLock();
     try {
@@ -150,7 +150,7 @@ final class UnitIo {
   /**
    * @param gate learns how long an event loop would have been held up
    */
-  IoStatus readLocked(IoGate gate, View view, long unit, int offset, ByteBuffer destination) {
+  IoStatus readLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
     int start = destination.position();
     IoStatus cached = attempt(gate, view, unit, offset, destination, true);
     return cached != null
@@ -159,13 +159,13 @@ final class UnitIo {
   }
 
   private IoStatus readWaiting(
-      IoGate gate, View view, long unit, int offset, ByteBuffer destination) {
+      IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
     return Objects.requireNonNull(attempt(gate, view, unit, offset, destination, false));
   }
 
   /** A first attempt is what an event loop would do, and is timed; the second one waits. */
   private @Nullable IoStatus attempt(
-      IoGate gate, View view, long unit, int offset, ByteBuffer destination, boolean isFirst) {
+      IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination, boolean isFirst) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
@@ -173,7 +173,7 @@ final class UnitIo {
       ResolvedUnit map = records.isLayered(unit) ? records.resolve(unit, view, false) : null;
       int length = destination.remaining();
       boolean mayWait = !isFirst || !gate.expectsMisses();
-      Fetch fetch = Fetch.FROM_FILE;
+      ReadResult fetch = ReadResult.FROM_FILE;
       long began = System.nanoTime();
       try {
         fetch =
@@ -181,29 +181,29 @@ final class UnitIo {
                 ? plain.read(unit, offset, destination, mayWait)
                 : layered.read(unit, map, offset, destination, mayWait);
       } finally {
-        if (fetch == Fetch.WOULD_WAIT) {
+        if (fetch == ReadResult.WOULD_WAIT) {
           gate.recordMiss(System.nanoTime() - began);
-        } else if (fetch == Fetch.FROM_FILE && isFirst) {
+        } else if (fetch == ReadResult.FROM_FILE && isFirst) {
           gate.recordRead(System.nanoTime() - began, length);
         }
       }
-      if (fetch == Fetch.FROM_FILE) {
+      if (fetch == ReadResult.FROM_FILE) {
         failures.succeeded();
       }
-      return fetch == Fetch.WOULD_WAIT ? null : IoStatus.OK;
+      return fetch == ReadResult.WOULD_WAIT ? null : IoStatus.OK;
     } catch (IOException | UncheckedIOException | RocksDBException e) {
       return failed(unit, "read", e);
     }
   }
 
   /** Null if it would have to wait for the unit's lock, which a read may hold across the disk. */
-  @Nullable IoStatus writeAtOnce(IoGate gate, BlockRequest request, ByteBuffer source) {
+  @Nullable IoStatus writeAtOnce(IoDispatcher gate, BlockRequest request, ByteBuffer source) {
     long stamp = locks.of(request.unit()).tryWriteLock();
     return stamp == 0 ? null : writeAndUnlock(stamp, gate, request, source);
   }
 
   private IoStatus writeAndUnlock(
-      long stamp, IoGate gate, BlockRequest request, ByteBuffer source) {
+      long stamp, IoDispatcher gate, BlockRequest request, ByteBuffer source) {
     try {
       return writeLocked(gate, request.view(), request.unit(), request.offset(), source);
     } finally {
@@ -214,7 +214,7 @@ final class UnitIo {
   /**
    * @param gate learns how long it took, the index included
    */
-  IoStatus writeLocked(IoGate gate, View view, long unit, int offset, ByteBuffer source) {
+  IoStatus writeLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer source) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }
@@ -249,9 +249,9 @@ final class UnitIo {
         });
   }
 
-  private boolean staysPlain(long unit, View writer) throws Refusal {
+  private boolean staysPlain(long unit, View writer) throws IoStatusException {
     if (!writer.isWritable()) {
-      throw new Refusal(IoStatus.FENCED);
+      throw new IoStatusException(IoStatus.FENCED);
     }
     return writer.from() == 0 && !records.isLayered(unit);
   }
@@ -288,7 +288,7 @@ final class UnitIo {
     if (e instanceof ChecksumException) {
       return IoStatus.MEDIUM_ERROR;
     }
-    if (e instanceof Refusal refusal) {
+    if (e instanceof IoStatusException refusal) {
       return refusal.status();
     }
     if (e instanceof RocksDBException index && IndexDatabase.isNoSpace(index)) {
@@ -309,7 +309,7 @@ final class UnitIo {
     if (e instanceof RocksDBException || e instanceof UncheckedIOException) {
       return "the extent index";
     }
-    SlotFamily homes = records.slots().homes();
+    SlotPool homes = records.slots().homes();
     boolean isInOneFile =
         records.isAtHand(unit) && records.hasHome(unit) && !records.isLayered(unit);
     return String.valueOf(

@@ -1,11 +1,11 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.index.Generations;
+import io.sandrift.server.store.index.FlushGenerations;
 import io.sandrift.server.store.index.LayerIndex;
 import io.sandrift.server.store.index.LayeredUnits;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
@@ -28,9 +28,9 @@ final class UnitRecords {
   private final VolumeSummary summary;
   private final VolumeSlots slots;
   private final LayerIndex index;
-  private final Generations generations;
+  private final FlushGenerations generations;
   private final ResolvedCache cache;
-  private final Merges merges;
+  private final PendingMerges merges;
   private final UnitMap homes;
   private final LayeredUnits layered;
   private final UnitLocks locks;
@@ -51,9 +51,9 @@ final class UnitRecords {
     this.homes = new UnitMap(summary.units()::isAnyIn, this::readHomes);
     this.layered = new LayeredUnits(summary, index);
     this.locks = store.nextLocks();
-    this.generations = new Generations(index, synced, summary.totals().generation());
+    this.generations = new FlushGenerations(index, synced, summary.totals().generation());
     this.cache = store.layers().cache();
-    this.merges = new Merges(slots);
+    this.merges = new PendingMerges(slots);
   }
 
   private void readHomes(long first, long end, UnitMap.Sink sink) throws RocksDBException {
@@ -92,11 +92,11 @@ final class UnitRecords {
     return index;
   }
 
-  Generations generations() {
+  FlushGenerations generations() {
     return generations;
   }
 
-  Merges merges() {
+  PendingMerges merges() {
     return merges;
   }
 
@@ -105,7 +105,7 @@ final class UnitRecords {
   }
 
   int pieces() {
-    return unitBytes() / Blocks.PIECE_BYTES;
+    return unitBytes() / BlockMasks.PIECE_BYTES;
   }
 
   /** The unit's whole slot, or {@link UnitMap#NONE}. */

@@ -7,9 +7,9 @@ import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Patch;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -26,28 +26,28 @@ import org.jspecify.annotations.Nullable;
 final class VolumeSlots {
 
   private final ExtentStore store;
-  private final SlotFamily homes;
-  private final SlotFamily pieces;
-  private final DirtyMarks dirty;
+  private final SlotPool homes;
+  private final SlotPool pieces;
+  private final UnsyncedFiles dirty;
   private final AtomicLong allocatedBytes = new AtomicLong();
 
   VolumeSlots(ExtentStore store, VolumeSummary volume) {
     this.store = store;
     this.homes = store.family(volume.unitBytes());
-    this.pieces = store.family(Blocks.PIECE_BYTES);
-    this.dirty = new DirtyMarks(store.unflushedBytes());
+    this.pieces = store.family(BlockMasks.PIECE_BYTES);
+    this.dirty = new UnsyncedFiles(store.unflushedBytes());
     count(volume.totals().bytes());
   }
 
-  SlotFamily homes() {
+  SlotPool homes() {
     return homes;
   }
 
-  SlotFamily pieces() {
+  SlotPool pieces() {
     return pieces;
   }
 
-  DirtyMarks dirty() {
+  UnsyncedFiles dirty() {
     return dirty;
   }
 
@@ -60,18 +60,18 @@ final class VolumeSlots {
     store.countAllocated(bytes);
   }
 
-  long takeHome() throws Refusal {
+  long takeHome() throws IoStatusException {
     return take(homes);
   }
 
-  int takePiece() throws Refusal {
+  int takePiece() throws IoStatusException {
     return (int) take(pieces);
   }
 
-  private long take(SlotFamily family) throws Refusal {
+  private long take(SlotPool family) throws IoStatusException {
     long slot = store.takeSlot(family, System.nanoTime());
     if (slot < 0) {
-      throw new Refusal(IoStatus.NO_SPACE);
+      throw new IoStatusException(IoStatus.NO_SPACE);
     }
     count(family.slotBytes());
     return slot;
@@ -99,19 +99,19 @@ final class VolumeSlots {
   /**
    * @param mayWait whether it may wait for the disk
    */
-  Fetch read(long home, int slot, int offset, ByteBuffer destination, boolean mayWait)
+  ReadResult read(long home, int slot, int offset, ByteBuffer destination, boolean mayWait)
       throws IOException {
     if (slot == Patch.NO_SLOT) {
       Zeros.fill(destination);
-      return Fetch.ZEROS;
+      return ReadResult.ZEROS;
     }
     if (mayWait) {
       family(slot).read(number(home, slot), within(slot, offset), destination);
-      return Fetch.FROM_FILE;
+      return ReadResult.FROM_FILE;
     }
     return family(slot).readCached(number(home, slot), within(slot, offset), destination)
-        ? Fetch.FROM_FILE
-        : Fetch.WOULD_WAIT;
+        ? ReadResult.FROM_FILE
+        : ReadResult.WOULD_WAIT;
   }
 
   /** Reads whole blocks, damaged or not; see {@link CheckedFile#salvage}. */
@@ -161,7 +161,7 @@ final class VolumeSlots {
   }
 
   /** For a merge, which may borrow from the reserve since it frees at least as much. */
-  void copy(long home, int from, int to, Blocks.Run run) throws IOException {
+  void copy(long home, int from, int to, BlockMasks.Run run) throws IOException {
     if (from == Patch.NO_SLOT) {
       zero(home, to, run.offset(), run.length());
       return;
@@ -189,7 +189,7 @@ final class VolumeSlots {
   private void requireRoom(long home, int slot, int offset, int length, long now)
       throws IOException {
     if (!store.mayWrite(family(slot), number(home, slot), within(slot, offset), length, now)) {
-      throw new Refusal(IoStatus.NO_SPACE);
+      throw new IoStatusException(IoStatus.NO_SPACE);
     }
   }
 
@@ -217,7 +217,7 @@ final class VolumeSlots {
     }
   }
 
-  private SlotFamily family(int slot) {
+  private SlotPool family(int slot) {
     return slot == Patch.HOME ? homes : pieces;
   }
 
@@ -226,6 +226,6 @@ final class VolumeSlots {
   }
 
   private static int within(int slot, int offset) {
-    return slot == Patch.HOME ? offset : offset % Blocks.PIECE_BYTES;
+    return slot == Patch.HOME ? offset : offset % BlockMasks.PIECE_BYTES;
   }
 }

@@ -20,7 +20,7 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.EntryChanges;
@@ -127,7 +127,7 @@ public final class StorageServer implements AutoCloseable {
 
   /** This server's own copy, past all gates. */
   StripedDevice copy() {
-    return disk.device().by((LocalVolume) volume.extents());
+    return disk.device().by((LineageStore) volume.extents());
   }
 
   /** Its replicas neither hear nor say anything, until {@link #resume}. */

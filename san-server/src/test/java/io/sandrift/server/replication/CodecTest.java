@@ -15,7 +15,7 @@ import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestIds;
-import io.sandrift.server.store.checksum.Sectors;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -41,7 +41,7 @@ class CodecTest {
   private static final SalvagedSectors SALVAGE =
       new SalvagedSectors(
           18,
-          new Sectors(ByteBuffer.allocate(1024).put(3, (byte) 1), BitSet.valueOf(new long[] {2})));
+          new ReadableSectors(ByteBuffer.allocate(1024).put(3, (byte) 1), BitSet.valueOf(new long[] {2})));
 
   static List<Message> messages() {
     RequestIds.Known ids = new RequestIds.Known(9, List.of(ID));

@@ -11,7 +11,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class CrashingStore implements AutoCloseable {
 
   final VolatileFiles files = new VolatileFiles();
   ExtentStore store;
-  LocalVolume volume;
+  LineageStore volume;
   Path directory;
 
   private final Path parent;
@@ -58,7 +58,7 @@ final class CrashingStore implements AutoCloseable {
     this.directory = parent.resolve("0");
     open();
     // A start looks into the real directory for the files that it has to empty.
-    for (int bytes : List.of(unitBytes, Blocks.PIECE_BYTES)) {
+    for (int bytes : List.of(unitBytes, BlockMasks.PIECE_BYTES)) {
       Files.write(directory.resolve("extents-" + bytes / 1024 + "k-0"), new byte[0]);
     }
   }
@@ -66,7 +66,7 @@ final class CrashingStore implements AutoCloseable {
   void open() throws StoreException {
     index = new SyncedFiles();
     store =
-        new StoreOpening(
+        new StoreOpener(
                 directory, StoreOptions.DEFAULT, watched(FileLayer.class, files), List.of(index))
             .open();
     volume = store.replica(ID, unitBytes);
@@ -206,8 +206,8 @@ final class CrashingStore implements AutoCloseable {
   }
 
   /** A collector that has the test do its flushes. The volume's own is then not to be used. */
-  Collector collector(Runnable flush) {
-    return new Collector(
+  LayerCollector collector(Runnable flush) {
+    return new LayerCollector(
         volume.records(),
         new UnitIo(ID, volume.records(), store.layers(), store.failures()),
         () -> {

@@ -172,7 +172,7 @@ class ExtentStoreTest {
     VolatileFiles files = new VolatileFiles();
     try (ExtentStore store = open(files)) {
       disk(store, A).write(0, 0, filled(4096, 9));
-      LocalVolume volume = store.replica(A, UNIT);
+      LineageStore volume = store.replica(A, UNIT);
       files.setReadTime(Duration.ofMillis(2));
       files.setWriteTime(Duration.ofMillis(2));
       for (int i = 0; i < 16; i++) {

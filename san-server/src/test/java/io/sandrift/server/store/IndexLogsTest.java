@@ -78,7 +78,7 @@ class IndexLogsTest {
     }
     Pause pause = new Pause();
     try (ExtentStore store =
-        new StoreOpening(
+        new StoreOpener(
                 directory,
                 StoreOptions.DEFAULT,
                 new SystemFiles(directory.resolve("index")),

@@ -3,7 +3,7 @@ package io.sandrift.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.store.index.LayerIndex;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.Patch;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LayerCostIT {
 
   private static final int UNIT = 1 << 20;
-  private static final int PIECES = UNIT / Blocks.PIECE_BYTES;
+  private static final int PIECES = UNIT / BlockMasks.PIECE_BYTES;
   private static final int TERABYTE_UNITS = 1 << 20;
   private static final int SNAPSHOTS = Integer.getInteger("sandrift.layers.snapshots", 100);
 
@@ -45,7 +45,7 @@ class LayerCostIT {
     long began = System.nanoTime();
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT)) {
       System.out.println("start: " + Duration.ofNanos(System.nanoTime() - began));
-      LocalVolume volume = store.replica(CrashingStore.ID, UNIT);
+      LineageStore volume = store.replica(CrashingStore.ID, UNIT);
       AtomicLong bytes = new AtomicLong();
 
       Duration changes =
@@ -73,7 +73,7 @@ class LayerCostIT {
       for (int number = 1 + unit % 20; number <= SNAPSHOTS; number += 20) {
         Layer.Draft draft = Layer.empty(new LayerKey(0, number), PIECES).draft();
         for (int piece = 0; piece < PIECES; piece++) {
-          draft.set(piece, new Patch(slot++, Blocks.ALL, 0));
+          draft.set(piece, new Patch(slot++, BlockMasks.ALL, 0));
         }
         layers.add(draft.finish(0, 0));
       }

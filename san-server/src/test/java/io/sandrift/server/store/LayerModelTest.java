@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.store.CrashingStore.End;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("S11")
 class LayerModelTest {
 
-  private static final int SIZE = 4 * Blocks.PIECE_BYTES;
-  private static final int BLOCKS = SIZE / Blocks.BYTES;
+  private static final int SIZE = 4 * BlockMasks.PIECE_BYTES;
+  private static final int BLOCKS = SIZE / BlockMasks.BYTES;
 
   private record Version(long view, int block, ByteBuffer bytes) {}
 
@@ -51,7 +51,7 @@ class LayerModelTest {
   private int unitBytes;
   private CrashingStore store;
   private CrashingStore other;
-  private final Map<LocalVolume, Collector> collectors = new HashMap<>();
+  private final Map<LineageStore, LayerCollector> collectors = new HashMap<>();
   private int disturbances;
 
   static LongStream seeds() {
@@ -72,7 +72,7 @@ class LayerModelTest {
     for (int i = 0; i < 50; i++) {
       lineage.delete(lineage.snapshot(0));
     }
-    unitBytes = Blocks.PIECE_BYTES << (seed % 3);
+    unitBytes = BlockMasks.PIECE_BYTES << (seed % 3);
     store = new CrashingStore(directory.resolve("one"), unitBytes);
     other = new CrashingStore(directory.resolve("other"), unitBytes);
     store.files.setHoles(seed % 2 == 0);
@@ -131,13 +131,13 @@ class LayerModelTest {
                 Operation.ZERO,
                 Operation.OR,
                 Operation.COMPARE_AND_WRITE));
-    int grain = any(List.of(512, 512, Blocks.BYTES, Blocks.BYTES, Blocks.BYTES, unitBytes));
+    int grain = any(List.of(512, 512, BlockMasks.BYTES, BlockMasks.BYTES, BlockMasks.BYTES, unitBytes));
     int at = random.nextInt(SIZE / grain) * grain;
     int length =
         Math.min(
             (1 + random.nextInt(20)) * grain,
             operation.mayCrossUnits() ? SIZE - at : unitBytes - at % unitBytes);
-    for (int block = at / Blocks.BYTES; block * Blocks.BYTES < at + length; block++) {
+    for (int block = at / BlockMasks.BYTES; block * BlockMasks.BYTES < at + length; block++) {
       beforeLastChange.add(new Version(volume, block, block(bytes, block)));
     }
     sinceFlush.addAll(beforeLastChange);
@@ -275,8 +275,8 @@ class LayerModelTest {
   }
 
   private void copyAllPieces() {
-    int pieces = unitBytes / Blocks.PIECE_BYTES;
-    for (int piece = 0; piece < SIZE / Blocks.PIECE_BYTES; piece++) {
+    int pieces = unitBytes / BlockMasks.PIECE_BYTES;
+    for (int piece = 0; piece < SIZE / BlockMasks.PIECE_BYTES; piece++) {
       other.copyFrom(store, piece / pieces, piece % pieces);
     }
   }
@@ -337,7 +337,7 @@ class LayerModelTest {
 
   private static ByteBuffer block(byte[] bytes, int block) {
     return ByteBuffer.wrap(
-        Arrays.copyOfRange(bytes, block * Blocks.BYTES, (block + 1) * Blocks.BYTES));
+        Arrays.copyOfRange(bytes, block * BlockMasks.BYTES, (block + 1) * BlockMasks.BYTES));
   }
 
   private <T> T any(List<T> choices) {

@@ -10,7 +10,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.index.LayerIndex;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.volume.lineage.View;
@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("S11")
 class LayersTest {
 
-  private static final int BLOCK = Blocks.BYTES;
-  private static final int PIECE = Blocks.PIECE_BYTES;
+  private static final int BLOCK = BlockMasks.BYTES;
+  private static final int PIECE = BlockMasks.PIECE_BYTES;
   private static final int UNIT = 4 * PIECE;
 
   private final TestLineage lineage = new TestLineage();
@@ -226,7 +226,7 @@ class LayersTest {
     store.write(now(), 0, filled(BLOCK, 2));
     lineage.delete(snapshot);
     AtomicInteger value = new AtomicInteger(2);
-    Collector collector =
+    LayerCollector collector =
         store.collector(
             () -> {
               store.flush();

@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.PieceHistory.Cursor;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.lineage.View;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("S11")
 class PieceHistoryTest {
 
-  private static final int BLOCK = Blocks.BYTES;
-  private static final int PIECE = Blocks.PIECE_BYTES;
+  private static final int BLOCK = BlockMasks.BYTES;
+  private static final int PIECE = BlockMasks.PIECE_BYTES;
 
   private final TestLineage lineage = new TestLineage();
 

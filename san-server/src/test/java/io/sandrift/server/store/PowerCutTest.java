@@ -60,7 +60,7 @@ class PowerCutTest {
     for (int life = 0; life < 3; life++) {
       SyncedFiles index = new SyncedFiles();
       ExtentStore store =
-          new StoreOpening(directory, StoreOptions.DEFAULT, files, List.of(index)).open();
+          new StoreOpener(directory, StoreOptions.DEFAULT, files, List.of(index)).open();
       Disk disk = new Disk(store.replica(kept, UNIT));
       verify(disk, history, isPowerCut);
       assertThatNewExtentsAreZero(store, new VolumeId(new UUID(3, life)));
@@ -149,7 +149,7 @@ class PowerCutTest {
     Life(Path directory) throws Exception {
       this.directory = directory;
       this.store =
-          new StoreOpening(directory, StoreOptions.DEFAULT, volatileFiles, List.of(index)).open();
+          new StoreOpener(directory, StoreOptions.DEFAULT, volatileFiles, List.of(index)).open();
       this.disk = new Disk(store.replica(new VolumeId(new UUID(1, 1)), UNIT));
     }
 

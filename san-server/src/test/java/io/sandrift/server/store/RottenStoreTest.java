@@ -40,7 +40,7 @@ class RottenStoreTest {
   @TempDir Path directory;
 
   private ExtentStore store;
-  private LocalVolume volume;
+  private LineageStore volume;
 
   @BeforeEach
   void writeOnes() throws Exception {
@@ -79,7 +79,7 @@ class RottenStoreTest {
   void aNewCopyGetsTheDamageAndAllElse() throws Exception {
     flipAtHome(BLOCK);
 
-    LocalVolume copy = copy();
+    LineageStore copy = copy();
 
     assertThat(read(copy, View.PLAIN, BLOCK, BLOCK)).isNull();
     assertThat(read(copy, View.PLAIN, 2 * BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 1));
@@ -92,7 +92,7 @@ class RottenStoreTest {
     flipAtHome(0);
     flipAtHome(BLOCK);
 
-    LocalVolume copy = copy();
+    LineageStore copy = copy();
 
     assertThat(read(copy, View.PLAIN, 0, BLOCK)).isEqualTo(filled(BLOCK, 1));
     assertThat(read(copy, View.PLAIN, BLOCK, BLOCK)).isNull();
@@ -185,8 +185,8 @@ class RottenStoreTest {
     StoppedStore.flip(directory.resolve("extents-1024k-0"), position);
   }
 
-  private LocalVolume copy() throws StoreException {
-    LocalVolume copy = store.replica(COPY, UNIT);
+  private LineageStore copy() throws StoreException {
+    LineageStore copy = store.replica(COPY, UNIT);
     CompletableFuture<PieceHistory> history = new CompletableFuture<>();
     CompletableFuture<IoStatus> restored = new CompletableFuture<>();
     volume.readHistory(0, 0, PieceHistory.Cursor.FIRST, history::complete);
@@ -196,13 +196,13 @@ class RottenStoreTest {
     return copy;
   }
 
-  private static void write(LocalVolume to, View view, int offset, int length, int value) {
+  private static void write(LineageStore to, View view, int offset, int length, int value) {
     assertThat(run(to, BlockRequest.Operation.WRITE, view, offset, filled(length, value)))
         .isEqualTo(IoStatus.OK);
   }
 
   /** Null for a medium error. */
-  private static byte[] read(LocalVolume from, View view, int offset, int length) {
+  private static byte[] read(LineageStore from, View view, int offset, int length) {
     byte[] bytes = new byte[length];
     return run(from, BlockRequest.Operation.READ, view, offset, bytes) == IoStatus.MEDIUM_ERROR
         ? null
@@ -210,7 +210,7 @@ class RottenStoreTest {
   }
 
   private static IoStatus run(
-      LocalVolume at, BlockRequest.Operation operation, View view, int offset, byte[] bytes) {
+      LineageStore at, BlockRequest.Operation operation, View view, int offset, byte[] bytes) {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
     BlockRequest request =
         new BlockRequest(

@@ -10,7 +10,7 @@ import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.index.IndexKeys;
 import io.sandrift.server.store.index.UnitMap;
 import io.sandrift.server.store.index.VolumeSummary;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import org.rocksdb.RocksDB;
 @Tag("S11")
 class StoreStartTest {
   private static final int UNIT = 1 << 20;
-  private static final int BLOCK = Blocks.BYTES;
+  private static final int BLOCK = BlockMasks.BYTES;
   private static final VolumeId ID = CrashingStore.ID;
   private static final View AFTER = new View(0, 1, View.NOW, null);
 
@@ -206,12 +206,12 @@ class StoreStartTest {
     store = ExtentStore.open(directory, StoreOptions.DEFAULT);
   }
 
-  private LocalVolume volume() throws StoreException {
+  private LineageStore volume() throws StoreException {
     return store.replica(ID, UNIT);
   }
 
   private Disk disk(View view) throws StoreException {
-    LocalVolume volume = volume();
+    LineageStore volume = volume();
     return new Disk(
         request -> {
           request.setView(view);

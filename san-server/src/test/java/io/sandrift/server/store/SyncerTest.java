@@ -9,7 +9,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.file.VolatileFiles;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ class SyncerTest {
               throw new IOException("Input/output error");
             }
           });
-      SlotFamily slots = ((LocalVolume) replica).slots();
+      SlotPool slots = ((LineageStore) replica).slots();
       CompletableFuture<Void> other =
           CompletableFuture.runAsync(
               () -> {
@@ -118,12 +118,12 @@ class SyncerTest {
   @Test
   void aLoneWritersFlushSyncsOnItsOwnThread() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
-      LocalVolume volume = store.replica(A, UNIT);
+      LineageStore volume = store.replica(A, UNIT);
       Disk disk = new Disk(volume);
       disk.write(0, 0, filled(512, 1));
       disk.flush();
       disk.write(0, 0, filled(512, 2));
-      for (int i = 0; i <= LoneWriter.PROOF; i++) {
+      for (int i = 0; i <= SingleWriterDetector.PROOF; i++) {
         store.syncer().loneWriter().flushed(volume, 0);
       }
       CompletableFuture<Thread> syncing = new CompletableFuture<>();

@@ -5,7 +5,7 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.Optional;
@@ -27,7 +27,7 @@ record CutLineages(
     return open.orElseThrow(CutLineages::notOpen);
   }
 
-  LocalVolume extents(VolumeId lineage) {
+  LineageStore extents(VolumeId lineage) {
     return store.find(lineage).orElseThrow(CutLineages::notOpen);
   }
 

@@ -4,7 +4,7 @@ import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerException;
-import io.sandrift.server.store.LocalVolume;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
@@ -82,7 +82,7 @@ final class IndexSurvey {
 
   private Changes page(AskChanges ask, @Nullable View since, View to) {
     VolumeId id = new VolumeId(ask.share().lineage());
-    LocalVolume extents = lineages.extents(id);
+    LineageStore extents = lineages.extents(id);
     int unitBytes = lineages.get(id).layout().unitBytes();
     LongPredicate units = units(ask.share());
     long deadline = System.nanoTime() + PAGE_TIME.toNanos();

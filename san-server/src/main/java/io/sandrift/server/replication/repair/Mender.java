@@ -9,7 +9,7 @@ import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreDamage;
 import io.sandrift.server.store.file.StoreException;
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.scrub.Scrubber;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -139,7 +139,7 @@ public final class Mender implements AutoCloseable {
           return last;
         }
         for (DamagedRange left : mend(lineage, unit)) {
-          blocks += left.length() / Blocks.BYTES;
+          blocks += left.length() / BlockMasks.BYTES;
           if (losses.size() < MOST_LOSSES) {
             losses.add(
                 new DamageReport.Loss(

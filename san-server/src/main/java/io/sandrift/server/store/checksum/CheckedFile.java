@@ -1,6 +1,6 @@
 package io.sandrift.server.store.checksum;
 
-import static io.sandrift.server.store.checksum.Sum.BLOCK_BYTES;
+import static io.sandrift.server.store.checksum.BlockChecksum.BLOCK_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -32,7 +32,7 @@ public final class CheckedFile implements ExtentFile {
 
   private static final Logger LOG = LoggerFactory.getLogger(CheckedFile.class);
 
-  static final int SPAN_BYTES = SumFile.BLOCKS_PER_PAGE * BLOCK_BYTES;
+  static final int SPAN_BYTES = ChecksumFile.BLOCKS_PER_PAGE * BLOCK_BYTES;
 
   private static final int LOCKS = 256;
 
@@ -41,26 +41,26 @@ public final class CheckedFile implements ExtentFile {
 
   private final Path path;
   private final ExtentFile data;
-  private final SumFile sums;
-  private final RegionMarks marks;
+  private final ChecksumFile sums;
+  private final StaleChecksumMap marks;
   private final BooleanSupplier hasRoom;
-  private final SumUpkeep upkeep;
+  private final ChecksumRecovery upkeep;
   private final DamagedBlocks damage = new DamagedBlocks();
   private final AtomicLong found = new AtomicLong();
   private final Object[] locks = new Object[LOCKS];
 
   CheckedFile(
-      Path path, ExtentFile data, SumFile sums, RegionMarks marks, BooleanSupplier hasRoom) {
+      Path path, ExtentFile data, ChecksumFile sums, StaleChecksumMap marks, BooleanSupplier hasRoom) {
     this.path = path;
     this.data = data;
     this.sums = sums;
     this.marks = marks;
     this.hasRoom = hasRoom;
-    this.upkeep = new SumUpkeep(sums, marks, damage, this::awaitWrites);
+    this.upkeep = new ChecksumRecovery(sums, marks, damage, this::awaitWrites);
     Arrays.setAll(locks, i -> new Object());
   }
 
-  public SumUpkeep upkeep() {
+  public ChecksumRecovery upkeep() {
     return upkeep;
   }
 
@@ -146,7 +146,7 @@ public final class CheckedFile implements ExtentFile {
     for (int done = from; done < length; ) {
       int count = lengthInSpan(position + done, length - done) / BLOCK_BYTES;
       for (long sum : sums.get(blockAt(position + done), count)) {
-        if (sum != Sum.NONE && sum != Sum.of(Sum.crc(blocks, start + done), 0)) {
+        if (sum != BlockChecksum.NONE && sum != BlockChecksum.of(BlockChecksum.crc(blocks, start + done), 0)) {
           return done;
         }
         done += BLOCK_BYTES;
@@ -161,9 +161,9 @@ public final class CheckedFile implements ExtentFile {
     for (int i = 0; damaged != null && i < damaged.length; i++) {
       int at = i * BLOCK_BYTES;
       int unread =
-          Sum.sectorsWithin(0, Math.max(0, from - at))
-              | Sum.sectorsWithin(Math.min(BLOCK_BYTES, to - at), BLOCK_BYTES);
-      if ((Sum.lostSectors(damaged[i], Sum.crc(blocks, at)) & ~unread) != 0) {
+          BlockChecksum.sectorsWithin(0, Math.max(0, from - at))
+              | BlockChecksum.sectorsWithin(Math.min(BLOCK_BYTES, to - at), BLOCK_BYTES);
+      if ((BlockChecksum.lostSectors(damaged[i], BlockChecksum.crc(blocks, at)) & ~unread) != 0) {
         throw new ChecksumException(path, position + at);
       }
     }
@@ -186,7 +186,7 @@ public final class CheckedFile implements ExtentFile {
       damaged[at / BLOCK_BYTES] =
           inspect(position + at, destination.slice(start + at, BLOCK_BYTES));
     }
-    return damaged != null && Sum.isAnyDamaged(damaged) ? damaged : null;
+    return damaged != null && BlockChecksum.isAnyDamaged(damaged) ? damaged : null;
   }
 
   /**
@@ -197,21 +197,21 @@ public final class CheckedFile implements ExtentFile {
     int block = blockAt(position);
     synchronized (lockOf(position)) {
       data.read(into.clear(), position);
-      int crc = Sum.crc(into, 0);
+      int crc = BlockChecksum.crc(into, 0);
       long sum = sums.get(block, 1)[0];
-      if (Sum.lostSectors(sum, crc) != 0) {
-        sums.put(block, Sum.mismatched(sum));
+      if (BlockChecksum.lostSectors(sum, crc) != 0) {
+        sums.put(block, BlockChecksum.mismatched(sum));
         noteDamage(position, "doesn't match its checksum");
-        return Sum.mismatched(sum);
+        return BlockChecksum.mismatched(sum);
       }
-      if (Sum.isDamaged(sum)) {
-        sums.putDurably(block, Sum.of(crc, 0));
-      } else if (sum == Sum.NONE) {
+      if (BlockChecksum.isDamaged(sum)) {
+        sums.putDurably(block, BlockChecksum.of(crc, 0));
+      } else if (sum == BlockChecksum.NONE) {
         providePage(position);
-        sums.put(block, Sum.of(crc, 0));
+        sums.put(block, BlockChecksum.of(crc, 0));
       }
       damage.set(block, false);
-      return Sum.NONE;
+      return BlockChecksum.NONE;
     }
   }
 
@@ -235,7 +235,7 @@ public final class CheckedFile implements ExtentFile {
     int first = blockAt(position);
     long[] expected = sums.get(first, scratch.capacity() / BLOCK_BYTES);
     boolean isSuspect = damage.isAnyIn(first, expected.length);
-    if (!isSuspect && Sum.fitAHole(expected) && data.isHole(position, scratch.capacity())) {
+    if (!isSuspect && BlockChecksum.fitAHole(expected) && data.isHole(position, scratch.capacity())) {
       return false;
     }
     try {
@@ -245,7 +245,7 @@ public final class CheckedFile implements ExtentFile {
     }
     for (int i = 0; i < expected.length; i++) {
       int at = i * BLOCK_BYTES;
-      if (isSuspect || expected[i] != Sum.of(Sum.crc(scratch, at), 0)) {
+      if (isSuspect || expected[i] != BlockChecksum.of(BlockChecksum.crc(scratch, at), 0)) {
         try {
           inspect(position + at, scratch.slice(at, BLOCK_BYTES));
         } catch (IOException e) {
@@ -260,13 +260,13 @@ public final class CheckedFile implements ExtentFile {
 
   /** Whether a write within one region would need no sync, as far as is known. */
   public boolean isPrepared(long position, int length) {
-    return marks.isMarked(RegionMarks.regionOf(position))
+    return marks.isMarked(StaleChecksumMap.regionOf(position))
         && !damage.isAnyIn(blockAt(position), blocksIn(position, length));
   }
 
   /** Marks a region. Each change does so itself, but with locks held. */
   public void prepare(long position) throws IOException {
-    marks.mark(RegionMarks.regionOf(position));
+    marks.mark(StaleChecksumMap.regionOf(position));
   }
 
   /** What it doesn't cover of a damaged block stays lost. */
@@ -293,7 +293,7 @@ public final class CheckedFile implements ExtentFile {
    */
   public void writeSalvaged(ByteBuffer source, long position, long[] damaged) throws IOException {
     long[] after = sumsAfter(source, position);
-    Arrays.setAll(after, i -> Sum.isDamaged(damaged[i]) ? damaged[i] : after[i]);
+    Arrays.setAll(after, i -> BlockChecksum.isDamaged(damaged[i]) ? damaged[i] : after[i]);
     synchronized (lockOf(position)) {
       replace(source, position, after);
     }
@@ -309,7 +309,7 @@ public final class CheckedFile implements ExtentFile {
       int index = source.position() + done;
       after[i] =
           length == BLOCK_BYTES
-              ? Sum.of(Sum.crc(source, index), 0)
+              ? BlockChecksum.of(BlockChecksum.crc(source, index), 0)
               : sumAfterPart(source.slice(index, length), position + done);
       done += length;
     }
@@ -323,11 +323,11 @@ public final class CheckedFile implements ExtentFile {
       ByteBuffer block = scratch.nioBuffer(0, BLOCK_BYTES);
       long damaged = inspect(position - from, block);
       int lost =
-          damaged == Sum.NONE
+          damaged == BlockChecksum.NONE
               ? 0
-              : Sum.lostSectors(damaged, Sum.crc(block, 0))
-                  & ~Sum.sectorsWithin(from, from + part.remaining());
-      return Sum.of(Sum.crc(block.position(from).put(part), 0), lost);
+              : BlockChecksum.lostSectors(damaged, BlockChecksum.crc(block, 0))
+                  & ~BlockChecksum.sectorsWithin(from, from + part.remaining());
+      return BlockChecksum.of(BlockChecksum.crc(block.position(from).put(part), 0), lost);
     } finally {
       scratch.release();
     }
@@ -338,7 +338,7 @@ public final class CheckedFile implements ExtentFile {
     providePage(position);
     int first = blockAt(position);
     long[] before = sums.get(first, after.length);
-    if (Sum.isAnyDamaged(before) || Sum.isAnyDamaged(after)) {
+    if (BlockChecksum.isAnyDamaged(before) || BlockChecksum.isAnyDamaged(after)) {
       replaceDamaged(source, position, before, after);
     } else {
       int start = source.position();
@@ -347,7 +347,7 @@ public final class CheckedFile implements ExtentFile {
         data.write(source, position);
       } catch (IOException e) {
         // The blocks that it hasn't reached are what they were.
-        Arrays.fill(before, 0, blocksIn(position, source.position() - start), Sum.NONE);
+        Arrays.fill(before, 0, blocksIn(position, source.position() - start), BlockChecksum.NONE);
         sums.put(first, before);
         throw e;
       }
@@ -361,8 +361,8 @@ public final class CheckedFile implements ExtentFile {
     int first = blockAt(position);
     long[] meanwhile = new long[after.length];
     for (int i = 0; i < after.length; i++) {
-      if (Sum.isDamaged(before[i]) || Sum.isDamaged(after[i])) {
-        meanwhile[i] = Sum.isDamaged(before[i]) ? before[i] : after[i];
+      if (BlockChecksum.isDamaged(before[i]) || BlockChecksum.isDamaged(after[i])) {
+        meanwhile[i] = BlockChecksum.isDamaged(before[i]) ? before[i] : after[i];
         damage.set(first + i, true);
         marks.askForUpkeep();
       }
@@ -376,7 +376,7 @@ public final class CheckedFile implements ExtentFile {
   private void noteChanged(int first, long[] after) {
     if (damage.isAnyIn(first, after.length)) {
       for (int i = 0; i < after.length; i++) {
-        if (damage.set(first + i, Sum.isDamaged(after[i]))) {
+        if (damage.set(first + i, BlockChecksum.isDamaged(after[i]))) {
           marks.askForUpkeep();
         }
       }
@@ -388,7 +388,7 @@ public final class CheckedFile implements ExtentFile {
     int page = spanAt(position);
     if (!sums.hasPage(page) && hasRoom.getAsBoolean()) {
       try {
-        sums.addPage(page, isSpanAHole(page) ? Sum.OF_ZEROS : Sum.NONE);
+        sums.addPage(page, isSpanAHole(page) ? BlockChecksum.OF_ZEROS : BlockChecksum.NONE);
       } catch (IOException e) {
         LOG.debug("the blocks at byte {} of {} get their checksums later", position, path, e);
       }
@@ -424,7 +424,7 @@ public final class CheckedFile implements ExtentFile {
   private boolean isBlank(long from, long to) throws IOException {
     for (long at = from; at < to; at += lengthInSpan(at, to - at)) {
       if (sums.hasPage(spanAt(at))
-          && !Sum.fitAHole(sums.get(blockAt(at), lengthInSpan(at, to - at) / BLOCK_BYTES))) {
+          && !BlockChecksum.fitAHole(sums.get(blockAt(at), lengthInSpan(at, to - at) / BLOCK_BYTES))) {
         return false;
       }
     }
@@ -441,9 +441,9 @@ public final class CheckedFile implements ExtentFile {
         return false;
       }
       long[] zeros = new long[length / BLOCK_BYTES];
-      Arrays.fill(zeros, Sum.OF_ZEROS);
+      Arrays.fill(zeros, BlockChecksum.OF_ZEROS);
       sums.put(first, zeros);
-      if (isSpanAHole(page) && Sum.fitAHole(sums.getPage(page))) {
+      if (isSpanAHole(page) && BlockChecksum.fitAHole(sums.getPage(page))) {
         sums.dropPages(page, 1);
       }
       return true;
@@ -456,7 +456,7 @@ public final class CheckedFile implements ExtentFile {
     int first = blockAt(position);
     long[] before = sums.get(first, length / BLOCK_BYTES);
     for (int i = 0; i < before.length; i++) {
-      if (Sum.isDamaged(before[i])) {
+      if (BlockChecksum.isDamaged(before[i])) {
         write(Zeros.buffer(BLOCK_BYTES), position + (long) i * BLOCK_BYTES);
       }
     }

@@ -63,7 +63,7 @@ public final class CheckedFiles {
       return new Found(length, true, true);
     }
     try (ExtentFile file = layer.open(beside(path, "marks"))) {
-      RegionMarks.Saved saved = RegionMarks.Saved.read(file);
+      StaleChecksumMap.Saved saved = StaleChecksumMap.Saved.read(file);
       boolean isMarked = !saved.marked().isEmpty();
       return new Found(length, isMarked, (isMarked && hasLostPower) || !saved.damaged().isEmpty());
     }
@@ -85,8 +85,8 @@ public final class CheckedFiles {
           new CheckedFile(
               path,
               parts.get(0),
-              new SumFile(parts.get(1), hasRoom),
-              new RegionMarks(parts.get(2), onUpkeep),
+              new ChecksumFile(parts.get(1), hasRoom),
+              new StaleChecksumMap(parts.get(2), onUpkeep),
               hasRoom);
       if (!isEmpty) {
         file.upkeep().recover(hasLostPower, hasSums);

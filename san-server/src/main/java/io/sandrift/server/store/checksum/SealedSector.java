@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** A file of one sector that ends with its CRC32C, so that a torn or rotten one is known. */
 public final class SealedSector {
 
-  private static final int CONTENT_BYTES = Sum.SECTOR_BYTES - Integer.BYTES;
+  private static final int CONTENT_BYTES = BlockChecksum.SECTOR_BYTES - Integer.BYTES;
 
   private SealedSector() {}
 
   /** To be filled, and then written. */
   public static ByteBuffer empty() {
-    return ByteBuffer.allocate(Sum.SECTOR_BYTES);
+    return ByteBuffer.allocate(BlockChecksum.SECTOR_BYTES);
   }
 
   /** Null if the file is empty or damaged. */

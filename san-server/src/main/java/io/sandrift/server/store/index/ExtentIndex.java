@@ -90,13 +90,13 @@ public final class ExtentIndex implements AutoCloseable {
     if (!isSummaryStored) {
       LOG.info(
           "Another version has had the store. Its index is read once in full, about a second for each TiB");
-      return IndexCount.of(entries, this::layersOf);
+      return SummaryBuilder.of(entries, this::layersOf);
     }
     IndexSummary stored = IndexSummary.read(entries);
     if (entries.getLongProperty("rocksdb.live-sst-files-size")
                 + entries.getLongProperty("rocksdb.cur-size-all-mem-tables")
             <= SMALL_BYTES
-        && !stored.agreesWith(IndexCount.of(entries, this::layersOf))) {
+        && !stored.agreesWith(SummaryBuilder.of(entries, this::layersOf))) {
       throw new IllegalArgumentException("the records of its index don't match their summary");
     }
     return stored;

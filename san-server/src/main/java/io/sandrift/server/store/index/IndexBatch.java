@@ -1,6 +1,6 @@
 package io.sandrift.server.store.index;
 
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.server.store.layer.LayerCodec;
 import io.sandrift.server.store.layer.LayerKey;
@@ -20,7 +20,7 @@ import org.rocksdb.WriteBatch;
  * changes only after the index has taken the batch. The {@link IndexWriter} runs one at a time.
  */
 public final class IndexBatch implements AutoCloseable {
-  private record Page(StoredBits bits, long number) {}
+  private record Page(StoredBitmap bits, long number) {}
 
   private final IndexSummary summary;
   private final WriteBatch records = new WriteBatch();
@@ -43,11 +43,11 @@ public final class IndexBatch implements AutoCloseable {
     records.put(IndexKeys.layer(volume.id(), unit, layer.key()), LayerCodec.encode(layer));
     set(volume.units(), unit, true);
     totals.put(volume, totalsOf(volume).with(layer));
-    StoredBits owned = summary.slots(Blocks.PIECE_BYTES);
+    StoredBitmap owned = summary.slots(BlockMasks.PIECE_BYTES);
     for (int piece = 0; piece < layer.pieces(); piece++) {
       Patch patch = layer.patch(piece);
       if (patch.hasOwnSlot() && !owned.get(patch.slot())) {
-        setOwned(volume, Blocks.PIECE_BYTES, patch.slot(), true);
+        setOwned(volume, BlockMasks.PIECE_BYTES, patch.slot(), true);
       }
     }
   }
@@ -58,7 +58,7 @@ public final class IndexBatch implements AutoCloseable {
 
   /** For a slot of 64 KiB that no layer names any more. */
   void release(VolumeSummary volume, int slot) {
-    setOwned(volume, Blocks.PIECE_BYTES, slot, false);
+    setOwned(volume, BlockMasks.PIECE_BYTES, slot, false);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class IndexBatch implements AutoCloseable {
     }
     volume.units().pageNumbers().forEach(number -> page(volume.units(), number).clear());
     clear(summary.slots(volume.unitBytes()), homes);
-    clear(summary.slots(Blocks.PIECE_BYTES), pieces);
+    clear(summary.slots(BlockMasks.PIECE_BYTES), pieces);
     removed.add(volume);
   }
 
@@ -127,27 +127,27 @@ public final class IndexBatch implements AutoCloseable {
   }
 
   /** Returns whether the bit has changed. */
-  private boolean set(StoredBits bits, long bit, boolean value) {
-    BitSet page = page(bits, bit / StoredBits.PAGE_BITS);
-    int within = (int) (bit % StoredBits.PAGE_BITS);
+  private boolean set(StoredBitmap bits, long bit, boolean value) {
+    BitSet page = page(bits, bit / StoredBitmap.PAGE_BITS);
+    int within = (int) (bit % StoredBitmap.PAGE_BITS);
     boolean before = page.get(within);
     page.set(within, value);
     return before != value;
   }
 
-  private void clear(StoredBits bits, BitSet which) {
+  private void clear(StoredBitmap bits, BitSet which) {
     for (int bit = which.nextSetBit(0); bit >= 0; ) {
-      int number = bit / StoredBits.PAGE_BITS;
-      int end = (number + 1) * StoredBits.PAGE_BITS;
-      page(bits, number).andNot(which.get(end - StoredBits.PAGE_BITS, end));
+      int number = bit / StoredBitmap.PAGE_BITS;
+      int end = (number + 1) * StoredBitmap.PAGE_BITS;
+      page(bits, number).andNot(which.get(end - StoredBitmap.PAGE_BITS, end));
       bit = which.nextSetBit(end);
     }
   }
 
   /** This batch's copy. */
-  private BitSet page(StoredBits bits, long number) {
+  private BitSet page(StoredBitmap bits, long number) {
     return pages.computeIfAbsent(
-        new Page(bits, number), page -> bits.page(number).get(0, StoredBits.PAGE_BITS));
+        new Page(bits, number), page -> bits.page(number).get(0, StoredBitmap.PAGE_BITS));
   }
 
   private VolumeSummary.Totals totalsOf(VolumeSummary volume) {

@@ -18,7 +18,7 @@ import org.rocksdb.WriteBatch;
  */
 public final class IndexSummary {
   private final Map<VolumeId, VolumeSummary> volumes = new ConcurrentHashMap<>();
-  private final Map<Integer, StoredBits> slotsBySize = new ConcurrentHashMap<>();
+  private final Map<Integer, StoredBitmap> slotsBySize = new ConcurrentHashMap<>();
 
   /** The index's volumes, as if they were empty. */
   static IndexSummary ofVolumes(RocksDB entries) throws RocksDBException {
@@ -58,12 +58,12 @@ public final class IndexSummary {
   /** Replaces the stored summary by this one. */
   void writeTo(WriteBatch batch) throws RocksDBException {
     batch.deleteRange(new byte[] {IndexKeys.TOTALS}, new byte[] {IndexKeys.SLOTS + 1});
-    List<StoredBits> bitmaps = new ArrayList<>(slotsBySize.values());
+    List<StoredBitmap> bitmaps = new ArrayList<>(slotsBySize.values());
     for (VolumeSummary volume : volumes()) {
       batch.put(IndexKeys.of(IndexKeys.TOTALS, volume.id()), volume.totals().encode());
       bitmaps.add(volume.units());
     }
-    for (StoredBits bits : bitmaps) {
+    for (StoredBitmap bits : bitmaps) {
       for (long page : bits.pageNumbers()) {
         batch.put(bits.key(page), bits.page(page).toByteArray());
       }
@@ -96,8 +96,8 @@ public final class IndexSummary {
   }
 
   /** The slots of a size that have an owner. */
-  public StoredBits slots(int slotBytes) {
-    return slotsBySize.computeIfAbsent(slotBytes, size -> new StoredBits(IndexKeys.slots(size)));
+  public StoredBitmap slots(int slotBytes) {
+    return slotsBySize.computeIfAbsent(slotBytes, size -> new StoredBitmap(IndexKeys.slots(size)));
   }
 
   /** Whether it says what a count of the records has found. */

@@ -1,6 +1,6 @@
 package io.sandrift.server.store.index;
 
-import io.sandrift.server.store.layer.Blocks;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.Layer;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ public final class VolumeSummary {
    * @param hasLayers false if it surely has no layer record
    */
   public record Totals(long bytes, long generation, boolean hasLayers) {
-    static final Totals NONE = new Totals(0, Generations.NONE, false);
+    static final Totals NONE = new Totals(0, FlushGenerations.NONE, false);
 
     static Totals decode(ByteBuffer value) {
       return new Totals(value.getLong(), value.getLong(), value.get() != 0);
@@ -41,13 +41,13 @@ public final class VolumeSummary {
 
   private final VolumeId id;
   private final int unitBytes;
-  private final StoredBits units;
+  private final StoredBitmap units;
   private volatile Totals totals = Totals.NONE;
 
   VolumeSummary(VolumeId id, int unitBytes) {
     this.id = id;
     this.unitBytes = unitBytes;
-    this.units = new StoredBits(IndexKeys.of(IndexKeys.UNITS, id));
+    this.units = new StoredBitmap(IndexKeys.of(IndexKeys.UNITS, id));
   }
 
   public VolumeId id() {
@@ -59,11 +59,11 @@ public final class VolumeSummary {
   }
 
   int pieces() {
-    return unitBytes / Blocks.PIECE_BYTES;
+    return unitBytes / BlockMasks.PIECE_BYTES;
   }
 
   /** A unit is set from its first record until it is erased. */
-  public StoredBits units() {
+  public StoredBitmap units() {
     return units;
   }
 

@@ -54,7 +54,7 @@ final class LayerTree {
           covered[i] |= patch.covered();
         }
         int direct = node.directReaders.cardinality();
-        reach(i, direct > 0 ? Blocks.ALL : 0, direct > 1 ? Blocks.ALL : 0);
+        reach(i, direct > 0 ? BlockMasks.ALL : 0, direct > 1 ? BlockMasks.ALL : 0);
         if (node.parent != null) {
           reach(node.parent.index, reached[i] & ~covered[i], shared[i] & ~covered[i]);
         }

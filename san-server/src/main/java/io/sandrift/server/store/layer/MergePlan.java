@@ -20,7 +20,7 @@ public record MergePlan(
   public record Copy(int from, int to, int blocks) {}
 
   public int copiedBytes() {
-    return Blocks.BYTES
+    return BlockMasks.BYTES
         * copies.stream()
             .filter(copy -> copy.from != Patch.NO_SLOT)
             .mapToInt(copy -> Integer.bitCount(copy.blocks))

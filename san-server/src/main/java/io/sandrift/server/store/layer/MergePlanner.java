@@ -64,7 +64,7 @@ public final class MergePlanner {
   }
 
   private void trim() {
-    present.forEach((key, patch) -> trimmed.put(key, patch.without(Blocks.ALL)));
+    present.forEach((key, patch) -> trimmed.put(key, patch.without(BlockMasks.ALL)));
     int[] data = new int[tree.nodes.size()];
     for (LayerTree.Node node : tree.nodes) {
       int beneath = node.parent == null ? 0 : data[node.parent.index];
@@ -118,7 +118,7 @@ public final class MergePlanner {
       copy(patch.slot(), slot, patch.held());
     }
 
-    copy(Patch.NO_SLOT, slot, (isWhole ? Blocks.ALL : heldSoFar(slot)) & ~held);
+    copy(Patch.NO_SLOT, slot, (isWhole ? BlockMasks.ALL : heldSoFar(slot)) & ~held);
     // The newest layer's branch, so that it goes on writing in place.
     LayerKey key = views.lowestKeyFor(node.layers.get(node.layers.size() - 1).key());
     merged.put(key, isWhole ? Patch.WHOLE : new Patch(slot, held, zeroed));

@@ -17,11 +17,11 @@ public record Patch(int slot, int held, int zeroed) {
   public static final int HOME = -2;
 
   public static final Patch NONE = new Patch(NO_SLOT, 0, 0);
-  public static final Patch WHOLE = new Patch(HOME, Blocks.ALL, 0);
+  public static final Patch WHOLE = new Patch(HOME, BlockMasks.ALL, 0);
 
   public Patch {
     if (slot < HOME
-        || ((held | zeroed) & ~Blocks.ALL) != 0
+        || ((held | zeroed) & ~BlockMasks.ALL) != 0
         || (slot != HOME && (slot == NO_SLOT) != (held == 0))) {
       throw new IllegalArgumentException(
           "slot " + slot + " can't hold the blocks 0x" + Integer.toHexString(held));
@@ -56,7 +56,7 @@ public record Patch(int slot, int held, int zeroed) {
   }
 
   static Patch unpack(long packed) {
-    return new Patch((int) (packed >> 32) - 1, (int) packed & Blocks.ALL, (int) packed >>> 16);
+    return new Patch((int) (packed >> 32) - 1, (int) packed & BlockMasks.ALL, (int) packed >>> 16);
   }
 
   static int masks(int held, int zeroed) {

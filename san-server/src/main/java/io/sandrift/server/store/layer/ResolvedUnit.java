@@ -63,11 +63,11 @@ public final class ResolvedUnit {
 
   private static long[] flatten(long[] beneath, List<Layer> layers) {
     int pieces = layers.get(0).pieces();
-    long[] flat = new long[beneath.length + pieces * Math.min(Blocks.PER_PIECE, layers.size())];
+    long[] flat = new long[beneath.length + pieces * Math.min(BlockMasks.PER_PIECE, layers.size())];
     int count = 0;
     int old = 0;
     for (int piece = 0; piece < pieces; piece++) {
-      int uncovered = Blocks.ALL;
+      int uncovered = BlockMasks.ALL;
       for (int i = layers.size() - 1; i >= 0 && uncovered != 0; i--) {
         Patch patch = layers.get(i).patch(piece);
         if ((patch.held() & uncovered) != 0) {
@@ -105,8 +105,8 @@ public final class ResolvedUnit {
 
   /** Where a byte is read from; {@link Patch#NO_SLOT} if it is zero. */
   public int slotAt(int offset) {
-    int piece = Blocks.pieceOf(offset);
-    int block = Blocks.at(offset);
+    int piece = BlockMasks.pieceOf(offset);
+    int block = BlockMasks.at(offset);
     Layer layer = openLayerAt(offset);
     if (layer != null) {
       Patch patch = layer.patch(piece);
@@ -133,7 +133,7 @@ public final class ResolvedUnit {
 
   private @Nullable Layer openLayerAt(int offset) {
     for (int i = open.size() - 1; i >= 0; i--) {
-      if ((open.get(i).patch(Blocks.pieceOf(offset)).covered() & Blocks.at(offset)) != 0) {
+      if ((open.get(i).patch(BlockMasks.pieceOf(offset)).covered() & BlockMasks.at(offset)) != 0) {
         return open.get(i);
       }
     }
@@ -163,6 +163,6 @@ public final class ResolvedUnit {
   }
 
   private static int blocksOf(long entry) {
-    return (int) (entry >>> 32) & Blocks.ALL;
+    return (int) (entry >>> 32) & BlockMasks.ALL;
   }
 }

@@ -38,7 +38,7 @@ public final class UnitSpace {
     for (int piece = 0; piece < unit.pieces(); piece++) {
       addPiece(tree, tree.piece(piece), reading);
     }
-    long unitBytes = (long) unit.pieces() * Blocks.PIECE_BYTES;
+    long unitBytes = (long) unit.pieces() * BlockMasks.PIECE_BYTES;
     reading.stream().forEach(view -> readBytes[view] += unitBytes);
     if (reading.cardinality() == 1) {
       ownBytes[reading.nextSetBit(0)] += unitBytes;
@@ -62,7 +62,7 @@ public final class UnitSpace {
     for (LayerTree.Node node : tree.nodes) {
       if (patches > 1 && node.directReaders.cardinality() == 1) {
         long slots = Math.min(patches - 1, patchesSaved(node, masks));
-        ownBytes[node.directReaders.nextSetBit(0)] += slots * Blocks.PIECE_BYTES;
+        ownBytes[node.directReaders.nextSetBit(0)] += slots * BlockMasks.PIECE_BYTES;
       }
     }
   }
@@ -70,7 +70,7 @@ public final class UnitSpace {
   /** How many patches with data are dropped or merged when a node's one direct reader goes. */
   private static int patchesSaved(LayerTree.Node newest, LayerTree.Piece masks) {
     int saved = 0;
-    int alone = Blocks.ALL;
+    int alone = BlockMasks.ALL;
     for (LayerTree.Node node = newest; node != null; node = node.parent) {
       alone &= ~masks.shared[node.index];
       int needed = masks.needed(node);

@@ -1,13 +1,13 @@
 package io.sandrift.server.store.scrub;
 
 import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.RegionMarks;
+import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.checksum.SealedSector;
-import io.sandrift.server.store.checksum.Sum;
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.Threads;
-import io.sandrift.server.store.slot.SlotFamily;
+import io.sandrift.server.store.slot.SlotPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public final class Scrubber {
   private static final long LONGEST_SLEEP_MILLIS = TimeUnit.HOURS.toMillis(1);
 
   /** An extent file that may not be open. */
-  private record FileOf(SlotFamily family, int index) {
+  private record FileOf(SlotPool family, int index) {
     long size() throws IOException {
       return family.length(index);
     }
@@ -55,7 +55,7 @@ public final class Scrubber {
     }
   }
 
-  private final Supplier<List<SlotFamily>> families;
+  private final Supplier<List<SlotPool>> families;
   private final FileLayer layer;
   private final Path record;
   private final InstantSource clock;
@@ -69,7 +69,7 @@ public final class Scrubber {
   private volatile long savedNanos = System.nanoTime();
 
   public Scrubber(
-      Supplier<List<SlotFamily>> families, FileLayer layer, Path record, InstantSource clock) {
+      Supplier<List<SlotPool>> families, FileLayer layer, Path record, InstantSource clock) {
     this.families = families;
     this.layer = layer;
     this.record = record;
@@ -161,8 +161,8 @@ public final class Scrubber {
     for (int region = file.upkeep().takeForgotten();
         region >= 0;
         region = file.upkeep().takeForgotten()) {
-      long start = (long) region * RegionMarks.REGION_BYTES;
-      long end = Math.min(file.size(), start + RegionMarks.REGION_BYTES);
+      long start = (long) region * StaleChecksumMap.REGION_BYTES;
+      long end = Math.min(file.size(), start + StaleChecksumMap.REGION_BYTES);
       for (long at = start; at < end && !isClosed; at += STEP_BYTES) {
         step(file, at, scratch);
       }
@@ -236,8 +236,8 @@ public final class Scrubber {
   /** By the place of their first byte, which is the same in every run. */
   private NavigableMap<Long, FileOf> files() {
     NavigableMap<Long, FileOf> files = new TreeMap<>();
-    for (SlotFamily family : families.get()) {
-      long first = (long) family.slotBytes() / Sum.BLOCK_BYTES * SlotFamily.MAX_FILES;
+    for (SlotPool family : families.get()) {
+      long first = (long) family.slotBytes() / BlockChecksum.BLOCK_BYTES * SlotPool.MAX_FILES;
       for (int index = 0; index < family.fileLimit(); index++) {
         files.put((first + index) * FileLayer.FILE_BYTES, new FileOf(family, index));
       }

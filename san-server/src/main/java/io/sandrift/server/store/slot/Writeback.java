@@ -45,7 +45,7 @@ public final class Writeback implements Runnable {
 
   private final Duration flushTarget;
   private final Consumer<Exception> onFailure;
-  private final List<DirtyRegions> files = new CopyOnWriteArrayList<>();
+  private final List<WritebackEstimate> files = new CopyOnWriteArrayList<>();
   private final AtomicLong backlog = new AtomicLong();
   private final Queue<Held> held = new ConcurrentLinkedQueue<>();
   private volatile long maxBacklog;
@@ -53,7 +53,7 @@ public final class Writeback implements Runnable {
   private volatile boolean isStopped;
 
   // Owned by the thread.
-  private final DiskPace pace = new DiskPace();
+  private final DiskRate pace = new DiskRate();
   private final List<Region> batch = new ArrayList<>();
   private int batchRequests;
   private long cooled = System.nanoTime();
@@ -68,8 +68,8 @@ public final class Writeback implements Runnable {
   }
 
   /** Looks after a file from now on. It must stay open until {@link #run} has returned. */
-  public DirtyRegions add(ExtentFile file) {
-    DirtyRegions regions = new DirtyRegions(file, this::count);
+  public WritebackEstimate add(ExtentFile file) {
+    WritebackEstimate regions = new WritebackEstimate(file, this::count);
     files.add(regions);
     return regions;
   }
@@ -83,7 +83,7 @@ public final class Writeback implements Runnable {
    * @param begin starts the write when it is its turn; must not block
    */
   public void hold(int lengthBytes, Runnable begin) {
-    Held write = new Held(DirtyRegions.requestsFor(lengthBytes), new CompletableFuture<>());
+    Held write = new Held(WritebackEstimate.requestsFor(lengthBytes), new CompletableFuture<>());
     held.add(write);
     write
         .turn
@@ -128,13 +128,13 @@ public final class Writeback implements Runnable {
 
   /** Goes once over all files. */
   void sweep() throws IOException {
-    for (DirtyRegions dirty : files) {
+    for (WritebackEstimate dirty : files) {
       for (int region = 0;
-          region < DirtyRegions.REGIONS && !dirty.isClean() && !isStopped;
+          region < WritebackEstimate.REGIONS && !dirty.isClean() && !isStopped;
           region++) {
         int requests = dirty.isHot(region) && !isBehind() ? 0 : dirty.take(region);
         if (requests > 0) {
-          batch.add(new Region(dirty.file(), (long) region * DirtyRegions.REGION_BYTES));
+          batch.add(new Region(dirty.file(), (long) region * WritebackEstimate.REGION_BYTES));
           batchRequests += requests;
           if (batchRequests
               >= Math.max(MIN_BATCH, Math.min(MIN_BACKLOG, pace.requestsIn(BATCH_TIME)))) {
@@ -151,10 +151,10 @@ public final class Writeback implements Runnable {
   private void writeBatch() throws IOException {
     long began = System.nanoTime();
     for (Region region : batch) {
-      region.file.startWriteback(region.position, DirtyRegions.REGION_BYTES);
+      region.file.startWriteback(region.position, WritebackEstimate.REGION_BYTES);
     }
     for (Region region : batch) {
-      region.file.awaitWriteback(region.position, DirtyRegions.REGION_BYTES);
+      region.file.awaitWriteback(region.position, WritebackEstimate.REGION_BYTES);
     }
     if (batchRequests >= MIN_BATCH) {
       pace.record(batchRequests, System.nanoTime() - began);
@@ -168,9 +168,9 @@ public final class Writeback implements Runnable {
 
   private void coolIfDue() {
     long elapsed = System.nanoTime() - cooled;
-    if (elapsed >= DirtyRegions.HALF_LIFE_NANOS) {
-      files.forEach(DirtyRegions::cool);
-      cooled += elapsed - elapsed % DirtyRegions.HALF_LIFE_NANOS;
+    if (elapsed >= WritebackEstimate.HALF_LIFE_NANOS) {
+      files.forEach(WritebackEstimate::cool);
+      cooled += elapsed - elapsed % WritebackEstimate.HALF_LIFE_NANOS;
     }
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("S11")
 class CheckedFileTest {
   private static final int BLOCK = 4096;
-  private static final long REGION = RegionMarks.REGION_BYTES;
+  private static final long REGION = StaleChecksumMap.REGION_BYTES;
 
   private final VolatileFiles files = new VolatileFiles();
   private final MortalFiles mortal = new MortalFiles(files);
@@ -212,7 +212,7 @@ class CheckedFileTest {
   @Test
   void whatWasLostAtItsSourceStaysLostThroughAPowerCut() throws IOException {
     ByteBuffer ones = ByteBuffer.wrap(filled(BLOCK, 1));
-    file.writeSalvaged(ones, 0, new long[] {Sum.of(Sum.crc(ones, 0), 0b10)});
+    file.writeSalvaged(ones, 0, new long[] {BlockChecksum.of(BlockChecksum.crc(ones, 0), 0b10)});
 
     files.cutPower(new Random(4));
     open(true);
@@ -224,10 +224,10 @@ class CheckedFileTest {
 
   @Test
   void noFlippedBitOfASumFailsItsBlock() throws IOException {
-    long stored = Sum.seal(Sum.of(0x1234_5678, 0), 5);
+    long stored = BlockChecksum.seal(BlockChecksum.of(0x1234_5678, 0), 5);
 
     for (int bit = 0; bit < Long.SIZE; bit++) {
-      assertThat(Sum.unseal(stored ^ (1L << bit), 5)).isEqualTo(Sum.NONE);
+      assertThat(BlockChecksum.unseal(stored ^ (1L << bit), 5)).isEqualTo(BlockChecksum.NONE);
     }
   }
 

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 
 @Tag("S11")
 class WritebackTest {
-  private static final int REGION = DirtyRegions.REGION_BYTES;
+  private static final int REGION = WritebackEstimate.REGION_BYTES;
 
   private final List<Long> written = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Exception> failure = new CompletableFuture<>();
   private final Writeback writeback = new Writeback(Duration.ofSeconds(1), failure::complete);
   private final Thread thread = new Thread(writeback);
   private volatile boolean isDiskBroken;
-  private final DirtyRegions file =
+  private final WritebackEstimate file =
       writeback.add(
           (ExtentFile)
               Proxy.newProxyInstance(

@@ -1,0 +1,33 @@
+package io.sandrift.server.store;
+
+/**
+ * Tells a disk that has failed from one with a bad spot: reads and writes fail at one unit after
+ * another, and none succeeds. Safe for all threads.
+ */
+final class DiskFailureDetector {
+
+  private static final int TOO_MANY = 3;
+
+  private volatile int failures;
+
+  /** Guarded by this. */
+  private long lastUnit;
+
+  /** Writes nothing while all is well, since every I/O comes here. */
+  void succeeded() {
+    if (failures != 0) {
+      failures = 0;
+    }
+  }
+
+  synchronized void failed(long unit) {
+    if (failures == 0 || unit != lastUnit) {
+      failures = Math.min(TOO_MANY, failures + 1);
+    }
+    lastUnit = unit;
+  }
+
+  boolean isTooLong() {
+    return failures == TOO_MANY;
+  }
+}

@@ -1,0 +1,179 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.index.LayerIndex;
+import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.LayerKey;
+import io.sandrift.server.store.layer.LiveViews;
+import io.sandrift.server.store.layer.NumberFilter;
+import io.sandrift.server.store.layer.UnitDiff;
+import io.sandrift.server.store.layer.UnitLayers;
+import io.sandrift.server.store.layer.UnitSpace;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/** Answers from a volume's index alone, without a lock. Safe for all threads. */
+final class IndexQueries {
+
+  private final UnitRecords records;
+
+  IndexQueries(UnitRecords records) {
+    this.records = records;
+  }
+
+  void changes(
+      @Nullable View since, View to, long first, long end, LongPredicate units, ChangeSink sink)
+      throws RocksDBException {
+    int unitBytes = records.unitBytes();
+    Ranges ranges = new Ranges(sink);
+    walk(
+        first,
+        end,
+        since == null
+            ? units
+            : records.layered().withAny(NumberFilter.between(since, to), first, end).and(units),
+        plain -> {
+          if (since == null) {
+            ranges.add(plain * unitBytes, unitBytes, false);
+          }
+        },
+        layered -> {
+          if (since == null || tellsApart(layered.keys(), since, to)) {
+            add(ranges, layered.unit() * unitBytes, new UnitDiff(layers(layered), since, to));
+          }
+        });
+    ranges.flush();
+  }
+
+  private static boolean tellsApart(List<LayerKey> keys, View one, View other) {
+    for (LayerKey key : keys) {
+      if (key.isIn(one) != key.isIn(other)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void add(Ranges ranges, long start, UnitDiff changes) {
+    for (int piece = 0; piece < records.pieces(); piece++) {
+      UnitDiff.OfPiece changed = changes.of(piece);
+      for (int rest = changed.data() | changed.zeros(); rest != 0; rest &= rest - 1) {
+        int offset =
+            piece * BlockMasks.PIECE_BYTES + Integer.numberOfTrailingZeros(rest) * BlockMasks.BYTES;
+        ranges.add(start + offset, BlockMasks.BYTES, (changed.zeros() & BlockMasks.at(offset)) != 0);
+      }
+    }
+  }
+
+  Map<Long, ViewUsage> usage(Map<Long, View> views, LongPredicate units) throws RocksDBException {
+    Map<Long, View> ordered = new TreeMap<>(views);
+    UnitSpace space = new UnitSpace(new LiveViews(ordered.values()));
+    walk(
+        0,
+        Long.MAX_VALUE,
+        units,
+        plain -> space.addPlain(records.unitBytes()),
+        layered -> space.add(layers(layered)));
+    Map<Long, ViewUsage> usage = new TreeMap<>();
+    for (Long number : ordered.keySet()) {
+      int view = usage.size();
+      usage.put(number, new ViewUsage(space.readBytes(view), space.ownBytes(view)));
+    }
+    return usage;
+  }
+
+  long[] bytesByPartition(StripeLayout layout) throws RocksDBException {
+    long[] bytes = new long[layout.partitions()];
+    walk(
+        0,
+        Long.MAX_VALUE,
+        unit -> true,
+        plain -> bytes[layout.partitionOf(plain)] += records.unitBytes(),
+        layered -> bytes[layout.partitionOf(layered.unit())] += bytes(layered));
+    return bytes;
+  }
+
+  private long bytes(LayerIndex.Records unit) {
+    return (records.hasHome(unit.unit()) ? records.unitBytes() : 0)
+        + layers(unit).ownSlots().count() * BlockMasks.PIECE_BYTES;
+  }
+
+  /**
+   * A home may have come or gone since the records were read. One that came adds data that aren't
+   * there, and one that went had none that a view shows: so no change is missed.
+   */
+  private UnitLayers layers(LayerIndex.Records unit) {
+    return UnitLayers.of(
+        records.pieces(), records.hasHome(unit.unit()), unit.decode(records.pieces()));
+  }
+
+  /** Visits the units that have anything, in order. */
+  private void walk(
+      long first,
+      long end,
+      LongPredicate units,
+      LongConsumer plain,
+      Consumer<LayerIndex.Records> layered)
+      throws RocksDBException {
+    long[] next = {first};
+    LongConsumer plainUpTo =
+        limit -> {
+          for (long unit = next[0]; unit < limit; unit++) {
+            if (isPlain(unit) && units.test(unit)) {
+              plain.accept(unit);
+            }
+          }
+          next[0] = limit + 1;
+        };
+    records
+        .index()
+        .scan(
+            first,
+            Math.min(end, records.unitLimit()),
+            units,
+            found -> {
+              plainUpTo.accept(found.unit());
+              layered.accept(found);
+            });
+    plainUpTo.accept(Math.min(end, records.unitLimit()));
+  }
+
+  /** For a unit in which the scan found no layers. Loads no map of a volume that never had any. */
+  private boolean isPlain(long unit) {
+    return records.mayHaveLayers() ? records.hasHome(unit) : records.isAllocated(unit);
+  }
+
+  /** Joins adjacent ranges of the same kind. */
+  private static final class Ranges {
+    private final ChangeSink sink;
+    private long start;
+    private long end;
+    private boolean isZero;
+
+    Ranges(ChangeSink sink) {
+      this.sink = sink;
+    }
+
+    void add(long offset, long length, boolean zero) {
+      if (offset != end || zero != isZero) {
+        flush();
+        start = offset;
+        isZero = zero;
+      }
+      end = offset + length;
+    }
+
+    void flush() {
+      if (end > start) {
+        sink.changed(start, end - start, isZero);
+      }
+    }
+  }
+}

@@ -1,0 +1,200 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.index.UnitMap;
+import io.sandrift.server.store.layer.LiveViews;
+import io.sandrift.server.store.layer.MergePlan;
+import io.sandrift.server.store.layer.MergePlanner;
+import io.sandrift.server.store.layer.UnitLayers;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Gives back the space of a volume's deleted views, by the plans of {@link MergePlanner}. Units are
+ * taken in batches, and no lock of theirs is held across a flush:
+ *
+ * <pre>
+ *   trim ─▶ flush ─▶ copy ─▶ flush ─▶ merge
+ * </pre>
+ *
+ * <p>A unit with nothing left to do is marked, and not read again until its records change or a
+ * view goes that may concern it. So a pass that was stopped goes on where it was. One thread at a
+ * time.
+ */
+final class LayerCollector {
+
+  private static final int BATCH_PIECES = 2048;
+
+  /** Small, since clients' flushes wait for it and a full disk takes it from the reserve. */
+  private static final int BATCH_BYTES = 8 << 20;
+
+  /**
+   * One for pending blocks, one to merge, one to fold what that left, one to find it done, one
+   * spare.
+   */
+  private static final int SWEEPS = 5;
+
+  private final UnitRecords records;
+  private final UnitIo io;
+  private final Supplier<IoStatus> flush;
+
+  /** The pieces that were trimmed, by unit. */
+  private final Map<Long, List<MergePlan>> batch = new TreeMap<>();
+
+  private int batchPieces;
+  private long batchBytes;
+  private LiveViews views = new LiveViews(List.of());
+
+  /**
+   * What the present sweep has met: work that it did, pending blocks, units that it had to skip.
+   */
+  private boolean hasWorked;
+
+  private boolean needsFlush;
+  private boolean hasSkipped;
+
+  LayerCollector(UnitRecords records, UnitIo io, Supplier<IoStatus> flush) {
+    this.records = records;
+    this.io = io;
+    this.flush = flush;
+  }
+
+  synchronized boolean collect(LiveViews live, long number, BooleanSupplier goOn) {
+    long freed = live.freedSince(views, number);
+    if (freed != 0) {
+      records
+          .layered()
+          .forEach(
+              unit -> {
+                if (records.layered().mayHave(unit, freed)) {
+                  attempt(unit, () -> records.layered().collectAgain(unit));
+                }
+              });
+    }
+    views = live;
+    try {
+      for (int i = 0; i < SWEEPS && sweep(number, goOn); i++) {
+        if (!hasWorked && !needsFlush) {
+          return !hasSkipped;
+        }
+        if (needsFlush && flush.get() != IoStatus.OK) {
+          break;
+        }
+      }
+      return false;
+    } finally {
+      clearBatch();
+    }
+  }
+
+  /** Returns whether it got to the end. */
+  private boolean sweep(long number, BooleanSupplier goOn) {
+    hasWorked = false;
+    needsFlush = false;
+    hasSkipped = false;
+    for (long next = records.layered().nextToCollect(0);
+        next != UnitMap.NONE;
+        next = records.layered().nextToCollect(next + 1)) {
+      if (io.isRetired() || !goOn.getAsBoolean()) {
+        finishBatch();
+        return false;
+      }
+      long unit = next;
+      attempt(unit, () -> trim(unit, number));
+      if ((batchPieces >= BATCH_PIECES || batchBytes >= BATCH_BYTES) && !finishBatch()) {
+        return false;
+      }
+    }
+    return finishBatch();
+  }
+
+  private void trim(long unit, long number) throws IOException, RocksDBException {
+    if (!records.isLayered(unit)) {
+      return;
+    }
+    UnitLayers layers = records.layers(unit);
+    long synced = records.generations().synced();
+    if (layers.hasNumberAbove(number) || records.merges().isPinned(unit)) {
+      hasSkipped = true;
+    } else if (!layers.hasData()) {
+      records.erase(unit);
+    } else if (layers.isPlain(synced)) {
+      records.makePlain(unit);
+    } else if (layers.isPlain(Long.MAX_VALUE)) {
+      needsFlush = true;
+    } else {
+      List<MergePlan> plans = MergePlanner.plan(layers, views);
+      if (plans.isEmpty()) {
+        records.layered().collected(unit, layers);
+      }
+      // What a pending block hides is needed again after a power cut.
+      needsFlush |= plans.removeIf(plan -> layers.isPending(plan.piece(), synced));
+      if (!plans.isEmpty()) {
+        begin(unit, layers, plans);
+      }
+    }
+  }
+
+  private void begin(long unit, UnitLayers layers, List<MergePlan> plans)
+      throws IOException, RocksDBException {
+    try (UnitEdit edit = new UnitEdit(records, unit, layers.layers())) {
+      plans.forEach(plan -> edit.replace(plan.piece(), plan.trimmed()));
+      edit.commit(null);
+    }
+    batch.put(unit, plans);
+    for (MergePlan plan : plans) {
+      records.merges().begin(unit, plan);
+      batchPieces++;
+      batchBytes += plan.copiedBytes();
+    }
+  }
+
+  private boolean finishBatch() {
+    if (batch.isEmpty()) {
+      return true;
+    }
+    if (flush.get() != IoStatus.OK) {
+      return false;
+    }
+    batch.forEach(
+        (unit, plans) -> {
+          for (MergePlan plan : plans) {
+            attempt(unit, () -> records.merges().copy(unit, records.home(unit), plan.piece()));
+          }
+        });
+    if (flush.get() != IoStatus.OK) {
+      return false;
+    }
+    batch.keySet().forEach(unit -> attempt(unit, () -> merge(unit)));
+    clearBatch();
+    return true;
+  }
+
+  private void merge(long unit) throws IOException, RocksDBException {
+    List<MergePlan> plans = records.merges().end(unit);
+    try (UnitEdit edit = new UnitEdit(records, unit, records.layers(unit).layers())) {
+      plans.forEach(plan -> edit.replace(plan.piece(), plan.merged()));
+      edit.commit(null);
+    }
+    hasWorked |= !plans.isEmpty();
+    hasSkipped |= plans.isEmpty();
+  }
+
+  private void clearBatch() {
+    batch.keySet().forEach(unit -> attempt(unit, () -> records.merges().cancel(unit)));
+    batch.clear();
+    batchPieces = 0;
+    batchBytes = 0;
+  }
+
+  private void attempt(long unit, UnitIo.Work work) {
+    if (io.alone(unit, "merged", work) != IoStatus.OK) {
+      hasSkipped = true;
+    }
+  }
+}

@@ -1,0 +1,435 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.Stage;
+import io.sandrift.server.store.checksum.ReadableSectors;
+import io.sandrift.server.store.index.VolumeSummary;
+import io.sandrift.server.store.layer.LiveViews;
+import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One lineage's share of this store: a volume, its snapshots and their clones. Each request says by
+ * its {@link View} which of them it means. Safe for all threads; reads and writes are done on the
+ * calling thread while an {@link IoDispatcher} says that this doesn't make it wait.
+ *
+ * <p>A thread that is in one of its methods must not be interrupted: that would close the files.
+ */
+public final class LineageStore implements Stage, ExtentUsage {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LineageStore.class);
+
+  private static final long FLUSH_LIMIT_SECONDS = 120;
+
+  private final ExtentStore store;
+  private final VolumeId id;
+  private final UnitRecords records;
+  private final UnitIo io;
+  private final AtomicRequests atomic;
+
+  /** Made on first use. Guarded by this. */
+  private @Nullable LayerCollector collector;
+
+  LineageStore(ExtentStore store, VolumeSummary summary, long syncedGeneration) {
+    this.store = store;
+    this.id = summary.id();
+    this.records = new UnitRecords(store, summary, syncedGeneration);
+    this.io = new UnitIo(id, records, store.layers(), store.failures());
+    this.atomic = new AtomicRequests(io, summary.unitBytes(), store.gate());
+  }
+
+  VolumeId id() {
+    return id;
+  }
+
+  UnitRecords records() {
+    return records;
+  }
+
+  /** Those of whole units. */
+  SlotPool slots() {
+    return records.slots().homes();
+  }
+
+  UnsyncedFiles dirty() {
+    return records.slots().dirty();
+  }
+
+  long allocatedBytes() {
+    return records.slots().allocatedBytes();
+  }
+
+  /**
+   * Takes it out of the index, and ends all use: every later request is answered with UNAVAILABLE,
+   * and none is under way when this returns, but for flushes, which end with that too.
+   */
+  void retire() throws RocksDBException {
+    io.retire();
+    records.retire();
+  }
+
+  // ---- Requests.
+
+  @Override
+  public void submit(BlockRequest request) {
+    store.times().follow(id, request);
+    switch (request.operation()) {
+      case READ -> read(request);
+      case WRITE -> write(request);
+      case WRITE_ATOMIC -> pooled(request, () -> atomic.write(request));
+      case ZERO -> zero(request);
+      case COMPARE_AND_WRITE -> pooled(request, () -> atomic.compareAndWrite(request));
+      case OR -> pooled(request, () -> atomic.or(request));
+      case FLUSH -> submitFlush(request);
+      case ALLOCATION -> allocation(request);
+    }
+  }
+
+  /** Has the next flush make durable that the store has this volume, even without an extent. */
+  public void recordWithNextFlush() {
+    dirty().markMap();
+  }
+
+  /** Whether the unit has anything, in any layer. */
+  @Override
+  public boolean isAllocated(long unit) {
+    return records.isAllocated(unit);
+  }
+
+  /** No unit from this one on has anything. */
+  @Override
+  public long unitLimit() {
+    return records.unitLimit();
+  }
+
+  private void read(BlockRequest request) {
+    store.syncer().loneWriter().disturb();
+    IoDispatcher gate = store.gate();
+    if (!gate.isInline() || !io.isAtHand(request.unit(), request.view(), false)) {
+      pooled(request, () -> io.read(gate, request, data(request), false));
+      return;
+    }
+    IoStatus status = io.readAtOnce(gate, request, inline(request));
+    if (status != null) {
+      request.end(status);
+    } else {
+      pooled(request, () -> io.read(gate, request, data(request), true));
+    }
+  }
+
+  private void write(BlockRequest request) {
+    store.syncer().loneWriter().wrote(this);
+    if (store.writeback().isBehind()) {
+      store.writeback().hold(request.length(), () -> writePooled(request));
+      return;
+    }
+    IoStatus status =
+        store.gate().isInline()
+                && io.isAtHand(request.unit(), request.view(), true)
+                && io.isPrepared(request)
+            ? io.writeAtOnce(store.gate(), request, inline(request))
+            : null;
+    if (status != null) {
+      request.end(status);
+    } else {
+      writePooled(request);
+    }
+  }
+
+  private void writePooled(BlockRequest request) {
+    pooled(request, () -> io.prepareAndWrite(store.gate(), request, data(request)));
+  }
+
+  private void zero(BlockRequest request) {
+    if (records.isAllocated(request.unit())) {
+      pooled(request, () -> io.zero(request));
+    } else {
+      request.end(unlessRetired(IoStatus.OK));
+    }
+  }
+
+  private void submitFlush(BlockRequest request) {
+
+    store.syncer().flush(this, request.mayWait(), status -> request.end(unlessRetired(status)));
+  }
+
+  void flush(IoCompletion completion) {
+    store.syncer().flush(this, false, status -> completion.done(unlessRetired(status)));
+  }
+
+  private IoStatus flushAndWait() {
+    CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
+    flush(flushed::complete);
+    return flushed
+        .completeOnTimeout(IoStatus.UNAVAILABLE, FLUSH_LIMIT_SECONDS, TimeUnit.SECONDS)
+        .join();
+  }
+
+  private void allocation(BlockRequest request) {
+    if (LongStream.range(request.unit(), request.unit() + request.length())
+        .anyMatch(unit -> !records.layered().isAtHand(unit) || records.isLayered(unit))) {
+      pooled(request, () -> findAllocated(request));
+    } else {
+      request.end(findAllocated(request));
+    }
+  }
+
+  private IoStatus findAllocated(BlockRequest request) {
+    BitSet allocated = new BitSet(request.length());
+    IoStatus status = IoStatus.OK;
+    for (int i = 0; i < request.length() && status == IoStatus.OK; i++) {
+      int bit = i;
+      long unit = request.unit() + i;
+      if (records.isLayered(unit)) {
+        status =
+            io.shared(
+                unit,
+                () -> allocated.set(bit, records.resolve(unit, request.view(), false).hasData()));
+      } else {
+        allocated.set(bit, records.isAllocated(unit));
+      }
+    }
+    request.setAllocated(allocated);
+    return unlessRetired(status);
+  }
+
+  private IoStatus unlessRetired(IoStatus status) {
+    return io.isRetired() ? IoStatus.UNAVAILABLE : status;
+  }
+
+  /** The request's data, on a thread that has the buffer to itself. */
+  private static ByteBuffer inline(BlockRequest request) {
+    return request.buffer().internalNioBuffer(request.index(), request.length());
+  }
+
+  static ByteBuffer data(BlockRequest request) {
+    return request.buffer().nioBuffer(request.index(), request.length());
+  }
+
+  // ---- Copies between stores.
+
+  /** Frees all layers of a unit. Blocks. */
+  @Override
+  public IoStatus erase(long unit) {
+    return io.alone(unit, "freed", () -> records.erase(unit));
+  }
+
+  /** The same without blocking. */
+  public void eraseLater(long unit, IoCompletion completion) {
+    later(store.layers().copyThreads(), () -> erase(unit), completion);
+  }
+
+  /**
+   * Reads one part of the history of a 64 KiB piece, without blocking. Nobody may write the piece
+   * from the first part to the last.
+   *
+   * @param piece its index in the unit
+   * @param then gets null if that failed; else it releases the part's bytes
+   */
+  public void readHistory(
+      long unit, int piece, PieceHistory.Cursor from, Consumer<@Nullable PieceHistory> then) {
+    @Nullable PieceHistory[] part = new PieceHistory[1];
+    later(
+        store.layers().copyThreads(),
+        () -> {
+          part[0] = new HistoryReader(records, unit, piece).read(io, from.key());
+          return IoStatus.OK;
+        },
+        store.times().followCopy(status -> then.accept(part[0])));
+  }
+
+  /**
+   * Replaces the layers of a piece that one part concerns, without blocking. Parts come in order,
+   * each after the completion of the one before. Like a write, it is durable after a flush.
+   *
+   * @param history borrowed until the completion
+   */
+  public void restoreHistory(long unit, int piece, PieceHistory history, IoCompletion completion) {
+    HistoryRestorer restoring;
+    try {
+      restoring = new HistoryRestorer(records, io, unit, piece, history);
+    } catch (IllegalArgumentException e) {
+      LOG.error(
+          "volume {}: the copy of piece {} of unit {} is refused: {}",
+          id,
+          piece,
+          unit,
+          e.getMessage());
+      completion.done(IoStatus.MEDIUM_ERROR);
+      return;
+    }
+    later(
+        store.layers().copyThreads(),
+        () -> restoring.restore(this::flushAndWait),
+        store.times().followCopy(completion));
+  }
+
+  /**
+   * Reads what can be read of whole sectors of a unit, without blocking.
+   *
+   * @param view gives null once the view is gone; then all counts as lost
+   * @param then gets null if the store has failed, or is busy
+   */
+  public void salvage(
+      Supplier<@Nullable View> view,
+      long unit,
+      int offset,
+      int length,
+      Consumer<@Nullable ReadableSectors> then) {
+    ReadableSectors found = ReadableSectors.lost(length);
+    later(
+        store.ioThreads(),
+        () ->
+            io.shared(unit, () -> new UnitDamage(records, unit).salvage(view.get(), offset, found)),
+        status -> then.accept(status == IoStatus.OK ? found : null));
+  }
+
+  /**
+   * Replaces the lost sectors that a view shows, in whichever layer they are, without blocking.
+   * Nobody may have written them since another copy's were salvaged.
+   *
+   * @param view gives null once the view is gone; then nothing is done
+   */
+  public void mend(
+      Supplier<@Nullable View> view, long unit, int offset, ReadableSectors good, IoCompletion completion) {
+    later(
+        store.ioThreads(),
+        () ->
+            io.alone(
+                unit, "mended", () -> new UnitDamage(records, unit).mend(view.get(), offset, good)),
+        completion);
+  }
+
+  /** What is known to be damaged in a unit, as far as these views show it. Blocks. */
+  List<DamagedRange> damage(long unit, Map<Long, View> views) {
+    List<DamagedRange> ranges = new ArrayList<>();
+    io.shared(unit, () -> ranges.addAll(new UnitDamage(records, unit).ranges(views)));
+    return ranges;
+  }
+
+  // ---- Passes over all units, which block.
+
+  /**
+   * Frees what no view needs, and merges layers that no view tells apart. It reads only units that
+   * have changed since the last call, unless a view is gone. Writes can leave work too, so it is to
+   * be called now and then.
+   *
+   * @param live all views of the lineage; if there are none, nothing is done
+   * @param number the lineage's, as of those views; units with newer layers are skipped
+   * @param goOn asked before each unit, with no unit locked: it may rest
+   * @return whether nothing is left to do
+   */
+  public boolean collect(Collection<View> live, long number, BooleanSupplier goOn) {
+    return live.isEmpty() || collector().collect(new LiveViews(live), number, goOn);
+  }
+
+  private synchronized LayerCollector collector() {
+    if (collector == null) {
+      collector = new LayerCollector(records, io, this::flushAndWait);
+    }
+    return collector;
+  }
+
+  /**
+   * Tells where two views may differ, to 4 KiB; everywhere else they are equal.
+   *
+   * @param since null for all in which {@code to} may have data
+   * @param units those to look at, from {@code firstUnit} to before {@code endUnit}
+   * @throws UncheckedIOException if the index can't be read, or the volume was deleted
+   */
+  public void changes(
+      @Nullable View since,
+      View to,
+      long firstUnit,
+      long endUnit,
+      LongPredicate units,
+      ChangeSink sink) {
+    try {
+      new IndexQueries(records).changes(since, to, firstUnit, endUnit, units, sink);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+    if (io.isRetired()) {
+      throw new UncheckedIOException(new IOException("volume " + id + " has left this store"));
+    }
+  }
+
+  /**
+   * The space of each view within some units.
+   *
+   * @param views all of the lineage
+   * @throws UncheckedIOException if the index can't be read
+   */
+  public Map<Long, ViewUsage> usage(Map<Long, View> views, LongPredicate units) {
+    try {
+      return new IndexQueries(records).usage(views, units);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  @Override
+  public long[] bytesByPartition(StripeLayout layout) {
+    try {
+      return new IndexQueries(records).bytesByPartition(layout);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private UncheckedIOException unreadable(RocksDBException e) {
+    return new UncheckedIOException(
+        new IOException("the layers of volume " + id + " can't be read: " + e.getMessage(), e));
+  }
+
+  // ---- On other threads.
+
+  private void pooled(BlockRequest request, Supplier<IoStatus> work) {
+    later(store.ioThreads(), work, request::end);
+  }
+
+  private void later(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {
+    try {
+      threads.execute(
+          () -> {
+            IoStatus status;
+            try {
+              status = work.get();
+            } catch (RuntimeException | Error e) {
+              LOG.error("volume {}: an I/O failed for a reason that should not be", id, e);
+              status = IoStatus.MEDIUM_ERROR;
+            }
+            completion.done(status);
+          });
+    } catch (RejectedExecutionException e) {
+      // The store is closing, or the queue is full: the initiator tries again.
+      completion.done(IoStatus.UNAVAILABLE);
+    }
+  }
+}

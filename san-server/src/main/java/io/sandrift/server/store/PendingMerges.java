@@ -1,0 +1,124 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.MergePlan;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The merges of a volume that wait for a sync, and the units that are kept from merging. Requests
+ * go on meanwhile: a write in place is repeated in the merge's target, and any other change of a
+ * piece calls its merge off. Safe for all threads; callers hold the unit's lock, and alone but for
+ * pins.
+ */
+final class PendingMerges {
+
+  /** A copy that takes longer from one part to the next counts as given up. */
+  private static final long PIN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  private static final class Merge {
+    final MergePlan plan;
+    boolean isCopied;
+
+    Merge(MergePlan plan) {
+      this.plan = plan;
+    }
+  }
+
+  private record Pin(int count, long since) {
+    boolean isOver() {
+      return System.nanoTime() - since > PIN_NANOS;
+    }
+  }
+
+  private final VolumeSlots slots;
+  private final Map<Long, Map<Integer, Merge>> byUnit = new ConcurrentHashMap<>();
+  private final Map<Long, Pin> pins = new ConcurrentHashMap<>();
+
+  PendingMerges(VolumeSlots slots) {
+    this.slots = slots;
+  }
+
+  /** For a piece that was just trimmed. */
+  void begin(long unit, MergePlan plan) {
+    byUnit.computeIfAbsent(unit, none -> new HashMap<>()).put(plan.piece(), new Merge(plan));
+  }
+
+  /** Makes a piece's copies, unless its merge was called off. */
+  void copy(long unit, long home, int piece) throws IOException {
+    Merge merge = byUnit.getOrDefault(unit, Map.of()).get(piece);
+    if (merge != null) {
+      copy(merge, home, BlockMasks.ALL);
+    }
+  }
+
+  /** Keeps the copies of a range up to date that was just written. */
+  void follow(long unit, long home, int offset, int length) {
+    Map<Integer, Merge> merges = byUnit.get(unit);
+    if (merges == null) {
+      return;
+    }
+    try {
+      for (Merge merge : merges.values()) {
+        int blocks = BlockMasks.touched(merge.plan.piece(), offset, length);
+        if (merge.isCopied && blocks != 0) {
+          copy(merge, home, blocks);
+        }
+      }
+    } catch (IOException e) {
+      cancel(unit); // the write stands; the collector meets the error again, and tells
+    }
+  }
+
+  private void copy(Merge merge, long home, int blocks) throws IOException {
+    for (MergePlan.Copy copy : merge.plan.copies()) {
+      for (BlockMasks.Run run : BlockMasks.runs(merge.plan.piece(), copy.blocks() & blocks)) {
+        slots.copy(home, copy.from(), copy.to(), run);
+      }
+    }
+    merge.isCopied = true;
+  }
+
+  /** Ends a unit's merges, and returns those whose copies are complete. */
+  List<MergePlan> end(long unit) {
+    Map<Integer, Merge> merges = byUnit.remove(unit);
+    return merges == null
+        ? List.of()
+        : merges.values().stream()
+            .filter(merge -> merge.isCopied)
+            .map(merge -> merge.plan)
+            .toList();
+  }
+
+  void cancel(long unit) {
+    byUnit.remove(unit);
+  }
+
+  void cancel(long unit, int piece) {
+    Map<Integer, Merge> merges = byUnit.get(unit);
+    if (merges != null) {
+      merges.remove(piece);
+    }
+  }
+
+  /** Keeps a unit's layers as they are, for a copy in several steps. */
+  void pin(long unit) {
+    cancel(unit);
+    pins.compute(
+        unit,
+        (key, pin) -> new Pin(pin == null || pin.isOver() ? 1 : pin.count + 1, System.nanoTime()));
+  }
+
+  void unpin(long unit) {
+    pins.computeIfPresent(
+        unit, (key, pin) -> pin.count == 1 ? null : new Pin(pin.count - 1, pin.since));
+  }
+
+  boolean isPinned(long unit) {
+    return pins.computeIfPresent(unit, (key, pin) -> pin.isOver() ? null : pin) != null;
+  }
+}

@@ -1,0 +1,190 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.file.Threads;
+import io.sandrift.server.store.index.IndexDatabase;
+import io.sandrift.server.store.slot.SlotPool;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that makes freed slots fit for another volume: first the deletion of the old map entry
+ * is made durable, then the slot is cleared, then that is made durable. In any other order a power
+ * cut could show one volume's bytes in another.
+ *
+ * <p>To clear is to punch a hole, which gives the space back to the file system; where there are no
+ * holes, to write zeros over what isn't zero. What waits is a bit for each slot in its {@link
+ * SlotPool}, however much is deleted.
+ */
+final class SlotReclaimer implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SlotReclaimer.class);
+
+  /** Maximum zeros written for one sync, to keep the sync short. Holes don't count. */
+  private static final int MOST_ZEROS_BYTES = 8 << 20;
+
+  /** After a round that failed. */
+  private static final long RETRY_MILLIS = 1000;
+
+  private static final int HOLE_BYTES = 16 << 20;
+  private static final int ZEROS_BYTES = 64 << 10;
+
+  /** Shorter rests are added up, since a thread can't sleep that briefly. */
+  private static final long SHORTEST_REST_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+
+  private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final Syncer syncer;
+  private final List<SlotPool> families = new CopyOnWriteArrayList<>();
+  private final Semaphore work = new Semaphore(0);
+  private final Thread thread = new Thread(this::run, "store-reclaim");
+  private volatile boolean isClosed;
+
+  /** The time to rest that the work done so far has earned. Owned by the thread. */
+  private long restNanos;
+
+  @SuppressWarnings("ThreadPriorityCheck") // a hint to the scheduler; nothing rests on it
+  SlotReclaimer(Syncer syncer) {
+    this.syncer = syncer;
+    thread.setDaemon(true);
+    thread.setPriority(Thread.MIN_PRIORITY);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Looks after the freed slots of a family from now on. */
+  void add(SlotPool slots) {
+    families.add(slots);
+    wake();
+  }
+
+  /** Says that slots were freed. */
+  void wake() {
+    if (work.availablePermits() == 0) {
+      work.release();
+    }
+  }
+
+  /** How many bytes of slots are not fit for use yet. */
+  long waitingBytes() {
+    return families.stream().mapToLong(SlotPool::freedBytes).sum();
+  }
+
+  private void run() {
+    try {
+      while (!isClosed) {
+        work.acquire();
+        work.drainPermits();
+        for (SlotPool slots : families) {
+          reclaim(slots);
+        }
+      }
+    } catch (InterruptedException e) {
+      LOG.error("the reclaiming thread was interrupted, which nobody should do", e);
+    }
+  }
+
+  /**
+   * Clears one file's freed slots after the other's until there are none. Once a sync has failed,
+   * nobody knows what the disk holds, and no slot is given out again until the next start.
+   */
+  private void reclaim(SlotPool slots) throws InterruptedException {
+    while (!isClosed && !syncer.isFailed()) {
+      BitSet freed = slots.takeFreed();
+      if (freed == null) {
+        return;
+      }
+      BitSet cleared = new BitSet();
+      long began = System.nanoTime();
+      try {
+        syncer.syncIndex();
+        clear(slots, freed, cleared);
+        int file = slots.fileIndexOf(freed.nextSetBit(0));
+        syncer.syncFiles(Map.of(slots, Set.of(file)));
+        slots.addClean(cleared);
+        freed.andNot(cleared);
+        slots.putBack(freed);
+        // More will have been freed after a rest, and one sync serves it all.
+        worked(began);
+      } catch (IOException | RocksDBException | RuntimeException | Error e) {
+        slots.putBack(freed);
+        if (!(e instanceof RocksDBException index) || !IndexDatabase.isNoSpace(index)) {
+          LOG.error(
+              "{} freed slots of {} can't be cleared now, and stay out of use until they are",
+              freed.cardinality(),
+              slots.path(slots.fileIndexOf(freed.nextSetBit(0))),
+              e);
+        }
+        if (!syncer.isFailed()) {
+          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+          wake();
+        }
+        // The others' turn: what is wrong here may never end.
+        return;
+      }
+    }
+  }
+
+  /**
+   * Clears as many slots as one sync may serve, in small pieces. Rests twice as long as it works,
+   * so that clients wait for one piece at most.
+   */
+  private void clear(SlotPool slots, BitSet freed, BitSet cleared) throws IOException {
+    int slotBytes = slots.slotBytes();
+    int perHole = Math.max(1, HOLE_BYTES / slotBytes);
+    int most = Math.max(1, MOST_ZEROS_BYTES / slotBytes);
+    int overwritten = 0;
+    for (int slot = freed.nextSetBit(0); slot >= 0 && !isClosed; slot = freed.nextSetBit(slot)) {
+      int end = Math.min(slot + perHole, freed.nextClearBit(slot));
+      long began = System.nanoTime();
+      if (slots.punch(slot, 0, (long) (end - slot) * slotBytes)) {
+        worked(began);
+      } else if (overwritten < most) {
+        end = slot + 1;
+        overwrite(slots, slot);
+        overwritten++;
+      } else {
+        return;
+      }
+      cleared.set(slot, end);
+      slot = end;
+    }
+  }
+
+  private void overwrite(SlotPool slots, int slot) throws IOException {
+    for (int at = 0; at < slots.slotBytes(); at += ZEROS_BYTES) {
+      long began = System.nanoTime();
+      slots.overwrite(slot, at, Math.min(ZEROS_BYTES, slots.slotBytes() - at));
+      worked(began);
+    }
+  }
+
+  private void worked(long began) {
+    restNanos += 2 * (System.nanoTime() - began);
+    if (restNanos >= SHORTEST_REST_NANOS && !isClosed) {
+      LockSupport.parkNanos(Math.min(LONGEST_REST_NANOS, restNanos));
+      restNanos = 0;
+    }
+  }
+
+  /** Ends after the piece under way and its sync; what waits is found again at the next start. */
+  @Override
+  public void close() {
+    if (!isClosed) {
+      isClosed = true;
+      work.release();
+      Threads.join(thread);
+    }
+  }
+}

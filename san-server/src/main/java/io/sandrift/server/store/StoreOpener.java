@@ -1,0 +1,271 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.file.DirectoryLock;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.Journal;
+import io.sandrift.server.store.file.RunRecord;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.file.Superblock;
+import io.sandrift.server.store.index.ExtentIndex;
+import io.sandrift.server.store.index.FlushGenerations;
+import io.sandrift.server.store.index.IndexDatabase;
+import io.sandrift.server.store.index.VolumeSummary;
+import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.rocksdb.AbstractEventListener;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Opens a store: first verifies the checksums of its index and the lengths of its files. What is
+ * damaged is refused and left as it is. Used once, by one thread.
+ */
+final class StoreOpener {
+
+  private static final Pattern EXTENT_FILE = Pattern.compile("extents-\\d+k-\\d+");
+
+  private final Path directory;
+  private final StoreOptions options;
+  private final FileLayer layer;
+  private final List<AbstractEventListener> listeners;
+
+  StoreOpener(Path directory, StoreOptions options, FileLayer layer) {
+    this(directory, options, layer, List.of());
+  }
+
+  /**
+   * @param listeners told of what RocksDB does with its files, for tests
+   */
+  StoreOpener(
+      Path directory,
+      StoreOptions options,
+      FileLayer layer,
+      List<AbstractEventListener> listeners) {
+    this.directory = directory;
+    this.options = options;
+    this.layer = layer;
+    this.listeners = listeners;
+  }
+
+  ExtentStore open() throws StoreException {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new StoreException(
+          "the directory "
+              + directory
+              + " can't be made: "
+              + e.getMessage()
+              + "; check its parent's permissions",
+          e);
+    }
+    DirectoryLock lock = DirectoryLock.take(directory.resolve("lock"));
+    ExtentIndex index = null;
+    try {
+      Path superblock = directory.resolve("store.json");
+      boolean hasIndex = checkParts(superblock);
+      index =
+          new ExtentIndex(
+              new IndexDatabase(
+                  directory.resolve("index"), directory.resolve("synced"), layer, listeners));
+      RunRecord run = new RunRecord(layer, directory.resolve("run"));
+      boolean hasLostPower = hasIndex && hasLostPower(run);
+      Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
+      boolean hasJournal =
+          Files.exists(superblock)
+              && Superblock.readOrCreate(superblock, false).format() == Superblock.JOURNAL_FORMAT;
+      List<ByteBuffer> journal = hasJournal && !hasLostPower ? readJournal() : List.of();
+
+      index.begin();
+      Superblock.readOrCreate(superblock, !Files.exists(superblock));
+      try {
+        index.keepSummary();
+        if (hasJournal) {
+          replay(journal, index, superblock);
+        }
+        if (hasLostPower) {
+          dropPending(index, generations);
+        }
+      } catch (IOException | RocksDBException e) {
+        throw unwritable(e);
+      }
+      ExtentStore store =
+          new ExtentStore(directory, options, layer, lock, index, run, hasLostPower);
+      for (VolumeSummary volume : index.summary().volumes()) {
+        store.enter(volume, generations.getOrDefault(volume.id(), FlushGenerations.NONE));
+      }
+      begin(store, index);
+      return store;
+    } catch (StoreException | RuntimeException e) {
+      if (index != null) {
+        index.close();
+      }
+      try {
+        lock.close();
+      } catch (IOException closing) {
+        e.addSuppressed(closing);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Whether there is an index. An index without a superblock is what a first start leaves that was
+   * ended early; but not if there are extents.
+   */
+  private boolean checkParts(Path superblock) throws StoreException {
+    Path index = directory.resolve("index");
+    boolean hasIndex = Files.exists(index.resolve("CURRENT"));
+    if (Files.exists(superblock)) {
+      Superblock.readOrCreate(superblock, false);
+      if (!hasIndex) {
+        throw missing("the extent index in " + index);
+      }
+    } else if (!extentFiles().isEmpty()) {
+      throw missing(superblock.toString());
+    }
+    return hasIndex;
+  }
+
+  private boolean hasLostPower(RunRecord run) throws StoreException {
+    try {
+      return !run.hasKeptAllWrites();
+    } catch (IOException e) {
+      throw new StoreException(directory.resolve("run") + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  private static StoreException missing(String what) {
+    return new StoreException(
+        what
+            + " is missing, and there is a store beside it. Nothing was changed; restore the whole"
+            + " data directory from a backup");
+  }
+
+  private List<Path> extentFiles() throws StoreException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> EXTENT_FILE.matcher(String.valueOf(file.getFileName())).matches())
+          .toList();
+    } catch (IOException e) {
+      throw new StoreException(directory + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the volumes' last synced generations. */
+  private Map<VolumeId, Long> load(ExtentIndex index) throws StoreException {
+    try {
+      Map<VolumeId, Long> generations = index.load();
+      for (Map.Entry<String, Long> file : index.fileLengths().entrySet()) {
+        checkLength(directory.resolve(file.getKey()), file.getValue());
+      }
+      return generations;
+    } catch (IllegalArgumentException e) {
+      throw damaged(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void checkLength(Path path, long length) throws StoreException {
+    try {
+      long found = layer.length(path);
+      if (found < length) {
+        throw damaged(
+            path
+                + (found < 0 ? " is missing" : " is shorter than it was: " + found + " bytes")
+                + "; when it was last synced it had "
+                + length);
+      }
+    } catch (IOException e) {
+      throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  private List<ByteBuffer> readJournal() throws StoreException {
+    Path path = directory.resolve("journal");
+    try {
+      return Journal.read(layer, path);
+    } catch (IllegalArgumentException e) {
+      throw damaged(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new StoreException(path + " can't be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Lowers the format too, so that no later start replays the same entries over newer records. */
+  private static void replay(List<ByteBuffer> journal, ExtentIndex index, Path superblock)
+      throws IOException, RocksDBException {
+    index.writer().replay(journal);
+    Superblock.setFormat(superblock, Superblock.LAYERED_FORMAT);
+  }
+
+  private static void dropPending(ExtentIndex index, Map<VolumeId, Long> generations)
+      throws RocksDBException {
+    for (VolumeSummary volume : index.summary().volumes()) {
+      long synced = generations.getOrDefault(volume.id(), FlushGenerations.NONE);
+      if (volume.totals().generation() > synced) {
+        index.layersOf(volume).dropPending(synced);
+      }
+    }
+  }
+
+  /** Lets the store begin, which cuts off what nobody owns. */
+  private void begin(ExtentStore store, ExtentIndex index) throws StoreException {
+    Map<SlotPool, BitSet> used = new HashMap<>();
+    store
+        .families()
+        .forEach(family -> used.put(family, index.summary().slots(family.slotBytes()).toBitSet()));
+    Map<String, Long> lengths = new HashMap<>();
+    used.forEach(
+        (family, slots) -> {
+          long fileBytes = FileLayer.FILE_BYTES / family.slotBytes() * family.slotBytes();
+          long bytes = (long) slots.length() * family.slotBytes();
+          for (int file = 0; bytes > 0; file++) {
+            lengths.put(
+                String.valueOf(family.path(file).getFileName()), Math.min(bytes, fileBytes));
+            bytes -= fileBytes;
+          }
+        });
+    try {
+
+      index.lowerLengths(name -> lengths.getOrDefault(name, 0L));
+    } catch (RocksDBException e) {
+      throw unwritable(e);
+    }
+    try {
+      for (Path file : extentFiles()) {
+        // Those too whose last volume is gone, and with it the word that there are such slots.
+        if (!lengths.containsKey(String.valueOf(file.getFileName()))) {
+          CheckedFiles.empty(layer, file);
+        }
+      }
+      store.start(used);
+    } catch (IOException | RocksDBException e) {
+      throw new StoreException(
+          "the extent files in " + directory + " can't be opened: " + e.getMessage(), e);
+    }
+  }
+
+  private StoreException unwritable(Exception e) {
+    return new StoreException(
+        "the extent index in " + directory + " can't be written: " + e.getMessage(), e);
+  }
+
+  private StoreException damaged(String what) {
+    return new StoreException(
+        "the store in "
+            + directory
+            + " is damaged: "
+            + what
+            + ". Nothing was changed; restore the whole data directory from a backup");
+  }
+}

@@ -1,0 +1,117 @@
+package io.sandrift.server.store.checksum;
+
+import io.sandrift.server.store.file.Zeros;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * What is known of one block of an extent file, as a long. Pure.
+ *
+ * <pre>
+ *   kind      low 32 bits
+ *   none      0                                            the block is believed
+ *   whole     its CRC32C
+ *   damaged   a bit for each lost sector (8), CRC32C (24)  a power cut doesn't make it good
+ * </pre>
+ *
+ * <p>On disk a seal stands for the kind: a hash of kind, low bits and the block's number. So a sum
+ * that has rotted itself counts as none, and casts no doubt on good data.
+ */
+public final class BlockChecksum {
+
+  public static final int BLOCK_BYTES = 4096;
+  static final int SECTOR_BYTES = 512;
+  public static final int ALL_SECTORS = 0xff;
+  public static final long NONE = 0;
+
+  private static final long WHOLE = 1L << 32;
+  private static final long DAMAGED = 2L << 32;
+  private static final long LOW_BITS = 0xffff_ffffL;
+  private static final int SHORT_CRC = 0xff_ffff;
+
+  static final long OF_ZEROS = of(crc(Zeros.buffer(BLOCK_BYTES), 0), 0);
+
+  private BlockChecksum() {}
+
+  /** The CRC32C of the block at an index; the buffer is left as it was. */
+  public static int crc(ByteBuffer bytes, int index) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.slice(index, BLOCK_BYTES));
+    return (int) crc.getValue();
+  }
+
+  static long of(int crc, int lostSectors) {
+    return lostSectors == 0
+        ? WHOLE | (crc & LOW_BITS)
+        : DAMAGED | ((long) lostSectors << 24) | (crc & SHORT_CRC);
+  }
+
+  /**
+   * For a block that didn't match. It is good again if the disk gives the right bytes after all.
+   */
+  static long mismatched(long sum) {
+    return isDamaged(sum) ? sum : DAMAGED | (sum & SHORT_CRC);
+  }
+
+  /** The sum of a damaged block, from the low bits that another store has sent. */
+  public static long damaged(int lowBits) {
+    return DAMAGED | (lowBits & LOW_BITS);
+  }
+
+  public static boolean isDamaged(long sum) {
+    return (sum & DAMAGED) != 0;
+  }
+
+  static boolean isAnyDamaged(long[] sums) {
+    for (long sum : sums) {
+      if (isDamaged(sum)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a hole would match them all. */
+  static boolean fitAHole(long[] sums) {
+    for (long sum : sums) {
+      if (sum != NONE && sum != OF_ZEROS) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The sectors that must not be served of a block which has this CRC now, a bit for each. */
+  public static int lostSectors(long sum, int crc) {
+    if (isDamaged(sum)) {
+      return ((sum ^ crc) & SHORT_CRC) == 0 ? (int) sum >>> 24 : ALL_SECTORS;
+    }
+    return sum == NONE || (int) sum == crc ? 0 : ALL_SECTORS;
+  }
+
+  /** The sectors that lie wholly between two offsets in a block. */
+  static int sectorsWithin(int from, int to) {
+    return (ALL_SECTORS << ((from + SECTOR_BYTES - 1) / SECTOR_BYTES))
+        & ((1 << (to / SECTOR_BYTES)) - 1);
+  }
+
+  static long seal(long sum, int block) {
+    if (sum == NONE) {
+      return 0;
+    }
+    long hash = (sum | ((long) block << 34)) * 0x9e37_79b9_7f4a_7c15L;
+    hash = (hash ^ (hash >>> 32)) * 0x9e37_79b9_7f4a_7c15L;
+    return (hash & ~LOW_BITS) | (sum & LOW_BITS);
+  }
+
+  static long unseal(long stored, int block) {
+    if (stored == 0) {
+      return NONE;
+    }
+    long low = stored & LOW_BITS;
+    if (seal(WHOLE | low, block) == stored) {
+      return WHOLE | low;
+    }
+    return seal(DAMAGED | low, block) == stored ? DAMAGED | low : NONE;
+  }
+}

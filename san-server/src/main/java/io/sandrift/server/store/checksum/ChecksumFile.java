@@ -1,0 +1,163 @@
+package io.sandrift.server.store.checksum;
+
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.FileLayer.ExtentFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link BlockChecksum}s of one extent file: 8 bytes a block, in a sparse file. Each call stays within
+ * one page of it. Any thread may read; one at a time changes a page.
+ *
+ * <p>Two more system calls would cost a write a fifth of its time, so the file is mapped. A store
+ * into a mapping can't report a full disk but by SIGBUS. So a page gets its space by a plain write
+ * first, holes are never touched, and on a disk that is nearly full all changes are plain writes.
+ */
+final class ChecksumFile implements Closeable {
+
+  private static final int PAGE_BYTES = 4096;
+
+  static final int BLOCKS_PER_PAGE = PAGE_BYTES / Long.BYTES;
+
+  private static final int PAGES = (int) (FileLayer.FILE_BYTES / BlockChecksum.BLOCK_BYTES / BLOCKS_PER_PAGE);
+
+  private static final int NOT_LOOKED_AT = 0;
+  private static final int HOLE = 1;
+  private static final int PRESENT = 2;
+
+  private final ExtentFile file;
+  private final BooleanSupplier hasRoom;
+  private final AtomicIntegerArray pages = new AtomicIntegerArray(PAGES);
+
+  /** Covers all pages that are known to be present; null where files aren't mapped. */
+  private volatile @Nullable ByteBuffer mapping;
+
+  ChecksumFile(ExtentFile file, BooleanSupplier hasRoom) {
+    this.file = file;
+    this.hasRoom = hasRoom;
+  }
+
+  /** Without its page a block has no sum, and takes none. */
+  boolean hasPage(int page) throws IOException {
+    if (pages.get(page) == NOT_LOOKED_AT) {
+      lookAt(page);
+    }
+    return pages.get(page) == PRESENT;
+  }
+
+  private void lookAt(int page) throws IOException {
+    if (!file.isHole((long) page * PAGE_BYTES, PAGE_BYTES)) {
+      mapUpTo(page);
+      pages.compareAndSet(page, NOT_LOOKED_AT, PRESENT);
+      return;
+    }
+    int end = (long) page * PAGE_BYTES >= file.size() ? PAGES : page + 1;
+    for (int hole = page; hole < end; hole++) {
+      pages.compareAndSet(hole, NOT_LOOKED_AT, HOLE);
+    }
+  }
+
+  /**
+   * Makes a page in which all blocks have the same sum. Not beside a new mapping, which sets the
+   * length.
+   */
+  synchronized void addPage(int page, long sum) throws IOException {
+    long[] sums = new long[BLOCKS_PER_PAGE];
+    Arrays.fill(sums, sum);
+    try {
+      file.write(sealed(page * BLOCKS_PER_PAGE, sums), (long) page * PAGE_BYTES);
+      mapUpTo(page);
+      pages.set(page, PRESENT);
+    } catch (IOException e) {
+      pages.set(page, NOT_LOOKED_AT); // a part of it may be there
+      throw e;
+    }
+  }
+
+  /** Forgets the sums of whole pages, and gives their space back if that can be done. */
+  void dropPages(int first, int count) throws IOException {
+    boolean isPunched = file.punch((long) first * PAGE_BYTES, (long) count * PAGE_BYTES);
+    for (int page = first; page < first + count; page++) {
+      if (isPunched) {
+        pages.set(page, HOLE);
+      } else {
+        put(page * BLOCKS_PER_PAGE, new long[BLOCKS_PER_PAGE]);
+      }
+    }
+  }
+
+  long[] get(int first, int count) throws IOException {
+    long[] sums = new long[count];
+    if (!hasPage(first / BLOCKS_PER_PAGE)) {
+      return sums;
+    }
+    ByteBuffer bytes = mapping;
+    int at = first * Long.BYTES;
+    if (bytes == null) {
+      bytes = ByteBuffer.allocate(count * Long.BYTES);
+      file.read(bytes, at);
+      at = 0;
+    }
+    for (int i = 0; i < count; i++) {
+      sums[i] = BlockChecksum.unseal(bytes.getLong(at + i * Long.BYTES), first + i);
+    }
+    return sums;
+  }
+
+  long[] getPage(int page) throws IOException {
+    return get(page * BLOCKS_PER_PAGE, BLOCKS_PER_PAGE);
+  }
+
+  /** What is put survives the process. */
+  void put(int first, long... sums) throws IOException {
+    if (!hasPage(first / BLOCKS_PER_PAGE)) {
+      return;
+    }
+    ByteBuffer bytes = mapping;
+    if (bytes == null || !hasRoom.getAsBoolean()) {
+      file.write(sealed(first, sums), (long) first * Long.BYTES);
+      return;
+    }
+    for (int i = 0; i < sums.length; i++) {
+      bytes.putLong((first + i) * Long.BYTES, BlockChecksum.seal(sums[i], first + i));
+    }
+  }
+
+  void putDurably(int first, long... sums) throws IOException {
+    if (!hasPage(first / BLOCKS_PER_PAGE)) {
+      addPage(first / BLOCKS_PER_PAGE, BlockChecksum.NONE);
+    }
+    file.writeDurably(sealed(first, sums), (long) first * Long.BYTES);
+  }
+
+  void sync() throws IOException {
+    file.sync();
+  }
+
+  @Override
+  public void close() throws IOException {
+    mapping = null;
+    file.close();
+  }
+
+  /** The mapping doubles, as a process may have only so many. The shorter ones stay valid. */
+  private synchronized void mapUpTo(int page) throws IOException {
+    ByteBuffer mapped = mapping;
+    if (mapped == null || mapped.capacity() <= page * PAGE_BYTES) {
+      mapping = file.map(Math.max(1, 2 * Integer.highestOneBit(page)) * PAGE_BYTES);
+    }
+  }
+
+  private static ByteBuffer sealed(int first, long[] sums) {
+    ByteBuffer bytes = ByteBuffer.allocate(sums.length * Long.BYTES);
+    for (int i = 0; i < sums.length; i++) {
+      bytes.putLong(BlockChecksum.seal(sums[i], first + i));
+    }
+    return bytes.flip();
+  }
+}

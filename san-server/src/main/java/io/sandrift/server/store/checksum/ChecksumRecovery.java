@@ -1,0 +1,142 @@
+package io.sandrift.server.store.checksum;
+
+import java.io.IOException;
+import java.util.BitSet;
+
+/**
+ * Keeps the sums of one extent file right across power cuts: forgets those of marked regions after
+ * one, and clears the marks of regions that have come to rest. After the start the {@link Scrubber}
+ * asks what is forgotten, and the {@link MarkClearer} does the rest.
+ */
+public final class ChecksumRecovery {
+
+  private static final int PAGES_PER_REGION = StaleChecksumMap.REGION_BYTES / CheckedFile.SPAN_BYTES;
+
+  /** Makes the extent file durable. */
+  public interface DataSync {
+    void run() throws IOException;
+  }
+
+  private final ChecksumFile sums;
+  private final StaleChecksumMap marks;
+  private final DamagedBlocks damage;
+  private final Runnable awaitWrites;
+  private final BitSet forgotten = new BitSet();
+  private boolean lacksSums;
+  private boolean hasSyncFailed;
+
+  /**
+   * @param awaitWrites returns when the writes under way have ended
+   */
+  ChecksumRecovery(ChecksumFile sums, StaleChecksumMap marks, DamagedBlocks damage, Runnable awaitWrites) {
+    this.sums = sums;
+    this.marks = marks;
+    this.damage = damage;
+    this.awaitWrites = awaitWrites;
+  }
+
+  /** Before the first read or write. Reads no data, and only the sums of regions with damage. */
+  public void recover(boolean hasLostPower, boolean hasSums) throws IOException {
+    marks.load();
+    lacksSums = !hasSums || (hasLostPower && !marks.marked().isEmpty());
+    if (!hasSums) {
+      return;
+    }
+    if (hasLostPower) {
+      forgotten.or(marks.marked());
+    }
+    BitSet damaged = marks.damaged();
+    for (int region = 0; region < StaleChecksumMap.REGIONS; region++) {
+      int firstPage = region * PAGES_PER_REGION;
+      if (damaged.get(region)) {
+        for (int page = firstPage; page < firstPage + PAGES_PER_REGION; page++) {
+          findDamage(page, forgotten.get(region));
+        }
+      } else if (forgotten.get(region)) {
+        sums.dropPages(firstPage, PAGES_PER_REGION);
+      }
+    }
+    if (!forgotten.isEmpty()) {
+      syncSums();
+    }
+  }
+
+  private void findDamage(int page, boolean forgetsTheRest) throws IOException {
+    if (!sums.hasPage(page)) {
+      return;
+    }
+    int first = page * ChecksumFile.BLOCKS_PER_PAGE;
+    long[] found = sums.getPage(page);
+    for (int i = 0; i < found.length; i++) {
+      if (BlockChecksum.isDamaged(found[i])) {
+        damage.set(first + i, true);
+      } else {
+        found[i] = BlockChecksum.NONE;
+      }
+    }
+    if (forgetsTheRest) {
+      sums.put(first, found);
+    }
+  }
+
+  /** Whether this start has found or left data without sums. */
+  public boolean lacksSums() {
+    return lacksSums;
+  }
+
+  /** The next region that a power cut has left without sums, or -1. Each is named once. */
+  public int takeForgotten() {
+    int region = forgotten.nextSetBit(0);
+    if (region >= 0) {
+      forgotten.clear(region);
+    }
+    return region;
+  }
+
+  public boolean hasMarks() {
+    return !marks.marked().isEmpty();
+  }
+
+  /** Clears the marks of the regions that weren't written since the last call. */
+  public void clearIdleMarks(DataSync data) throws IOException {
+    BitSet idle = marks.idle();
+    if (!idle.isEmpty()) {
+      awaitWrites.run();
+      data.run();
+      syncSums();
+      marks.clear(idle);
+    }
+    marks.turn();
+  }
+
+  /** Makes durable what is known of damage, so that a power cut doesn't turn it into good data. */
+  public void saveDamage() throws IOException {
+    syncSums();
+    marks.noteDamaged(damage);
+  }
+
+  /** At the end, when all data are durable and nobody writes. */
+  public void finish() throws IOException {
+    saveDamage();
+    marks.turn();
+    clearIdleMarks(() -> {});
+  }
+
+  /** Then the disk may give old sums back, as after a power cut. */
+  public boolean hasSyncFailed() {
+    return hasSyncFailed;
+  }
+
+  /** The kernel tells of a failure once. The marks stay from then on, for the next start. */
+  private void syncSums() throws IOException {
+    if (hasSyncFailed) {
+      throw new IOException("an earlier sync of checksums has failed");
+    }
+    try {
+      sums.sync();
+    } catch (IOException e) {
+      hasSyncFailed = true;
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.sandrift.server.store.index;
+
+import org.rocksdb.RocksDBException;
+
+/**
+ * Counts a volume's flushes, so that a layer's record can say which flush makes its new blocks
+ * durable. A flush then writes one number, however many blocks are pending. Safe for all threads.
+ *
+ * <pre>
+ *   writer   data ─▶ mark the file ─▶ stamp ─▶ record
+ *   syncer   end ─▶ take the marks ─▶ sync the files ─▶ noteSynced ─▶ sync the index
+ * </pre>
+ */
+public final class FlushGenerations {
+
+  public static final long NONE = 0;
+
+  private final LayerIndex index;
+  private volatile long synced;
+
+  /** Guarded by this, like the fields below. */
+  private long current;
+
+  private long stamped;
+  private boolean isRetired;
+
+  /**
+   * @param stamped the newest that a record names
+   */
+  public FlushGenerations(LayerIndex index, long synced, long stamped) {
+    this.index = index;
+    this.synced = synced;
+    this.stamped = stamped;
+    this.current = Math.max(synced, stamped) + 1;
+  }
+
+  /** The data of all generations up to this one are durable. */
+  public long synced() {
+    return synced;
+  }
+
+  /** The generation of what the caller has just written. */
+  public synchronized long stamp() {
+    stamped = current;
+    return current;
+  }
+
+  /** Whether a power cut would drop blocks. */
+  public synchronized boolean hasPending() {
+    return stamped > synced;
+  }
+
+  /** Ends the present generation and returns it; {@link #NONE} if nothing is pending. */
+  public synchronized long end() {
+    return hasPending() ? current++ : NONE;
+  }
+
+  public synchronized void noteSynced(long generation) throws RocksDBException {
+    if (generation > synced && !isRetired) {
+      index.putSynced(generation);
+      synced = generation;
+    }
+  }
+
+  /** A record left behind would mislead a later share of the same volume. */
+  public synchronized void retire() {
+    isRetired = true;
+  }
+}

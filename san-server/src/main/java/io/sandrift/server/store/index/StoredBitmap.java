@@ -1,0 +1,107 @@
+package io.sandrift.server.store.index;
+
+import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A sparse bitmap that the index keeps, one record for each page. Any thread reads. An {@link
+ * IndexBatch} replaces whole pages.
+ */
+public final class StoredBitmap {
+  static final int PAGE_BITS = 2048;
+
+  private static final BitSet EMPTY = new BitSet(0);
+
+  /** Most pages are full, and share this one. */
+  private static final BitSet FULL = new BitSet(PAGE_BITS);
+
+  static {
+    FULL.set(0, PAGE_BITS);
+  }
+
+  private final byte[] keyPrefix;
+  private final Map<Long, BitSet> pages = new ConcurrentHashMap<>(2);
+  private volatile long limit;
+
+  StoredBitmap(byte[] keyPrefix) {
+    this.keyPrefix = keyPrefix;
+  }
+
+  public boolean get(long bit) {
+    return isAnyIn(bit, 1);
+  }
+
+  /** For a range within one page. */
+  public boolean isAnyIn(long first, int count) {
+    int from = (int) (first % PAGE_BITS);
+    int found = page(first / PAGE_BITS).nextSetBit(from);
+    return found >= 0 && found < from + count;
+  }
+
+  /** No bit from this one on is set. */
+  public long limit() {
+    return limit;
+  }
+
+  /** The numbers of the pages that have a bit set. */
+  Set<Long> pageNumbers() {
+    return pages.keySet();
+  }
+
+  /** The caller must not change it. */
+  BitSet page(long number) {
+    return pages.getOrDefault(number, EMPTY);
+  }
+
+  void putPage(long number, BitSet bits) {
+    if (bits.isEmpty()) {
+      pages.remove(number);
+    } else {
+      limit = Math.max(limit, (number + 1) * PAGE_BITS);
+      pages.put(number, bits.equals(FULL) ? FULL : bits);
+    }
+  }
+
+  /** Sets a bit in place, while no other thread has the bitmap. Returns false if it was set. */
+  boolean add(long bit) {
+    BitSet page = page(bit / PAGE_BITS);
+    int within = (int) (bit % PAGE_BITS);
+    if (page.get(within)) {
+      return false;
+    }
+    if (page.isEmpty()) {
+      BitSet first = new BitSet();
+      first.set(within);
+      putPage(bit / PAGE_BITS, first);
+    } else {
+      page.set(within);
+    }
+    return true;
+  }
+
+  boolean containsAll(StoredBitmap other) {
+    for (long number : other.pageNumbers()) {
+      BitSet missing = other.page(number).get(0, PAGE_BITS);
+      missing.andNot(page(number));
+      if (!missing.isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public BitSet toBitSet() {
+    LongBuffer words = LongBuffer.allocate((int) (limit / Long.SIZE));
+    pages.forEach(
+        (number, page) -> words.put((int) (number * PAGE_BITS / Long.SIZE), page.toLongArray()));
+    return BitSet.valueOf(words);
+  }
+
+  byte[] key(long page) {
+    return ByteBuffer.allocate(keyPrefix.length + Long.BYTES).put(keyPrefix).putLong(page).array();
+  }
+}

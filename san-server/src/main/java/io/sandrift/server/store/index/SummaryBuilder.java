@@ -1,0 +1,87 @@
+package io.sandrift.server.store.index;
+
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.UnitLayers;
+import io.sandrift.server.store.slot.SlotPool;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.function.Function;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Makes an {@link IndexSummary} from all records, and checks that they fit together. Changes
+ * nothing.
+ */
+final class SummaryBuilder {
+  private final IndexSummary summary;
+
+  private SummaryBuilder(IndexSummary summary) {
+    this.summary = summary;
+  }
+
+  /**
+   * @throws IllegalArgumentException if records are damaged
+   */
+  static IndexSummary of(RocksDB entries, Function<VolumeSummary, LayerIndex> layers)
+      throws RocksDBException {
+    SummaryBuilder count = new SummaryBuilder(IndexSummary.ofVolumes(entries));
+    IndexKeys.each(
+        entries,
+        IndexKeys.EXTENT,
+        (key, value) ->
+            count.addExtent(IndexKeys.volumeOf(key), IndexKeys.unitOf(key), value.getLong()));
+    for (VolumeSummary volume : count.summary.volumes()) {
+      layers.apply(volume).inspect(entries, records -> count.addLayers(volume, records));
+    }
+    return count.summary;
+  }
+
+  private void addExtent(VolumeId id, long unit, long slot) {
+    VolumeSummary volume = summary.volume(id);
+    try {
+      addUnit(volume, unit);
+      addSlot(volume, volume.unitBytes(), slot);
+    } catch (IllegalArgumentException e) {
+      throw damaged("the extents", volume, unit, e);
+    }
+  }
+
+  private void addLayers(VolumeSummary volume, LayerIndex.Records records) {
+    try {
+      boolean hasHome = !addUnit(volume, records.unit());
+      UnitLayers layers = UnitLayers.of(volume.pieces(), hasHome, records.decode(volume.pieces()));
+      layers.check(hasHome);
+      layers.ownSlots().forEach(slot -> addSlot(volume, BlockMasks.PIECE_BYTES, slot));
+      layers.layers().forEach(layer -> volume.setTotals(volume.totals().with(layer)));
+    } catch (IllegalArgumentException e) {
+      throw damaged("the layers", volume, records.unit(), e);
+    }
+  }
+
+  /** Returns whether the unit is new. */
+  private static boolean addUnit(VolumeSummary volume, long unit) {
+    if (unit < 0) {
+      throw new IllegalArgumentException("there is no such unit");
+    }
+    return volume.units().add(unit);
+  }
+
+  private void addSlot(VolumeSummary volume, int slotBytes, long slot) {
+    if (slot < 0
+        || slot >= Integer.MAX_VALUE
+        || slot * slotBytes >= FileLayer.FILE_BYTES * SlotPool.MAX_FILES) {
+      throw new IllegalArgumentException("there is no slot " + slot);
+    }
+    if (!summary.slots(slotBytes).add(slot)) {
+      throw new IllegalArgumentException("slot " + slot + " has another owner");
+    }
+    volume.setTotals(volume.totals().plus(slotBytes));
+  }
+
+  private static IllegalArgumentException damaged(
+      String what, VolumeSummary volume, long unit, Exception cause) {
+    return new IllegalArgumentException(
+        what + " of volume " + volume.id() + ", unit " + unit + ": " + cause.getMessage(), cause);
+  }
+}

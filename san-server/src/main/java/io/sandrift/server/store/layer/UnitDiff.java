@@ -1,0 +1,48 @@
+package io.sandrift.server.store.layer;
+
+import io.sandrift.volume.lineage.View;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Where two views of a unit differ: in the blocks that they don't read from the same layer. */
+public final class UnitDiff {
+
+  /**
+   * @param data the blocks that differ and have data in the second view
+   * @param zeros those that have data in the first view only
+   */
+  public record OfPiece(int data, int zeros) {}
+
+  private final List<Layer> layers;
+  private final BitSet inSince = new BitSet();
+  private final BitSet inTo = new BitSet();
+
+  /**
+   * @param since null for a view that is all zeros
+   */
+  public UnitDiff(UnitLayers unit, @Nullable View since, View to) {
+    this.layers = unit.layers();
+    for (int i = 0; i < layers.size(); i++) {
+      inSince.set(i, since != null && layers.get(i).key().isIn(since));
+      inTo.set(i, layers.get(i).key().isIn(to));
+    }
+  }
+
+  public OfPiece of(int piece) {
+    int openSince = BlockMasks.ALL;
+    int openTo = BlockMasks.ALL;
+    int gone = 0;
+    int come = 0;
+    for (int i = layers.size() - 1; i >= 0; i--) {
+      Patch patch = layers.get(i).patch(piece);
+      int before = inSince.get(i) ? patch.covered() & openSince : 0;
+      int after = inTo.get(i) ? patch.covered() & openTo : 0;
+      gone |= patch.held() & before & ~after;
+      come |= patch.held() & after & ~before;
+      openSince &= ~before;
+      openTo &= ~after;
+    }
+    return new OfPiece(come, gone & ~come);
+  }
+}

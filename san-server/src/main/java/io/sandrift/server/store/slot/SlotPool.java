@@ -1,0 +1,402 @@
+package io.sandrift.server.store.slot;
+
+import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.CheckedFiles;
+import io.sandrift.server.store.checksum.ChecksumException;
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.file.FileLayer;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All slots of one size: where they lie in files, and which of them may be given out. Safe for all
+ * threads.
+ *
+ * <pre>
+ *   never used ──take──▶ in use ──free──▶ freed ──cleared and synced──▶ clean ──take──▶ in use
+ * </pre>
+ *
+ * <p>What is clean is known in memory only, a bit for each slot. After a start all slots without an
+ * owner count as freed: to punch a hole where there is one writes nothing. The files are cut off
+ * behind the last slot that the index knows: so no slot can be taken for zeros that some write,
+ * whose index entry was lost with the power, has filled.
+ */
+public final class SlotPool implements Closeable {
+
+  /** 64 TiB in all. */
+  public static final int MAX_FILES = 4096;
+
+  /** A shorter hole costs more than it gives back, and cuts the file into pieces. */
+  private static final int SHORTEST_HOLE_BYTES = 32 * 1024;
+
+  private final CheckedFiles opener;
+  private final Writeback writeback;
+  private final Path directory;
+  private final int slotBytes;
+  private final int slotsPerFile;
+  private final AtomicReferenceArray<@Nullable CheckedFile> files =
+      new AtomicReferenceArray<>(MAX_FILES);
+
+  /** Of each file that is open. */
+  private final AtomicReferenceArray<WritebackEstimate> dirtyRegions =
+      new AtomicReferenceArray<>(MAX_FILES);
+
+  /** Slots without an owner that may still hold data. Guarded by this. */
+  private final BitSet freed = new BitSet();
+
+  /** How many of them there are, with those that are being cleared. Guarded by this. */
+  private long freedSlots;
+
+  /** Where the search for slots to clear goes on. Guarded by this. */
+  private int nextFreed;
+
+  /** Those that read as zeros and may be taken. Guarded by this. */
+  private final BitSet clean = new BitSet();
+
+  /** No clean one is below it. Guarded by this. */
+  private int firstClean;
+
+  /** The first slot that was never used. Guarded by this. */
+  private long fresh;
+
+  /** True until the file system refuses to punch a hole. Tried for each file that is opened. */
+  private volatile boolean hasHoles = true;
+
+  /** No file from this one on is open. Written under this. */
+  private volatile int openLimit;
+
+  /** The length of each file at the start. It holds until the file is opened. */
+  private volatile List<Long> startLengths = List.of();
+
+  public SlotPool(CheckedFiles opener, Writeback writeback, Path directory, int slotBytes) {
+    this.opener = opener;
+    this.writeback = writeback;
+    this.directory = directory;
+    this.slotBytes = slotBytes;
+    this.slotsPerFile = (int) (FileLayer.FILE_BYTES / slotBytes);
+  }
+
+  public int slotBytes() {
+    return slotBytes;
+  }
+
+  /**
+   * Says, once at the start, which slots have an owner; cuts off everything behind them, and takes
+   * all others for freed. Most files are opened only on first use.
+   *
+   * @return the files that the last run may have left dirty
+   */
+  public Set<Integer> begin(BitSet owned) throws IOException {
+    int end = owned.length();
+    // In a set of its own, as a set never gives memory back: 60 TiB take 8 MB.
+    BitSet unowned = owned.get(0, end);
+    unowned.flip(0, end);
+    synchronized (this) {
+      fresh = end;
+      freed.or(unowned);
+      freedSlots = freed.cardinality();
+    }
+    List<Long> lengths = new ArrayList<>();
+    Set<Integer> dirty = new TreeSet<>();
+    for (int index = 0; index < MAX_FILES; index++) {
+      Path path = path(index);
+      long usedBytes =
+          Math.max(0, Math.min(slotsPerFile, end - (long) index * slotsPerFile)) * slotBytes;
+      if (usedBytes == 0 && !path.toFile().exists()) {
+        break;
+      }
+      CheckedFiles.Found found = opener.look(path);
+      lengths.add(found.length());
+      if (found.mayBeDirty()) {
+        dirty.add(index);
+      }
+      // The first file tells whether there are holes.
+      if (index == 0 || found.needsRecovery()) {
+        open(index);
+      }
+      if (found.length() > usedBytes) {
+        file(index).truncate(usedBytes);
+        // Before anything is written there again, or a power cut could bring the old bytes back.
+        file(index).sync();
+      }
+    }
+    startLengths = lengths;
+    return dirty;
+  }
+
+  /** No file from this one on has anything. */
+  public int fileLimit() {
+    return Math.max(openLimit, startLengths.size());
+  }
+
+  /** Doesn't open the file. */
+  public long length(int index) throws IOException {
+    CheckedFile file = files.get(index);
+    if (file != null) {
+      return file.size();
+    }
+    return index < startLengths.size() ? startLengths.get(index) : 0;
+  }
+
+  /**
+   * Takes a slot that reads as zeros; a clean one first, so that files grow last. Returns -1 when
+   * there is none.
+   */
+  public synchronized long take(boolean mayGrow) {
+    int slot = clean.nextSetBit(firstClean);
+    if (slot >= 0) {
+      clean.clear(slot);
+      firstClean = slot + 1;
+      return slot;
+    }
+    firstClean = Integer.MAX_VALUE;
+    if (!mayGrow || fresh >= (long) MAX_FILES * slotsPerFile) {
+      return -1;
+    }
+    return fresh++;
+  }
+
+  /** The slot that is likely to be taken next. */
+  public synchronized long next() {
+    int slot = clean.nextSetBit(firstClean);
+    return slot >= 0 ? slot : Math.min(fresh, (long) MAX_FILES * slotsPerFile - 1);
+  }
+
+  /** Gives a slot back that the index has no entry for any more, or never had. */
+  public synchronized void free(long slot) {
+    freed.set((int) slot);
+    freedSlots++;
+  }
+
+  /** How many bytes of slots nobody owns that aren't fit for use yet. */
+  public synchronized long freedBytes() {
+    return freedSlots * slotBytes;
+  }
+
+  /**
+   * Hands over all freed slots of one file, each time of another; null when there are none. Each of
+   * them is to come back through {@link #addClean} or {@link #putBack}.
+   */
+  public synchronized @Nullable BitSet takeFreed() {
+    int first = freed.nextSetBit(nextFreed);
+    if (first < 0) {
+      first = freed.nextSetBit(0);
+    }
+    if (first < 0) {
+      return null;
+    }
+    int start = first / slotsPerFile * slotsPerFile;
+    nextFreed = start + slotsPerFile;
+    BitSet taken = new BitSet(nextFreed);
+    for (int slot = first; slot >= 0 && slot < nextFreed; ) {
+      int end = Math.min(nextFreed, freed.nextClearBit(slot));
+      taken.set(slot, end);
+      slot = freed.nextSetBit(end);
+    }
+    freed.clear(start, nextFreed);
+    return taken;
+  }
+
+  /** Lets slots be taken again that were cleared, durably. */
+  public synchronized void addClean(BitSet slots) {
+    if (!slots.isEmpty()) {
+      clean.or(slots);
+      firstClean = Math.min(firstClean, slots.nextSetBit(0));
+      freedSlots -= slots.cardinality();
+    }
+  }
+
+  /** Takes slots back that could not be cleared now. */
+  public synchronized void putBack(BitSet slots) {
+    freed.or(slots);
+  }
+
+  /**
+   * @throws ChecksumException if the bytes are not what was written
+   */
+  public void read(long slot, int offset, ByteBuffer destination) throws IOException {
+    fileOf(slot).read(destination, position(slot) + offset);
+  }
+
+  /** See {@link CheckedFile#readCached}. Opens no file. */
+  public boolean readCached(long slot, int offset, ByteBuffer destination) throws IOException {
+    CheckedFile file = files.get(fileIndexOf(slot));
+    return file != null && file.readCached(destination, position(slot) + offset);
+  }
+
+  public void write(long slot, int offset, ByteBuffer source) throws IOException {
+    int index = fileIndexOf(slot);
+    long position = position(slot) + offset;
+    int length = source.remaining();
+    file(index).write(source, position);
+    dirtyRegions.get(index).wrote(position, length);
+  }
+
+  /** See {@link CheckedFile#salvage}. */
+  public long @Nullable [] salvage(long slot, int offset, ByteBuffer destination)
+      throws IOException {
+    return fileOf(slot).salvage(destination, position(slot) + offset);
+  }
+
+  /** Within one piece of 64 KiB. */
+  public void writeSalvaged(long slot, int offset, ByteBuffer source, long[] damaged)
+      throws IOException {
+    fileOf(slot).writeSalvaged(source, position(slot) + offset, damaged);
+  }
+
+  /** Whether any of these whole blocks is known to be damaged. Reads nothing. */
+  public boolean isDamaged(long slot, int offset, int length) {
+    CheckedFile file = files.get(fileIndexOf(slot));
+    return file != null
+        && file.damage()
+            .isAnyIn((int) ((position(slot) + offset) / BlockChecksum.BLOCK_BYTES), length / BlockChecksum.BLOCK_BYTES);
+  }
+
+  /** Whether a write to the slot would need no sync. */
+  public boolean isPrepared(long slot) {
+    CheckedFile file = files.get(fileIndexOf(slot));
+    return file != null && file.isPrepared(position(slot), slotBytes);
+  }
+
+  /** Does the sync that the first write to a region needs. */
+  public void prepare(long slot) throws IOException {
+    fileOf(slot).prepare(position(slot));
+  }
+
+  /** Whether a part of a slot can be written without taking space. */
+  public boolean isSolid(long slot, int offset, int length) throws IOException {
+    return fileOf(slot).isSolid(position(slot) + offset, length);
+  }
+
+  /** Whether space that is freed goes back to the file system. */
+  public boolean hasHoles() {
+    return hasHoles;
+  }
+
+  /** Makes a part of a slot read as zeros, and gives its space back if it's worth it. */
+  public void zero(long slot, int offset, int length) throws IOException {
+    if (length < SHORTEST_HOLE_BYTES || !punch(slot, offset, length)) {
+      overwrite(slot, offset, length);
+    }
+  }
+
+  /**
+   * Makes a hole from a place in one slot on, which may reach over following slots of the same
+   * file.
+   *
+   * @return false where there can't be any; then nothing has changed
+   */
+  public boolean punch(long slot, int offset, long length) throws IOException {
+    if (hasHoles && !fileOf(slot).punch(position(slot) + offset, length)) {
+      hasHoles = false;
+    }
+    return hasHoles;
+  }
+
+  /**
+   * Writes zeros over what isn't zero, and leaves the rest alone: it may be a hole, and to fill it
+   * would take space.
+   */
+  public void overwrite(long slot, int offset, int length) throws IOException {
+    fileOf(slot).overwrite(position(slot) + offset, length);
+  }
+
+  /** By their index. All files with known damage are among them. */
+  public Map<Integer, CheckedFile> openFiles() {
+    Map<Integer, CheckedFile> open = new LinkedHashMap<>();
+    for (int index = 0; index < openLimit; index++) {
+      CheckedFile file = files.get(index);
+      if (file != null) {
+        open.put(index, file);
+      }
+    }
+    return open;
+  }
+
+  public int fileIndexOf(long slot) {
+    return (int) (slot / slotsPerFile);
+  }
+
+  /** Makes a file durable; returns how long it is at least from then on. */
+  public long sync(int fileIndex) throws IOException {
+    CheckedFile file = file(fileIndex);
+    long length = file.size();
+    dirtyRegions.get(fileIndex).clear();
+    file.sync();
+    return length;
+  }
+
+  /** Makes all open files durable; returns the length of each. */
+  public synchronized Map<String, Long> syncAll() throws IOException {
+    Map<String, Long> lengths = new LinkedHashMap<>();
+    for (int i = 0; i < MAX_FILES; i++) {
+      CheckedFile file = files.get(i);
+      if (file != null) {
+        file.sync();
+        lengths.put(name(i), file.size());
+      }
+    }
+    return lengths;
+  }
+
+  public Path path(int fileIndex) {
+    return directory.resolve(name(fileIndex));
+  }
+
+  public String name(int fileIndex) {
+    return "extents-" + slotBytes / 1024 + "k-" + fileIndex;
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    for (int i = 0; i < MAX_FILES; i++) {
+      CheckedFile file = files.getAndSet(i, null);
+      if (file != null) {
+        file.close();
+      }
+    }
+  }
+
+  private long position(long slot) {
+    return slot % slotsPerFile * slotBytes;
+  }
+
+  private CheckedFile fileOf(long slot) throws IOException {
+    return file(fileIndexOf(slot));
+  }
+
+  /** Opens it if need be. */
+  public CheckedFile file(int index) throws IOException {
+    CheckedFile file = files.get(index);
+    return file != null ? file : open(index);
+  }
+
+  private synchronized CheckedFile open(int index) throws IOException {
+    CheckedFile file = files.get(index);
+    if (file == null) {
+      // Opening would make a new file and drop the sums, so that lost data read as zeros.
+      if (length(index) > 0 && opener.look(path(index)).length() == 0) {
+        throw new IOException(
+            path(index) + " was removed or emptied while the server ran; put it back");
+      }
+      file = opener.open(path(index));
+      // On a full disk it is too late to ask.
+      hasHoles = hasHoles && file.canPunch();
+      openLimit = Math.max(openLimit, index + 1);
+      dirtyRegions.set(index, writeback.add(file));
+      files.set(index, file);
+    }
+    return file;
+  }
+}

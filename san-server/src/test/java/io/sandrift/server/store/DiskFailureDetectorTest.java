@@ -1,0 +1,25 @@
+package io.sandrift.server.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class DiskFailureDetectorTest {
+
+  private final DiskFailureDetector run = new DiskFailureDetector();
+
+  @Test
+  void oneBadSpotIsNoFailedDisk() {
+    LongStream.of(7, 7, 7, 7).forEach(run::failed);
+    assertThat(run.isTooLong()).isFalse();
+  }
+
+  @Test
+  void aDiskHasFailedUntilSomethingSucceeds() {
+    LongStream.of(0, 1, 2).forEach(run::failed);
+    assertThat(run.isTooLong()).isTrue();
+    run.succeeded();
+    assertThat(run.isTooLong()).isFalse();
+  }
+}
