@@ -131,7 +131,7 @@ final class OpenDisk implements AutoCloseable {
     return logins.size();
   }
 
-  /** Logs a nexus in; see {@code NexusOpening}. */
+  /** Logs a nexus in; see {@code NexusOpener}. */
   CompletableFuture<NexusDevice> open(
       String nexus, Trace trace, EventLoop itsLoop, Runnable onFenced) {
     countUsers(1);

@@ -180,7 +180,7 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
   }
 
   /**
-   * Logs a nexus in; see {@code NexusOpening}.
+   * Logs a nexus in; see {@code NexusOpener}.
    *
    * @param viewNumber asked once the nexus has its epoch
    */

@@ -7,7 +7,7 @@ import io.sandrift.server.block.Route;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.lun.ClusterUnits;
-import io.sandrift.server.iscsi.NexusOpening;
+import io.sandrift.server.iscsi.NexusOpener;
 import io.sandrift.server.iscsi.OpenedNexus;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
@@ -187,7 +187,7 @@ public final class VolumeTargets implements Presentation {
     openUnits.put(disk.id(), new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT)));
   }
 
-  private void publish(Disk disk, NexusOpening opening) {
+  private void publish(Disk disk, NexusOpener opening) {
     targets.publish(
         new Target(
             disk.targetName(),
@@ -198,7 +198,7 @@ public final class VolumeTargets implements Presentation {
             disk.volume().live().multipath()));
   }
 
-  private NexusOpening opening(OpenDisk opened, DiskDeviceServer disk) {
+  private NexusOpener opening(OpenDisk opened, DiskDeviceServer disk) {
     return (nexus, trace, loop, onFenced) -> {
       String inLineage = opened.disk().nexuses().name(nexus.name());
       return lost.wasLost(opened.volume().lineage(), inLineage)

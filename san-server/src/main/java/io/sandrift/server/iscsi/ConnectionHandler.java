@@ -68,10 +68,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private @Nullable Session session;
 
   /** Its slot among the unfinished logins. */
-  private final Lobby.Guest place;
+  private final ConnectionSlots.Guest place;
 
   /** Its slot among logins with long texts, once it has sent that much. */
-  private Lobby.@Nullable Guest longPlace;
+  private ConnectionSlots.@Nullable Guest longPlace;
 
   private int textBytes;
 
@@ -84,7 +84,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       PduDecoder decoder,
       LoginPhase login,
       PortalEnvironment environment,
-      Lobby.Guest place) {
+      ConnectionSlots.Guest place) {
     this.server = server;
     this.decoder = decoder;
     this.login = login;
@@ -478,7 +478,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   /** Discovery sessions are short, and have places of their own. */
   private void limitDiscovery(ChannelHandlerContext ctx, Session discovery) {
-    Lobby.Guest among =
+    ConnectionSlots.Guest among =
         server
             .discoveries()
             .enter(environment.client(), () -> discovery.drop("others want to discover as well"));

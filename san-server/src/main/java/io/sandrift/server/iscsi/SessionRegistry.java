@@ -23,13 +23,13 @@ final class SessionRegistry {
   /** Where the initiators are that have places. */
   private final Map<Integer, InetAddress> clients = new HashMap<>();
 
-  private final AddressPlaces places;
+  private final AddressQuota places;
   private int lastTsih;
 
   /**
    * @param places for all but discovery sessions, whose number is limited elsewhere
    */
-  SessionRegistry(AddressPlaces places) {
+  SessionRegistry(AddressQuota places) {
     this.places = places;
   }
 

@@ -19,7 +19,7 @@ public record Target(
     String alias,
     String service,
     Authentication authentication,
-    NexusOpening opening,
+    NexusOpener opening,
     boolean multipath) {
 
   /** One that each host reaches by one path. */
@@ -28,7 +28,7 @@ public record Target(
       String alias,
       String service,
       Authentication authentication,
-      NexusOpening opening) {
+      NexusOpener opening) {
     this(name, alias, service, authentication, opening, false);
   }
 

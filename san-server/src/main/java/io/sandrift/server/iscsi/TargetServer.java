@@ -84,10 +84,10 @@ public final class TargetServer implements AutoCloseable {
   private final OpenPortals openPortals = new OpenPortals();
   private volatile CommandMeter meter = CommandMeter.NONE;
   private volatile SessionWatcher watcher = new SessionWatcher() {};
-  private final AddressPlaces connections;
-  private final Lobby logins;
-  private final Lobby longLogins = new Lobby(LONG_LOGINS, this::isShared);
-  private final Lobby discoveries;
+  private final AddressQuota connections;
+  private final ConnectionSlots logins;
+  private final ConnectionSlots longLogins = new ConnectionSlots(LONG_LOGINS, this::isShared);
+  private final ConnectionSlots discoveries;
   private final LoginQueue loginQueue = new LoginQueue();
 
   /** Addresses of servers that have carried clients here. */
@@ -141,10 +141,10 @@ public final class TargetServer implements AutoCloseable {
     this.limits = limits;
     this.sessionLimits = sessionLimits;
     this.loginSettings = loginSettings;
-    this.connections = new AddressPlaces(limits.connections(), this::isShared);
-    this.logins = new Lobby(this::placesForLogins, this::isShared);
-    this.discoveries = new Lobby(limits.discoveries(), this::isShared);
-    this.sessions = new SessionRegistry(new AddressPlaces(limits.sessions(), this::isShared));
+    this.connections = new AddressQuota(limits.connections(), this::isShared);
+    this.logins = new ConnectionSlots(this::placesForLogins, this::isShared);
+    this.discoveries = new ConnectionSlots(limits.discoveries(), this::isShared);
+    this.sessions = new SessionRegistry(new AddressQuota(limits.sessions(), this::isShared));
     this.dataInFlight = new DataInFlight(limits.bytesInFlight());
     IoHandlerFactory io = isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     this.eventLoops =
@@ -340,7 +340,7 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /** Places for unfinished logins with long texts. */
-  Lobby longLogins() {
+  ConnectionSlots longLogins() {
     return longLogins;
   }
 
@@ -349,7 +349,7 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /** Places for discovery sessions. */
-  Lobby discoveries() {
+  ConnectionSlots discoveries() {
     return discoveries;
   }
 
@@ -436,7 +436,7 @@ public final class TargetServer implements AutoCloseable {
       return;
     }
     channel.closeFuture().addListener(closed -> connections.leave(from));
-    Lobby.Guest place = logins.enter(from, () -> makeWay(channel));
+    ConnectionSlots.Guest place = logins.enter(from, () -> makeWay(channel));
     if (place == null) {
       LOG.warn(
           "connection from {} is closed: {} unfinished logins are the limit",

@@ -50,7 +50,7 @@ final class TestTarget implements AutoCloseable {
             work);
     PresentedTargets targets = new PresentedTargets();
     targets.publish(
-        new Target(NAME, "test", "standard", Authentication.NOT_REQUIRED, NexusOpening.of(disk)));
+        new Target(NAME, "test", "standard", Authentication.NOT_REQUIRED, NexusOpener.of(disk)));
     target =
         new TargetServer(
             targets,

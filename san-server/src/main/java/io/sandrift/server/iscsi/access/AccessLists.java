@@ -44,7 +44,7 @@ public final class AccessLists implements AutoCloseable {
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final CuratorFramework zookeeper;
-  private final Seal seal;
+  private final SecretCipher seal;
   private final CopyPasses passes;
   private final AccessList unlisted;
   private final ZnodeWatch watch;
@@ -57,7 +57,7 @@ public final class AccessLists implements AutoCloseable {
    */
   public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
-    this.seal = new Seal(clusterSecret);
+    this.seal = new SecretCipher(clusterSecret);
     this.passes = new CopyPasses(clusterSecret, InstantSource.system());
     this.unlisted = isOpen ? AccessList.OPEN : AccessList.CLOSED;
     this.watch = new ZnodeWatch(zookeeper, List.of(ROOT), new Reader());

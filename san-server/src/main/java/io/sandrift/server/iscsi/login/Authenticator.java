@@ -83,17 +83,17 @@ final class Authenticator {
    * @return why the login fails, or null when it goes on
    * @throws MalformedTextException when a value is not what its key takes
    */
-  @Nullable Refusal receive(TextPairs text, TextPairs.Builder reply) throws MalformedTextException {
+  @Nullable LoginRefusal receive(TextPairs text, TextPairs.Builder reply) throws MalformedTextException {
     String methods = text.get(TextKey.AUTH_METHOD);
     if (methods != null) {
-      Refusal refusal = chooseMethod(Arrays.asList(methods.split(",", -1)), reply);
+      LoginRefusal refusal = chooseMethod(Arrays.asList(methods.split(",", -1)), reply);
       if (refusal != null) {
         return refusal;
       }
     }
     String algorithms = text.get(TextKey.CHAP_A);
     if (algorithms != null) {
-      Refusal refusal = challenge(algorithms, reply);
+      LoginRefusal refusal = challenge(algorithms, reply);
       if (refusal != null) {
         return refusal;
       }
@@ -106,14 +106,14 @@ final class Authenticator {
       return null;
     }
     if (name == null || response == null || (identifier == null) != (counterChallenge == null)) {
-      return new Refusal(
+      return new LoginRefusal(
           LoginStatus.MISSING_PARAMETER,
           "an answer to a CHAP challenge has CHAP_N and CHAP_R, and CHAP_I and CHAP_C or neither");
     }
     return verify(name, response, identifier, counterChallenge, reply);
   }
 
-  private @Nullable Refusal chooseMethod(List<String> offered, TextPairs.Builder reply) {
+  private @Nullable LoginRefusal chooseMethod(List<String> offered, TextPairs.Builder reply) {
     if (progress != Progress.OPEN) {
       return outOfTurn("AuthMethod");
     }
@@ -129,7 +129,7 @@ final class Authenticator {
     return null;
   }
 
-  private @Nullable Refusal challenge(String algorithms, TextPairs.Builder reply) {
+  private @Nullable LoginRefusal challenge(String algorithms, TextPairs.Builder reply) {
     if (progress != Progress.CHOSEN) {
       return outOfTurn("CHAP_A");
     }
@@ -147,7 +147,7 @@ final class Authenticator {
     return null;
   }
 
-  private @Nullable Refusal verify(
+  private @Nullable LoginRefusal verify(
       String name,
       String response,
       @Nullable String identifier,
@@ -202,12 +202,12 @@ final class Authenticator {
         : List.of();
   }
 
-  private Refusal outOfTurn(String key) {
-    return new Refusal(
+  private LoginRefusal outOfTurn(String key) {
+    return new LoginRefusal(
         LoginStatus.INITIATOR_ERROR, key + " comes out of turn: authentication is " + progress);
   }
 
-  private static Refusal failure(String reason) {
-    return new Refusal(LoginStatus.AUTHENTICATION_FAILURE, reason);
+  private static LoginRefusal failure(String reason) {
+    return new LoginRefusal(LoginStatus.AUTHENTICATION_FAILURE, reason);
   }
 }

@@ -117,7 +117,7 @@ public final class LoginPhase {
       if (state == State.ENDED || waiting != null) {
         throw new IllegalStateException("this login phase has ended, or waits for a decision");
       }
-      Refusal refusal = checkHeader(request);
+      LoginRefusal refusal = checkHeader(request);
       if (refusal != null) {
         return fail(request, refusal);
       }
@@ -129,13 +129,13 @@ public final class LoginPhase {
       return login == null ? begin(request, text) : proceed(request, login, text);
     } catch (MalformedTextException e) {
       return fail(
-          request, new Refusal(LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage())));
+          request, new LoginRefusal(LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage())));
     } finally {
       request.release();
     }
   }
 
-  private @Nullable Refusal checkHeader(LoginRequest request) {
+  private @Nullable LoginRefusal checkHeader(LoginRequest request) {
     LoginRequest before = first == null ? request : first;
     first = before;
     exchanges++;
@@ -143,7 +143,7 @@ public final class LoginPhase {
       return error("the login takes more than %d requests".formatted(settings.maxExchanges()));
     }
     if (request.versionMin() > LoginResponse.VERSION) {
-      return new Refusal(
+      return new LoginRefusal(
           LoginStatus.UNSUPPORTED_VERSION,
           "the initiator speaks versions %d to %d, this target version %d"
               .formatted(request.versionMin(), request.versionMax(), LoginResponse.VERSION));
@@ -190,7 +190,7 @@ public final class LoginPhase {
       try {
         targetName = IscsiName.parse(TextKey.TARGET_NAME.wireName(), target);
       } catch (MalformedTextException e) {
-        return fail(request, new Refusal(LoginStatus.NOT_FOUND, String.valueOf(e.getMessage())));
+        return fail(request, new LoginRefusal(LoginStatus.NOT_FOUND, String.valueOf(e.getMessage())));
       }
     }
     LoginQuery query =
@@ -222,7 +222,7 @@ public final class LoginPhase {
       return settle(was.request, was.query, was.text, lookup);
     } catch (MalformedTextException e) {
       return fail(
-          was.request, new Refusal(LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage())));
+          was.request, new LoginRefusal(LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage())));
     }
   }
 
@@ -231,7 +231,7 @@ public final class LoginPhase {
       LoginRequest request, LoginQuery query, TextPairs text, TargetLookup lookup)
       throws MalformedTextException {
     if (lookup instanceof TargetLookup.Refused refused) {
-      return fail(request, new Refusal(refused.status(), refused.reason()));
+      return fail(request, new LoginRefusal(refused.status(), refused.reason()));
     }
     if (lookup instanceof TargetLookup.Moved moved) {
       return redirect(request, moved);
@@ -269,7 +269,7 @@ public final class LoginPhase {
   private LoginStep negotiate(
       LoginRequest request, Login login, TextPairs text, TextPairs.Builder reply)
       throws MalformedTextException {
-    Refusal refusal = login.authenticator.receive(text, reply);
+    LoginRefusal refusal = login.authenticator.receive(text, reply);
     for (TextPair pair : text) {
       if (refusal == null) {
         refusal = receive(login, pair, reply);
@@ -282,7 +282,7 @@ public final class LoginPhase {
   }
 
   /** Takes one pair; those of the security negotiation are the authenticator's. */
-  private @Nullable Refusal receive(Login login, TextPair pair, TextPairs.Builder reply)
+  private @Nullable LoginRefusal receive(Login login, TextPair pair, TextPairs.Builder reply)
       throws MalformedTextException {
     TextKey key = TextKey.ofWireName(pair.key());
     if (key == null) {
@@ -323,7 +323,7 @@ public final class LoginPhase {
   }
 
   /** Some initiators repeat their identity in every request; it must not change. */
-  private static @Nullable Refusal checkSame(TextKey key, String value, String before) {
+  private static @Nullable LoginRefusal checkSame(TextKey key, String value, String before) {
     return value.equalsIgnoreCase(before)
         ? null
         : error("%s changed in the middle of the login".formatted(key.wireName()));
@@ -414,7 +414,7 @@ public final class LoginPhase {
         moved.address());
   }
 
-  private LoginStep fail(LoginRequest request, Refusal refusal) {
+  private LoginStep fail(LoginRequest request, LoginRefusal refusal) {
     transition(State.ENDED, refusal.reason());
     return new LoginStep.Failed(
         unsuccessful(request, refusal.status(), Unpooled.EMPTY_BUFFER), refusal.reason());
@@ -440,18 +440,18 @@ public final class LoginPhase {
         data);
   }
 
-  private static Refusal error(String reason) {
-    return new Refusal(LoginStatus.INITIATOR_ERROR, reason);
+  private static LoginRefusal error(String reason) {
+    return new LoginRefusal(LoginStatus.INITIATOR_ERROR, reason);
   }
 
-  private static Refusal missing(TextKey key) {
-    return new Refusal(
+  private static LoginRefusal missing(TextKey key) {
+    return new LoginRefusal(
         LoginStatus.MISSING_PARAMETER,
         "%s is missing from the first login request".formatted(key.wireName()));
   }
 
-  private static Refusal unauthenticated() {
-    return new Refusal(
+  private static LoginRefusal unauthenticated() {
+    return new LoginRefusal(
         LoginStatus.AUTHENTICATION_FAILURE,
         "the initiator skips authentication, but CHAP is required; set its name and secret there");
   }

@@ -43,8 +43,8 @@ final class Limiter {
   private final LongSupplier clock;
   private final Consumer<Limiter> onWake;
   private final Map<ServerId, Heard> others = new HashMap<>();
-  private Allowance commands;
-  private Allowance bytes;
+  private LimitShare commands;
+  private LimitShare bytes;
   private int sessions;
   private long usedNanos;
   private boolean isAwake;
@@ -58,8 +58,8 @@ final class Limiter {
     this.limitsHash = limits.json().toString().hashCode();
     this.clock = clock;
     this.onWake = onWake;
-    this.commands = new Allowance(limits.burst(), clock.getAsLong());
-    this.bytes = new Allowance(limits.burst(), clock.getAsLong());
+    this.commands = new LimitShare(limits.burst(), clock.getAsLong());
+    this.bytes = new LimitShare(limits.burst(), clock.getAsLong());
   }
 
   /** For one more session. */
@@ -115,8 +115,8 @@ final class Limiter {
   private void wake(long now) {
     isAwake = true;
     others.clear();
-    commands = new Allowance(limits.burst(), now);
-    bytes = new Allowance(limits.burst(), now);
+    commands = new LimitShare(limits.burst(), now);
+    bytes = new LimitShare(limits.burst(), now);
     onWake.accept(this);
   }
 

@@ -37,7 +37,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
           1, new DefaultThreadFactory("qos", true), new ThreadPoolExecutor.DiscardPolicy());
-  private final Sharing sharing;
+  private final LimitSharing sharing;
   private final Map<String, MountedVolume> mounted = new ConcurrentHashMap<>();
   private long measuredNanos = System.nanoTime();
   private volatile long guaranteedIops;
@@ -52,7 +52,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
       Supplier<List<ServerId>> otherServers) {
     this.volumes = volumes;
     this.classes = new ClassLimits(zookeeper);
-    this.sharing = new Sharing(peers, otherServers, thread);
+    this.sharing = new LimitSharing(peers, otherServers, thread);
   }
 
   public void start() {

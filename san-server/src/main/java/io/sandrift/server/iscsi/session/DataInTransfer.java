@@ -190,7 +190,7 @@ final class DataInTransfer {
   }
 
   /** One Data-In's worth of reading. */
-  private final class Read extends Step {
+  private final class Read extends TaskIo {
 
     private final int length;
 

@@ -240,7 +240,7 @@ final class DataOutTransfer {
   }
 
   /** One PDU's worth of writing. */
-  private final class Write extends Step {
+  private final class Write extends TaskIo {
 
     private final ByteBuf data;
     private final int length;
@@ -268,7 +268,7 @@ final class DataOutTransfer {
   }
 
   /** What is left to do when all data are there. */
-  private final class Finish extends Step {
+  private final class Finish extends TaskIo {
 
     Finish() {
       super(task);

@@ -123,14 +123,14 @@ class AccessListTest {
 
   @Test
   void aSealedSecretIsReadByTheSameClusterForTheSamePurposeOnly() throws Exception {
-    Seal seal = new Seal("the cluster's secret".getBytes(StandardCharsets.UTF_8));
+    SecretCipher seal = new SecretCipher("the cluster's secret".getBytes(StandardCharsets.UTF_8));
     String sealed = seal.seal("a CHAP secret", "volume/user");
     assertThat(sealed).doesNotContain("CHAP");
     assertThat(seal.seal("a CHAP secret", "volume/user")).isNotEqualTo(sealed);
     assertThat(seal.open(sealed, "volume/user")).isEqualTo("a CHAP secret");
     assertThatThrownBy(() -> seal.open(sealed, "other/user"))
         .isInstanceOf(GeneralSecurityException.class);
-    Seal stranger = new Seal("another secret".getBytes(StandardCharsets.UTF_8));
+    SecretCipher stranger = new SecretCipher("another secret".getBytes(StandardCharsets.UTF_8));
     assertThatThrownBy(() -> stranger.open(sealed, "volume/user"))
         .isInstanceOf(GeneralSecurityException.class);
   }

@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
  * This server's part in keeping one group portal answered.
  *
  * <pre>
- * stands by ──wins the {@link Election}──▶ holds: has the address, and listens
+ * stands by ──wins the {@link HolderElection}──▶ holds: has the address, and listens
  *     ▲  ▲                                   │ │
  *     │  └──replaced, or no longer sure──────┘ │ the address or the socket fails
  *     └──────── rests, so that another wins ◀──┘
  * </pre>
  *
- * <p>It is sure while ZooKeeper confirms it, or else its {@link Witnesses} do. Two holders for a
+ * <p>It is sure while ZooKeeper confirms it, or else its {@link GroupPortalCalls} do. Two holders for a
  * moment harm no data: both only redirect.
  *
  * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns address
@@ -51,8 +51,8 @@ public final class GroupPortal implements AutoCloseable {
   private final String name;
   private final FloatingAddress address;
   private final Listener listener;
-  private final Election election;
-  private final Witnesses witnesses;
+  private final HolderElection election;
+  private final GroupPortalCalls witnesses;
   private final ScheduledExecutorService electing = daemon("group-election");
   private final ScheduledExecutorService holding = daemon("group-portal");
 
@@ -80,15 +80,15 @@ public final class GroupPortal implements AutoCloseable {
     this.name = name;
     this.address = address;
     this.listener = listener;
-    this.witnesses = new Witnesses(name, self, peers, members);
-    this.election = new Election(zookeeper, name, self, witnesses::isUnreachable, System::nanoTime);
+    this.witnesses = new GroupPortalCalls(name, self, peers, members);
+    this.election = new HolderElection(zookeeper, name, self, witnesses::isUnreachable, System::nanoTime);
   }
 
   /** Takes part from now on. Waits a moment, so that a vacant portal answers when this returns. */
   public void start() {
     witnesses.answer(election::holder, this::stand);
-    await(stand(), Election.SILENCE);
-    long beat = Election.BEAT.toMillis();
+    await(stand(), HolderElection.SILENCE);
+    long beat = HolderElection.BEAT.toMillis();
     electing.scheduleWithFixedDelay(this::look, beat, beat, TimeUnit.MILLISECONDS);
     holding.scheduleWithFixedDelay(this::follow, beat, beat, TimeUnit.MILLISECONDS);
   }
@@ -119,7 +119,7 @@ public final class GroupPortal implements AutoCloseable {
     isClosed = true;
     await(CompletableFuture.runAsync(this::follow, holding), RELEASE_LIMIT);
     if (election.isWon()) {
-      await(CompletableFuture.runAsync(() -> look(false), electing), Election.SILENCE);
+      await(CompletableFuture.runAsync(() -> look(false), electing), HolderElection.SILENCE);
       witnesses.tellVacant();
     }
     electing.shutdownNow();

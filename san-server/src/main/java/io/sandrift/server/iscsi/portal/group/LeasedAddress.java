@@ -113,8 +113,8 @@ public final class LeasedAddress implements FloatingAddress {
   private void announce(NetworkInterface link) {
     try {
       byte[] mac = link.getHardwareAddress();
-      if (mac != null && mac.length == Announcement.MAC_BYTES) {
-        Announcement.of(address, mac).send(link.getIndex());
+      if (mac != null && mac.length == AddressAnnouncement.MAC_BYTES) {
+        AddressAnnouncement.of(address, mac).send(link.getIndex());
       }
       announcedAt = System.nanoTime();
     } catch (IOException e) {

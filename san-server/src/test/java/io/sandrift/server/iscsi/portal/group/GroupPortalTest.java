@@ -133,7 +133,7 @@ class GroupPortalTest {
   void withoutZooKeeperTheAddressStaysForAsLongAsTheOthersAnswer() throws IOException {
     server.stop();
     await()
-        .during(Election.SILENCE.plusMillis(600))
+        .during(HolderElection.SILENCE.plusMillis(600))
         .until(() -> first.hasAddress && !second.hasAddress);
     isCut = true;
     await().until(() -> !first.hasAddress);

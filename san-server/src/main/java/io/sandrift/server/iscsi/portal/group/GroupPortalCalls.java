@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What the servers ask each other about one group portal. Safe for all threads; asking blocks. */
-final class Witnesses {
+final class GroupPortalCalls {
 
   private static final Duration ANSWER_LIMIT = Duration.ofMillis(800);
   private static final byte[] NOTHING = {};
@@ -35,7 +35,7 @@ final class Witnesses {
   private final String whoHolds;
   private final String vacant;
 
-  Witnesses(String portal, ServerId self, PeerCalls peers, Supplier<Set<ServerId>> members) {
+  GroupPortalCalls(String portal, ServerId self, PeerCalls peers, Supplier<Set<ServerId>> members) {
     this.self = self;
     this.peers = peers;
     this.members = members;
@@ -74,7 +74,7 @@ final class Witnesses {
 
   /** Whether no connection is to be had to a server; false in doubt. */
   boolean isUnreachable(ServerId server) {
-    return ask(server, Election.BEAT.dividedBy(2)).join() == Word.UNREACHABLE;
+    return ask(server, HolderElection.BEAT.dividedBy(2)).join() == Word.UNREACHABLE;
   }
 
   /** Tells the others that nobody holds the portal, and waits until they have seen to it. */

@@ -8,9 +8,9 @@ import io.sandrift.iscsi.pdu.LoginStatus;
  * @param reason for the log: the received and expected values. The initiator controls the input, so
  *     control characters become question marks to prevent log injection.
  */
-record Refusal(LoginStatus status, String reason) {
+record LoginRefusal(LoginStatus status, String reason) {
 
-  Refusal {
+  LoginRefusal {
     reason = reason.replaceAll("\\p{Cc}", "?");
   }
 }

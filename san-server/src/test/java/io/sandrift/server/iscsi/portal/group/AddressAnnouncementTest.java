@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S7")
-class AnnouncementTest {
+class AddressAnnouncementTest {
 
   private static final String MAC = "020000aabbcc";
 
@@ -30,6 +30,6 @@ class AnnouncementTest {
   private static String packet(String address) throws IOException {
     HexFormat hex = HexFormat.of();
     return hex.formatHex(
-        Announcement.of(InetAddress.getByName(address), hex.parseHex(MAC)).packet());
+        AddressAnnouncement.of(InetAddress.getByName(address), hex.parseHex(MAC)).packet());
   }
 }

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S11")
-class LobbyTest {
+class ConnectionSlotsTest {
 
   private static final InetAddress PROXY = address(9);
 
   private final List<String> dismissed = new ArrayList<>();
-  private final Lobby lobby = new Lobby(4, PROXY::equals);
+  private final ConnectionSlots lobby = new ConnectionSlots(4, PROXY::equals);
 
   @Test
   void whoTakesMostPlacesLosesTheOneThatWasSilentLongest() {
@@ -29,7 +29,7 @@ class LobbyTest {
 
   @Test
   void whoHasSpokenLatelyStaysLonger() {
-    Lobby.Guest first = enter(1, "first");
+    ConnectionSlots.Guest first = enter(1, "first");
     enter(1, "second");
     enter(1, "third");
     enter(1, "fourth");
@@ -60,7 +60,7 @@ class LobbyTest {
 
   @Test
   void aPlaceThatWasGivenBackIsFree() {
-    List<Lobby.Guest> guests = new ArrayList<>();
+    List<ConnectionSlots.Guest> guests = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       guests.add(enter(1, "guest"));
     }
@@ -69,8 +69,8 @@ class LobbyTest {
     assertThat(dismissed).isEmpty();
   }
 
-  private Lobby.Guest enter(int address, String name) {
-    Lobby.Guest guest = lobby.enter(address(address), () -> dismissed.add(name));
+  private ConnectionSlots.Guest enter(int address, String name) {
+    ConnectionSlots.Guest guest = lobby.enter(address(address), () -> dismissed.add(name));
     assertThat(guest).as(name).isNotNull();
     return guest;
   }

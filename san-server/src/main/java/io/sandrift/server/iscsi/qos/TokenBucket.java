@@ -7,7 +7,7 @@ package io.sandrift.server.iscsi.qos;
  * <p>A command may start once all before it are paid for, so the first after a pause never waits.
  * Its place in line is a count of tokens, not a time, and so stays right when the rate changes.
  */
-final class Bucket {
+final class TokenBucket {
 
   /** Unused tokens are kept this long, so that a late timer costs no throughput. */
   private static final double SLACK_SECONDS = 0.1;
@@ -18,7 +18,7 @@ final class Bucket {
   private double refunded;
   private long filledNanos;
 
-  Bucket(long now) {
+  TokenBucket(long now) {
     filledNanos = now;
   }
 

@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Seals secrets for ZooKeeper: AES-256-GCM with a key that comes of the cluster's secret. What a
  * secret is for is sealed with it, so that none can be put in another's place.
  */
-final class Seal {
+final class SecretCipher {
 
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
@@ -26,7 +26,7 @@ final class Seal {
   /**
    * @param clusterSecret what all servers of the cluster know
    */
-  Seal(byte[] clusterSecret) {
+  SecretCipher(byte[] clusterSecret) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(clusterSecret, "HmacSHA256"));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread looks, and waits for ZooKeeper; any may ask what it has seen.
  */
-final class Election {
+final class HolderElection {
 
   /** Between two looks. */
   static final Duration BEAT = Duration.ofMillis(200);
@@ -44,7 +44,7 @@ final class Election {
   private long unchangedSince;
   private long lookedAt;
 
-  Election(
+  HolderElection(
       CuratorFramework zookeeper,
       String portal,
       ServerId self,

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * and nothing more happens; otherwise {@link #later} runs on the event loop when the response has
  * come.
  */
-abstract class Step implements ResponseListener {
+abstract class TaskIo implements ResponseListener {
 
   private final Task task;
   private final EventLoop eventLoop;
   private boolean isCalling = true;
   private @Nullable Response response;
 
-  Step(Task task) {
+  TaskIo(Task task) {
     this.task = task;
     this.eventLoop = task.session.eventLoop();
   }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * <p>An address may hold seven times the number of slots that would remain free: seven eighths if
  * it is alone, fewer with each other heavy user. This leaves slots for new clients.
  */
-final class AddressPlaces {
+final class AddressQuota {
 
   private static final int TIMES_LEFT = 7;
 
@@ -24,7 +24,7 @@ final class AddressPlaces {
   /**
    * @param isShared whether many clients have that address, so that it may have any number
    */
-  AddressPlaces(int limit, Predicate<InetAddress> isShared) {
+  AddressQuota(int limit, Predicate<InetAddress> isShared) {
     this.limit = limit;
     this.isShared = isShared;
   }

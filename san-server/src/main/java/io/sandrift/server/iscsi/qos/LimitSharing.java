@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * servers: at most one call to each in a round. No round waits for an answer, so a server that
  * hangs or doesn't know the topic only goes unheard. Confined to its thread, but for {@link #wake}.
  */
-final class Sharing {
+final class LimitSharing {
 
   private static final String TOPIC = "qos.claims";
   private static final Duration ROUND = Duration.ofMillis(250);
@@ -38,7 +38,7 @@ final class Sharing {
   private final Rounds rounds;
   private long roundsDone;
 
-  Sharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, ScheduledExecutorService thread) {
+  LimitSharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, ScheduledExecutorService thread) {
     this.mesh = new Mesh(peers, thread);
     this.otherServers = otherServers;
     this.thread = thread;

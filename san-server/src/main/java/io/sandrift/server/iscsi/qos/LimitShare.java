@@ -12,7 +12,7 @@ import java.util.List;
  * Each server therefore counts what all have used beyond the limit, and corrects the total by that.
  * A burst is an excess that is allowed.
  */
-final class Allowance {
+final class LimitShare {
 
   /** The excess that a busy volume settles at; being above 0, it lets a shortfall be made up. */
   private static final double TARGET_SECONDS = 0.25;
@@ -30,7 +30,7 @@ final class Allowance {
   private static final double NEARLY_ALL = 0.9;
 
   private final Burst burst;
-  private final Bucket bucket;
+  private final TokenBucket bucket;
   private double excess;
 
   /** The same count against the burst's rate. */
@@ -40,13 +40,13 @@ final class Allowance {
   private long roundNanos;
   private Demand demand = Demand.NONE;
 
-  Allowance(Burst burst, long now) {
+  LimitShare(Burst burst, long now) {
     this.burst = burst;
-    this.bucket = new Bucket(now);
+    this.bucket = new TokenBucket(now);
     this.roundNanos = now;
   }
 
-  Bucket bucket() {
+  TokenBucket bucket() {
     return bucket;
   }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Lets a nexus begin at this server; implemented by the wiring. */
 @FunctionalInterface
-public interface NexusOpening {
+public interface NexusOpener {
 
   /**
    * Takes the nexus's next epoch and fences what an earlier login of it left behind at any server.
@@ -23,7 +23,7 @@ public interface NexusOpening {
       NexusId nexus, Trace trace, EventLoop loop, Runnable onFenced);
 
   /** For a device that is all here: there is nothing to fence. */
-  static NexusOpening of(DeviceServer device) {
+  static NexusOpener of(DeviceServer device) {
     return (nexus, trace, loop, onFenced) ->
         CompletableFuture.completedFuture(new OpenedNexus(device, () -> {}));
   }

@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Timeout;
 /** Who holds a group portal, by a real ZooKeeper and in virtual time. No session ever expires. */
 @Tag("S7")
 @Timeout(60)
-class ElectionTest {
+class HolderElectionTest {
 
   private static TestingServer server;
   private static CuratorFramework one;
   private static CuratorFramework two;
 
   private final String portal = UUID.randomUUID().toString();
-  private final Election holder = election(one, "a");
-  private final Election other = election(two, "b");
+  private final HolderElection holder = election(one, "a");
+  private final HolderElection other = election(two, "b");
   private BooleanSupplier isUnreachable = () -> false;
   private long now;
 
@@ -105,20 +105,20 @@ class ElectionTest {
 
   @Test
   void theHoldersNextProcessTakesItAtOnce() throws Exception {
-    Election restarted = election(two, "a");
+    HolderElection restarted = election(two, "a");
     restarted.look(true);
     assertThat(restarted.isConfirmed()).isTrue();
   }
 
-  private Election election(CuratorFramework zookeeper, String id) {
-    return new Election(
+  private HolderElection election(CuratorFramework zookeeper, String id) {
+    return new HolderElection(
         zookeeper, portal, new ServerId(id), asked -> isUnreachable.getAsBoolean(), () -> now);
   }
 
-  private void beats(int count, Election... looking) throws Exception {
+  private void beats(int count, HolderElection... looking) throws Exception {
     for (int i = 0; i < count; i++) {
-      now += Election.BEAT.toNanos();
-      for (Election election : looking) {
+      now += HolderElection.BEAT.toNanos();
+      for (HolderElection election : looking) {
         election.look(true);
       }
     }

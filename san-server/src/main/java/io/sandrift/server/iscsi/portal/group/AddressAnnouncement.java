@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /** A packet that tells all neighbours on an Ethernet where an IP address is now. */
-final class Announcement {
+final class AddressAnnouncement {
 
   static final int MAC_BYTES = 6;
 
@@ -25,29 +25,29 @@ final class Announcement {
   private final byte[] toMac;
   private final byte[] packet;
 
-  private Announcement(short etherType, String toMac, byte[] packet) {
+  private AddressAnnouncement(short etherType, String toMac, byte[] packet) {
     this.etherType = etherType;
     this.toMac = HexFormat.ofDelimiter(":").parseHex(toMac);
     this.packet = packet;
   }
 
-  static Announcement of(InetAddress address, byte[] mac) {
+  static AddressAnnouncement of(InetAddress address, byte[] mac) {
     return address instanceof Inet4Address
         ? arp(address.getAddress(), mac)
         : neighbourAdvertisement(address.getAddress(), mac);
   }
 
   /** A request for the sender's own address (RFC 5227 clause 2.3). */
-  private static Announcement arp(byte[] address, byte[] mac) {
+  private static AddressAnnouncement arp(byte[] address, byte[] mac) {
     ByteBuffer packet = ByteBuffer.allocate(28);
     packet.putShort((short) 1).putShort(IPV4); // on Ethernet
     packet.put((byte) MAC_BYTES).put((byte) address.length).putShort((short) 1); // request
     packet.put(mac).put(address).put(new byte[MAC_BYTES]).put(address);
-    return new Announcement(ARP, "ff:ff:ff:ff:ff:ff", packet.array());
+    return new AddressAnnouncement(ARP, "ff:ff:ff:ff:ff:ff", packet.array());
   }
 
   /** An unsolicited one, to all nodes (RFC 4861 clauses 4.4 and 7.2.6). */
-  private static Announcement neighbourAdvertisement(byte[] address, byte[] mac) {
+  private static AddressAnnouncement neighbourAdvertisement(byte[] address, byte[] mac) {
     ByteBuffer packet = ByteBuffer.allocate(IPV6_HEADER_BYTES + ADVERTISEMENT_BYTES);
     packet.putInt(6 << 28).putShort(ADVERTISEMENT_BYTES).put(ICMPV6).put((byte) 255); // hop limit
     packet.put(address).put(NetUtil.createByteArrayFromIpAddressString("ff02::1"));
@@ -55,7 +55,7 @@ final class Announcement {
     packet.putInt(1 << 29).put(address); // override
     packet.put((byte) 2).put((byte) 1).put(mac); // target link-layer address, 8 bytes
     packet.putShort(IPV6_HEADER_BYTES + 2, checksum(packet));
-    return new Announcement(IPV6, "33:33:00:00:00:01", packet.array());
+    return new AddressAnnouncement(IPV6, "33:33:00:00:00:01", packet.array());
   }
 
   /** Over both addresses, length, protocol and message (RFC 8200 clause 8.1). */

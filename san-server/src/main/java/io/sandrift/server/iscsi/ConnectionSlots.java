@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * places, the one that has been silent longest. A connection that waits for this server is never
  * evicted.
  */
-final class Lobby {
+final class ConnectionSlots {
 
   private final IntSupplier limit;
   private final Predicate<InetAddress> isShared;
@@ -39,14 +39,14 @@ final class Lobby {
   /**
    * @param isShared whether many clients have that address, so that their number doesn't count
    */
-  Lobby(int limit, Predicate<InetAddress> isShared) {
+  ConnectionSlots(int limit, Predicate<InetAddress> isShared) {
     this(() -> limit, isShared);
   }
 
   /**
    * @param limit asked at each arrival
    */
-  Lobby(IntSupplier limit, Predicate<InetAddress> isShared) {
+  ConnectionSlots(IntSupplier limit, Predicate<InetAddress> isShared) {
     this.limit = limit;
     this.isShared = isShared;
   }
@@ -100,7 +100,7 @@ final class Lobby {
     }
 
     private void become(State next) {
-      synchronized (Lobby.this) {
+      synchronized (ConnectionSlots.this) {
         if (state != State.OUTSIDE) {
           transition(this, next);
         }
