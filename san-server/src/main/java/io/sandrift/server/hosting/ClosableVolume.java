@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.server.replication.ReplicatedVolume;
+import io.sandrift.server.replication.LineageReplicas;
 
 /** An open lineage, as seen by the code that decides whether to close it. Thread-safe. */
 public interface ClosableVolume extends HostedLineage {
@@ -9,5 +9,5 @@ public interface ClosableVolume extends HostedLineage {
   /** Whether a nexus is open at it, or it was asked for lately. */
   boolean isInUse();
 
-  ReplicatedVolume replicas();
+  LineageReplicas replicas();
 }

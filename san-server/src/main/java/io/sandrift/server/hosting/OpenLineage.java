@@ -13,7 +13,7 @@ import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.NexusLogin;
 import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerPrimary;
-import io.sandrift.server.replication.ReplicatedVolume;
+import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
@@ -56,7 +56,7 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
   private final ServerId self;
   private final StripeLayout layout;
   private final LineageGates owned;
-  private final ReplicatedVolume replicas;
+  private final LineageReplicas replicas;
   private final ExtentUsage extents;
   private final PartitionMapFollower follower;
   private final MapSource maps;
@@ -71,7 +71,7 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
       ServerId self,
       StripeLayout layout,
       LineageGates owned,
-      ReplicatedVolume replicas,
+      LineageReplicas replicas,
       ExtentUsage extents,
       PartitionMapFollower follower,
       PeerLinks links,
@@ -154,7 +154,7 @@ final class OpenLineage implements ClosableVolume, AutoCloseable {
   }
 
   @Override
-  public ReplicatedVolume replicas() {
+  public LineageReplicas replicas() {
     return replicas;
   }
 

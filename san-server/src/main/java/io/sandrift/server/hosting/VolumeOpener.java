@@ -7,7 +7,7 @@ import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerServer;
-import io.sandrift.server.replication.ReplicatedVolume;
+import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -108,7 +108,7 @@ public final class VolumeOpener {
     Lineage lineage = lineages.read(volume.id());
     guard.accept(lineage);
     share.lineageGate().begin(lineage, () -> lineages.fresh(volume.id()));
-    ReplicatedVolume replicas = replication.open(volume, map, replica, share, epochs);
+    LineageReplicas replicas = replication.open(volume, map, replica, share, epochs);
     PartitionMapFollower follower = maps.follower(volume.name(), map, replicas::follow);
     replicas.use(follower);
     OpenLineage opened =

@@ -6,7 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.KnownVersions;
-import io.sandrift.server.replication.repair.Mender;
+import io.sandrift.server.replication.repair.BlockRepairer;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -16,7 +16,7 @@ record NodeClusterView(
     NodeLoad load,
     Distribution distribution,
     KnownVersions versions,
-    Mender mender)
+    BlockRepairer mender)
     implements ClusterView {
 
   static NodeClusterView of(

@@ -5,7 +5,7 @@ import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
-import io.sandrift.server.replication.repair.Mender;
+import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.scrub.Scrubber;
@@ -14,14 +14,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** This server's scrub and mending, with their metrics. */
-record NodeScrub(Scrubber scrubber, Mender mender) {
+record NodeScrub(Scrubber scrubber, BlockRepairer mender) {
 
   static NodeScrub start(NodeSettings settings, Ground ground, Volumes volumes, OpenParts parts) {
     Scrubber scrubber = ground.store().scrubber();
     scrubber.start(
         settings.get(ServerSettings.STORE_SCRUB_INTERVAL),
         settings.get(ServerSettings.STORE_SCRUB_RATE));
-    Mender mender = volumes.mender();
+    BlockRepairer mender = volumes.mender();
     mender.start();
     Measurements metrics = volumes.load().measurements();
     metrics.tell(ServerMetrics.STORE_DAMAGE_FOUND, ground.store().damage()::foundBlocks);

@@ -25,7 +25,7 @@ import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
-import io.sandrift.server.replication.repair.Mender;
+import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -64,7 +64,7 @@ record Volumes(
     Replication replication,
     Snapshots snapshots,
     RewindGuard rewind,
-    Mender mender,
+    BlockRepairer mender,
     Qos qos,
     LostLogins lost) {
 
@@ -205,7 +205,7 @@ record Volumes(
                 cluster.peers().calls()));
     snapshots.guardBy(rewind::beforeCollecting);
     snapshots.start();
-    Mender mender = parts.add(new Mender(ground.store(), online, replication, catalog));
+    BlockRepairer mender = parts.add(new BlockRepairer(ground.store(), online, replication, catalog));
     portals.server().inPortalGroup(PortalGroup.of(ground.self()));
     qos.start();
     mirror.watch(qos);

@@ -8,7 +8,7 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.List;
 
 /**
- * An {@link Answer} on the wire: one byte for its kind, then its {@link Fields}. DONE, the usual
+ * An {@link Answer} on the wire: one byte for its kind, then its {@link WireFields}. DONE, the usual
  * one, has no bytes at all.
  */
 final class AnswerCodec {
@@ -37,23 +37,23 @@ final class AnswerCodec {
     ByteBuf out = Unpooled.buffer();
     if (answer instanceof Answer.Granted granted) {
       out.writeByte(GRANTED).writeLong(granted.process());
-      Fields.putLinks(out, granted.left());
+      WireFields.putLinks(out, granted.left());
     } else if (answer instanceof Answer.Opened opened) {
       ReplicaRecord record = opened.record();
       out.writeByte(OPENED).writeLong(opened.process());
       out.writeLong(record.member()).writeLong(record.cleared()).writeBoolean(record.isUnsure());
-      Fields.putMarks(out, opened.marks());
+      WireFields.putMarks(out, opened.marks());
     } else if (answer instanceof Answer.Salvaged found) {
       ((SalvagedSectors) found.salvage()).writeTo(out.writeByte(SALVAGED));
     } else if (answer instanceof Answer.Settled settled) {
-      Fields.putList(out.writeByte(SETTLED), settled.unfinished(), Fields::putRange);
+      WireFields.putList(out.writeByte(SETTLED), settled.unfinished(), WireFields::putRange);
     } else {
       out.writeByte(BARE.indexOf(answer));
     }
     return ByteBufUtil.getBytes(out);
   }
 
-  /** Throws as {@link Fields} does. */
+  /** Throws as {@link WireFields} does. */
   static Answer decode(byte[] bytes) {
     if (bytes.length == 0) {
       return Answer.Plain.DONE;
@@ -61,14 +61,14 @@ final class AnswerCodec {
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
     int kind = in.readByte();
     return switch (kind) {
-      case GRANTED -> new Answer.Granted(in.readLong(), Fields.links(in));
+      case GRANTED -> new Answer.Granted(in.readLong(), WireFields.links(in));
       case OPENED ->
           new Answer.Opened(
               in.readLong(),
               new ReplicaRecord(in.readLong(), in.readLong(), in.readBoolean()),
-              Fields.marks(in));
+              WireFields.marks(in));
       case SALVAGED -> new Answer.Salvaged(SalvagedSectors.read(in));
-      case SETTLED -> new Answer.Settled(Fields.list(in, Fields::range));
+      case SETTLED -> new Answer.Settled(WireFields.list(in, WireFields::range));
       default -> BARE.get(kind);
     };
   }

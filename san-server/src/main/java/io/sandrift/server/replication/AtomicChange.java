@@ -3,13 +3,13 @@ package io.sandrift.server.replication;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.replication.protocol.Content;
-import io.sandrift.server.replication.protocol.Leading;
+import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** What a COMPARE AND WRITE or an OR puts in place of what is there. */
-record AtomicChange(BlockRequest request) implements Leading.Change {
+record AtomicChange(BlockRequest request) implements PrimaryRole.Change {
 
   @Override
   public View view() {

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.replication.protocol.Content;
-import io.sandrift.server.replication.protocol.Link;
+import io.sandrift.server.replication.protocol.LinkId;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
@@ -13,7 +13,7 @@ import io.sandrift.volume.lineage.View;
 import java.util.List;
 
 /**
- * A {@link Message} on the wire: one byte for its kind, then its {@link Fields} in the record's
+ * A {@link Message} on the wire: one byte for its kind, then its {@link WireFields} in the record's
  * order. The data of a write come last; there are none for zeros.
  */
 final class MessageCodec {
@@ -57,32 +57,32 @@ final class MessageCodec {
       begin(out, CONFIRM, confirm, confirm.link());
     } else if (message instanceof Message.AskLease ask) {
       out.writeByte(ASK_LEASE).writeLong(ask.process());
-      Fields.putLinks(out, ask.heard());
+      WireFields.putLinks(out, ask.heard());
     } else if (message instanceof Message.Open open) {
       begin(out, OPEN, open, open.link()).writeLong(open.process());
-      Fields.putEntry(out, open.entry());
+      WireFields.putEntry(out, open.entry());
       out.writeLong(open.cleared());
-      Fields.putIds(out, open.ids());
+      WireFields.putIds(out, open.ids());
     } else if (message instanceof Message.Complete complete) {
-      Fields.putEntry(begin(out, COMPLETE, complete, complete.link()), complete.entry());
-      Fields.putIds(out, complete.ids());
+      WireFields.putEntry(begin(out, COMPLETE, complete, complete.link()), complete.entry());
+      WireFields.putIds(out, complete.ids());
     } else if (message instanceof Message.Clear clear) {
       begin(out, CLEAR, clear, clear.link())
           .writeByte(STEPS.indexOf(clear.step()))
           .writeLong(clear.epoch());
     } else if (message instanceof Message.Release release) {
-      Fields.putEntry(begin(out, RELEASE, release, release.link()), release.entry());
+      WireFields.putEntry(begin(out, RELEASE, release, release.link()), release.entry());
       out.writeBoolean(release.isWhole());
     } else if (message instanceof Message.AskStanding ask) {
-      Fields.putEntry(begin(out, ASK_STANDING, ask), ask.entry());
+      WireFields.putEntry(begin(out, ASK_STANDING, ask), ask.entry());
     } else if (message instanceof Message.AskSalvage ask) {
-      Fields.putRange(begin(out, ASK_SALVAGE, ask, ask.link()), ask.range());
+      WireFields.putRange(begin(out, ASK_SALVAGE, ask, ask.link()), ask.range());
       out.writeLong(ask.view());
     } else if (message instanceof Message.AskMending ask) {
-      Fields.putRange(begin(out, ASK_MENDING, ask), ask.range());
+      WireFields.putRange(begin(out, ASK_MENDING, ask), ask.range());
       out.writeLong(ask.view());
     } else if (message instanceof Message.Settle settle) {
-      Fields.putEntry(begin(out, SETTLE, settle), settle.entry());
+      WireFields.putEntry(begin(out, SETTLE, settle), settle.entry());
     }
     return out;
   }
@@ -98,7 +98,7 @@ final class MessageCodec {
     Payload data = (Payload) write.content();
     boolean isCopied = data.length() <= COPIED_BYTES;
     ByteBuf out = beginWrite(WRITE, write, isCopied ? data.length() : 0);
-    Fields.putView(out, data.view());
+    WireFields.putView(out, data.view());
     return isCopied
         ? out.writeBytes(data.buffer().nioBuffer(data.index(), data.length()))
         : Unpooled.wrappedBuffer(out, data.retainedSlice());
@@ -107,64 +107,64 @@ final class MessageCodec {
   private static ByteBuf beginWrite(int kind, Message.Write write, int dataBytes) {
     ByteBuf out = ByteBufAllocator.DEFAULT.directBuffer(USUAL_BYTES + dataBytes);
     begin(out, kind, write, write.link()).writeLong(write.number()).writeLong(write.finished());
-    Fields.putRange(out, write.range());
+    WireFields.putRange(out, write.range());
     RequestId id = write.id();
     out.writeBoolean(id != null);
     if (id != null) {
-      Fields.putId(out, id);
+      WireFields.putId(out, id);
     }
     return out;
   }
 
   private static ByteBuf begin(ByteBuf out, int kind, Message.OfPartition message) {
-    Fields.putPartition(out.writeByte(kind), message.partition());
+    WireFields.putPartition(out.writeByte(kind), message.partition());
     return out;
   }
 
-  private static ByteBuf begin(ByteBuf out, int kind, Message.OfPartition message, Link link) {
-    Fields.putLink(begin(out, kind, message), link);
+  private static ByteBuf begin(ByteBuf out, int kind, Message.OfPartition message, LinkId link) {
+    WireFields.putLink(begin(out, kind, message), link);
     return out;
   }
 
-  /** The data of a write stay in the buffer. Throws as {@link Fields} does. */
+  /** The data of a write stay in the buffer. Throws as {@link WireFields} does. */
   static Message decode(ByteBuf in) {
     int kind = in.readByte();
     if (kind == ASK_LEASE) {
-      return new Message.AskLease(in.readLong(), Fields.links(in));
+      return new Message.AskLease(in.readLong(), WireFields.links(in));
     }
-    PartitionId partition = Fields.partition(in);
+    PartitionId partition = WireFields.partition(in);
     return switch (kind) {
       case WRITE, COPY, MEND -> decodeWrite(kind, partition, in);
-      case CONFIRM -> new Message.Confirm(partition, Fields.link(in));
+      case CONFIRM -> new Message.Confirm(partition, WireFields.link(in));
       case OPEN ->
           new Message.Open(
               partition,
-              Fields.link(in),
+              WireFields.link(in),
               in.readLong(),
-              Fields.entry(in),
+              WireFields.entry(in),
               in.readLong(),
-              Fields.ids(in));
+              WireFields.ids(in));
       case COMPLETE ->
-          new Message.Complete(partition, Fields.link(in), Fields.entry(in), Fields.ids(in));
+          new Message.Complete(partition, WireFields.link(in), WireFields.entry(in), WireFields.ids(in));
       case CLEAR ->
-          new Message.Clear(partition, Fields.link(in), STEPS.get(in.readByte()), in.readLong());
+          new Message.Clear(partition, WireFields.link(in), STEPS.get(in.readByte()), in.readLong());
       case RELEASE ->
-          new Message.Release(partition, Fields.link(in), Fields.entry(in), in.readBoolean());
-      case ASK_STANDING -> new Message.AskStanding(partition, Fields.entry(in));
+          new Message.Release(partition, WireFields.link(in), WireFields.entry(in), in.readBoolean());
+      case ASK_STANDING -> new Message.AskStanding(partition, WireFields.entry(in));
       case ASK_SALVAGE ->
-          new Message.AskSalvage(partition, Fields.link(in), Fields.range(in), in.readLong());
-      case ASK_MENDING -> new Message.AskMending(partition, Fields.range(in), in.readLong());
-      case SETTLE -> new Message.Settle(partition, Fields.entry(in));
+          new Message.AskSalvage(partition, WireFields.link(in), WireFields.range(in), in.readLong());
+      case ASK_MENDING -> new Message.AskMending(partition, WireFields.range(in), in.readLong());
+      case SETTLE -> new Message.Settle(partition, WireFields.entry(in));
       default -> throw new IllegalArgumentException("there is no message of kind " + kind);
     };
   }
 
   private static Message decodeWrite(int kind, PartitionId partition, ByteBuf in) {
-    Link link = Fields.link(in);
+    LinkId link = WireFields.link(in);
     long number = in.readLong();
     long finished = in.readLong();
-    Range range = Fields.range(in);
-    RequestId id = in.readBoolean() ? Fields.id(in) : null;
+    Range range = WireFields.range(in);
+    RequestId id = in.readBoolean() ? WireFields.id(in) : null;
     Content content =
         switch (kind) {
           case COPY -> CopiedPart.received(in.readUnsignedShort(), in);
@@ -175,7 +175,7 @@ final class MessageCodec {
   }
 
   private static Payload payload(Range range, ByteBuf in) {
-    View view = Fields.view(in);
+    View view = WireFields.view(in);
     if (in.isReadable() && in.readableBytes() != range.length()) {
       throw new IllegalArgumentException(in.readableBytes() + " bytes for " + range);
     }

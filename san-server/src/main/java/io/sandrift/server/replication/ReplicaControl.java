@@ -34,7 +34,7 @@ public interface ReplicaControl {
   void onChange(Runnable listener);
 
   /** This server's replicas, of partitions that have several; no older than a second. */
-  List<ReplicaStanding> standings(VolumeId volume);
+  List<ReplicaStatus> standings(VolumeId volume);
 
   /** How many bytes this server has sent to joining replicas since its start. */
   long copiedBytes();

@@ -3,8 +3,8 @@ package io.sandrift.server.replication;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
-import io.sandrift.server.replication.protocol.Leading;
-import io.sandrift.server.replication.protocol.Outcome;
+import io.sandrift.server.replication.protocol.PrimaryRole;
+import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -18,12 +18,12 @@ import java.util.function.Consumer;
  * threads.
  */
 final class ReplicaStage implements Stage {
-  private final ReplicatedVolume volume;
+  private final LineageReplicas volume;
   private final StripeLayout layout;
-  private final Site site;
+  private final ReplicationContext site;
   private final Stage next;
 
-  ReplicaStage(ReplicatedVolume volume, Site site, Stage next) {
+  ReplicaStage(LineageReplicas volume, ReplicationContext site, Stage next) {
     this.volume = volume;
     this.layout = volume.store().layout();
     this.site = site;
@@ -32,7 +32,7 @@ final class ReplicaStage implements Stage {
 
   @Override
   public void submit(BlockRequest request) {
-    List<Custody> all = volume.custodies();
+    List<ReplicaLifecycle> all = volume.custodies();
     if (all.isEmpty()) {
       toSingleCopy(request);
     } else if (request.operation().concernsBytes()) {
@@ -75,7 +75,7 @@ final class ReplicaStage implements Stage {
     boolean isFlush = request.operation() == BlockRequest.Operation.FLUSH;
     boolean needsStore = !isFlush;
     List<Consumer<Reply>> questions = new ArrayList<>();
-    for (Custody custody : inRange(request)) {
+    for (ReplicaLifecycle custody : inRange(request)) {
       PartitionEntry entry = custody.entry();
       if (request.epoch() < custody.changedBy()) {
         endAfterTurn(request, IoStatus.MOVED);
@@ -99,26 +99,26 @@ final class ReplicaStage implements Stage {
   }
 
   /** A FLUSH without a length means all partitions. */
-  private List<Custody> inRange(BlockRequest request) {
-    List<Custody> all = volume.custodies();
+  private List<ReplicaLifecycle> inRange(BlockRequest request) {
+    List<ReplicaLifecycle> all = volume.custodies();
     if (request.length() <= 0 || request.length() >= all.size()) {
       return all;
     }
-    List<Custody> some = new ArrayList<>(request.length());
+    List<ReplicaLifecycle> some = new ArrayList<>(request.length());
     for (int i = 0; i < request.length(); i++) {
       some.add(all.get(Math.floorMod(request.unit() + i, all.size())));
     }
     return some;
   }
 
-  private static Consumer<Reply> question(Custody custody, boolean isFlush) {
+  private static Consumer<Reply> question(ReplicaLifecycle custody, boolean isFlush) {
     ReplicatedPartition partition = custody.partition();
     long epoch = custody.entry().epoch();
     if (partition != null && isFlush) {
       return reply -> partition.replica().flush(epoch, reply);
     }
-    Leading leading = partition == null ? null : partition.replica().leading();
-    return leading == null ? reply -> reply.end(Outcome.MOVED) : leading::confirm;
+    PrimaryRole leading = partition == null ? null : partition.replica().leading();
+    return leading == null ? reply -> reply.end(RequestOutcome.MOVED) : leading::confirm;
   }
 
   private void afterStore(BlockRequest request, IoStatus status, List<Consumer<Reply>> questions) {
@@ -133,7 +133,7 @@ final class ReplicaStage implements Stage {
     Reply all = new AllReplies(request, questions.size() + 1);
     volume.awaited().add(all);
     questions.forEach(question -> question.accept(all));
-    all.end(Outcome.DONE);
+    all.end(RequestOutcome.DONE);
   }
 
   private void endAfterTurn(BlockRequest request, IoStatus status) {
@@ -151,9 +151,9 @@ final class ReplicaStage implements Stage {
     }
 
     @Override
-    public void end(Outcome outcome) {
+    public void end(RequestOutcome outcome) {
       if (awaited > 0) {
-        awaited = outcome == Outcome.DONE ? awaited - 1 : 0;
+        awaited = outcome == RequestOutcome.DONE ? awaited - 1 : 0;
         if (awaited == 0) {
           volume.awaited().remove(this);
           endAfterTurn(request, ReplicatedPartition.status(outcome));

@@ -7,8 +7,8 @@ import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.block.RetryToken;
-import io.sandrift.server.replication.protocol.Leading;
-import io.sandrift.server.replication.protocol.Outcome;
+import io.sandrift.server.replication.protocol.PrimaryRole;
+import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Reply;
@@ -25,7 +25,7 @@ final class ReplicatedPartition implements Stage {
   private final Replica replica;
   private final StoredCopy copy;
   private final LentPartition lent;
-  private final VolumeStore store;
+  private final LineageStorage store;
   private final ReplicaLoop loop;
   private final IntSupplier minInSync;
 
@@ -39,7 +39,7 @@ final class ReplicatedPartition implements Stage {
       Replica replica,
       StoredCopy copy,
       LentPartition lent,
-      VolumeStore store,
+      LineageStorage store,
       ReplicaLoop loop,
       IntSupplier minInSync) {
     this.replica = replica;
@@ -74,7 +74,7 @@ final class ReplicatedPartition implements Stage {
 
   @Override
   public void submit(BlockRequest request) {
-    Leading leading = replica.leading();
+    PrimaryRole leading = replica.leading();
     if (leading == null || !leading.covers(request.epoch())) {
       request.end(IoStatus.MOVED);
     } else if (request.operation() == Operation.READ) {
@@ -90,7 +90,7 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  private void read(Leading leading, BlockRequest request, boolean isMended) {
+  private void read(PrimaryRole leading, BlockRequest request, boolean isMended) {
     request.onEnd(
         (same, status) -> {
           if (status == IoStatus.MEDIUM_ERROR && !isMended) {
@@ -102,13 +102,13 @@ final class ReplicatedPartition implements Stage {
     store.watch().read(store.extents(), request);
   }
 
-  private void mendAndRead(Leading leading, BlockRequest request) {
+  private void mendAndRead(PrimaryRole leading, BlockRequest request) {
     request.leaveThread();
     leading.mend(
         copy.rangeOf(request),
         request.viewNumber(),
         outcome -> {
-          if (outcome == Outcome.DONE) {
+          if (outcome == RequestOutcome.DONE) {
             loop.afterTurn(() -> read(leading, request, true));
           } else {
             endAfterTurn(request, status(outcome));
@@ -116,7 +116,7 @@ final class ReplicatedPartition implements Stage {
         });
   }
 
-  private void answerRead(Leading leading, BlockRequest request, IoStatus status) {
+  private void answerRead(PrimaryRole leading, BlockRequest request, IoStatus status) {
     if (status == IoStatus.MEDIUM_ERROR) {
       onLoop(request, () -> readFailed(leading, request));
     } else if (status != IoStatus.OK || leading.mayAnswer()) {
@@ -127,12 +127,12 @@ final class ReplicatedPartition implements Stage {
   }
 
   /** Mending hasn't helped. The mark has the next join write the range anew. */
-  private void readFailed(Leading leading, BlockRequest request) {
+  private void readFailed(PrimaryRole leading, BlockRequest request) {
     copy.mark(copy.rangeOf(request));
     leading.readFailed(outcome -> endAfterTurn(request, status(outcome)));
   }
 
-  private void change(Leading leading, BlockRequest request) {
+  private void change(PrimaryRole leading, BlockRequest request) {
     NexusGate nexus = Objects.requireNonNull(request.nexus());
     if (isDraining || nexus.isShut() || !leading.admits(request.epoch()) || !hasEnoughCopies()) {
       loop.afterTurn(() -> request.end(IoStatus.MOVED));
@@ -156,8 +156,8 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  private void changed(BlockRequest request, Outcome outcome) {
-    boolean isInDoubt = outcome == Outcome.MOVED || (outcome == Outcome.DONE && !hasEnoughCopies());
+  private void changed(BlockRequest request, RequestOutcome outcome) {
+    boolean isInDoubt = outcome == RequestOutcome.MOVED || (outcome == RequestOutcome.DONE && !hasEnoughCopies());
     endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
     underWay--;
     if (underWay == 0 && whenDrained != null) {
@@ -190,7 +190,7 @@ final class ReplicatedPartition implements Stage {
     request.end(status);
   }
 
-  static IoStatus status(Outcome outcome) {
+  static IoStatus status(RequestOutcome outcome) {
     return switch (outcome) {
       case DONE -> IoStatus.OK;
       case MOVED -> IoStatus.MOVED;

@@ -61,11 +61,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final Ledger ledger;
   private final PeerMessages messages;
   private final ReplicaLoop loop;
-  private final JoinTurns turns;
-  private final ServerSurroundings around;
-  private final Site site;
+  private final JoinScheduler turns;
+  private final ServerReplicaEnvironment around;
+  private final ReplicationContext site;
   private final DiskWatch watch = new DiskWatch();
-  private final Map<VolumeId, ReplicatedVolume> volumes = new ConcurrentHashMap<>();
+  private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
   private volatile Function<VolumeId, CompletableFuture<?>> opener =
@@ -93,12 +93,12 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.ledger = ledger;
     this.messages = messages;
     this.loop = new ReplicaLoop(messages.loop(), messages::sessionLoop);
-    this.turns = new JoinTurns(loop);
+    this.turns = new JoinScheduler(loop);
     this.around =
-        new ServerSurroundings(
-            messages, loop, volumes, turns, new Witness(self, servers, this::ping, loop));
+        new ServerReplicaEnvironment(
+            messages, loop, volumes, turns, new ConnectivityCheck(self, servers, this::ping, loop));
     this.site =
-        new Site(
+        new ReplicationContext(
             self,
             loop,
             new Replicas(self, new SecureRandom().nextLong(), around, hasLeases),
@@ -111,7 +111,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   /** Answers other servers from now on. */
   public void start() {
     messages.serve(this::receive);
-    VolumeMaps.serve(
+    LineageMaps.serve(
         site.calls(),
         id -> Objects.requireNonNull(volumes.get(id), "the volume isn't open here").volumeMaps());
   }
@@ -126,16 +126,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   /** Takes up a volume, or finds it again. Blocks on the disk. */
-  public ReplicatedVolume open(
+  public LineageReplicas open(
       Volume volume, PartitionMap map, LineageStore extents, LineageGates owned, NexusEpochs epochs) {
-    ReplicatedVolume opened =
+    LineageReplicas opened =
         volumes.computeIfAbsent(
             volume.id(),
             id -> {
-              VolumeStore its =
-                  VolumeStore.of(
+              LineageStorage its =
+                  LineageStorage.of(
                       volume, extents, ledger.volume(id, map.size()), watch, store::hasRoom, loop);
-              ReplicatedVolume made = new ReplicatedVolume(site, volume, map, its, owned, epochs);
+              LineageReplicas made = new LineageReplicas(site, volume, map, its, owned, epochs);
               owned.interpose(next -> new ReplicaStage(made, site, next));
               return made;
             });
@@ -145,7 +145,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** The volume isn't served any more. */
   public void forget(VolumeId id) {
-    ReplicatedVolume volume = volumes.remove(id);
+    LineageReplicas volume = volumes.remove(id);
     if (volume != null) {
       loop.soon(volume::close);
     }
@@ -153,7 +153,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** Closes a volume that may be opened again. Blocks until its replicas write nothing. */
   public void closeVolume(VolumeId id) throws InterruptedException {
-    ReplicatedVolume volume = volumes.remove(id);
+    LineageReplicas volume = volumes.remove(id);
     CountDownLatch quiet = new CountDownLatch(1);
     if (volume != null && loop.soon(() -> volume.close().thenRun(quiet::countDown))) {
       quiet.await();
@@ -212,7 +212,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     if (isPublishing) {
       loop.after(PUBLISH_EVERY, this::publish);
       turns.measure(PUBLISH_EVERY);
-      volumes.values().forEach(ReplicatedVolume::publishStandings);
+      volumes.values().forEach(LineageReplicas::publishStandings);
     }
   }
 
@@ -268,7 +268,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         reply.accept(Answer.Plain.FAILED);
         return;
       }
-      ReplicatedVolume volume = volumes.get(open.partition().volume());
+      LineageReplicas volume = volumes.get(open.partition().volume());
       if (volume != null && site.replicas().replica(open.partition()) == null) {
         // The primary knows a newer map. Refused, it would rest before it asks again.
         volume.refreshThen(() -> site.replicas().handle(from, open, reply));
@@ -278,10 +278,10 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     site.replicas().handle(from, message, reply);
   }
 
-  private void at(VolumeId id, Consumer<ReplicatedVolume> work) {
+  private void at(VolumeId id, Consumer<LineageReplicas> work) {
     loop.soon(
         () -> {
-          ReplicatedVolume volume = volumes.get(id);
+          LineageReplicas volume = volumes.get(id);
           if (volume != null && !volume.isClosed()) {
             work.accept(volume);
           }
@@ -307,8 +307,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    * @return completes when that was tried; never, if this server stops meanwhile
    */
   public CompletableFuture<Void> mend(VolumeId id, DamagedRange damage) {
-    ReplicatedVolume volume = volumes.get(id);
-    List<Custody> all = volume == null ? List.of() : volume.custodies();
+    LineageReplicas volume = volumes.get(id);
+    List<ReplicaLifecycle> all = volume == null ? List.of() : volume.custodies();
     ReplicatedPartition kept =
         all.isEmpty() ? null : all.get((int) (damage.unit() % all.size())).partition();
     if (kept == null) {
@@ -340,8 +340,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   @Override
-  public List<ReplicaStanding> standings(VolumeId id) {
-    ReplicatedVolume volume = volumes.get(id);
+  public List<ReplicaStatus> standings(VolumeId id) {
+    LineageReplicas volume = volumes.get(id);
     return volume == null ? List.of() : volume.standings();
   }
 
@@ -376,7 +376,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     List<Replica> left =
         replicas.stream().filter(replica -> replica.entry().primary().equals(site.self())).toList();
     if (left.isEmpty() || System.nanoTime() - deadline > 0) {
-      volumes.values().forEach(ReplicatedVolume::close);
+      volumes.values().forEach(LineageReplicas::close);
       closed.complete(null);
     } else {
       loop.after(TICK, () -> closeWhenLedElsewhere(left, deadline));

@@ -2,7 +2,7 @@ package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.sandrift.server.replication.protocol.Salvage;
+import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -11,9 +11,9 @@ import java.util.BitSet;
  * What a store can read of a range, in the view of that number. On the wire: the number, then bytes
  * and lost sectors, each behind its length.
  */
-record SalvagedSectors(long view, ReadableSectors sectors) implements Salvage {
+record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 
-  /** Throws as {@link Fields} does. */
+  /** Throws as {@link WireFields} does. */
   static SalvagedSectors read(ByteBuf in) {
     return new SalvagedSectors(
         in.readLong(), new ReadableSectors(ByteBuffer.wrap(counted(in)), BitSet.valueOf(counted(in))));
@@ -42,7 +42,7 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements Salvage {
   }
 
   @Override
-  public Salvage with(Salvage other) {
+  public SalvagedRange with(SalvagedRange other) {
     return new SalvagedSectors(view, sectors.with(((SalvagedSectors) other).sectors));
   }
 }

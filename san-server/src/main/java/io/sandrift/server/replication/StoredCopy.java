@@ -15,7 +15,7 @@ import io.sandrift.server.replication.protocol.Content;
 import io.sandrift.server.replication.protocol.LocalCopy;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
-import io.sandrift.server.replication.protocol.Salvage;
+import io.sandrift.server.replication.protocol.SalvagedRange;
 import io.sandrift.server.store.PieceHistory;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.volume.lineage.View;
@@ -34,7 +34,7 @@ final class StoredCopy implements LocalCopy {
   /** A full queue at the store is no reason to give a copy up. */
   private static final Duration WAIT_FOR_QUEUE = Duration.ofMillis(5);
 
-  private final VolumeStore store;
+  private final LineageStorage store;
   private final SnapshotGate views;
   private final StripeLayout layout;
   private final int partition;
@@ -42,7 +42,7 @@ final class StoredCopy implements LocalCopy {
   private final ReplicaLoop loop;
   private volatile boolean isClosed;
 
-  StoredCopy(VolumeStore store, SnapshotGate views, int partition, ReplicaLoop loop) {
+  StoredCopy(LineageStorage store, SnapshotGate views, int partition, ReplicaLoop loop) {
     this.store = store;
     this.views = views;
     this.layout = store.layout();
@@ -137,7 +137,7 @@ final class StoredCopy implements LocalCopy {
    * shows.
    */
   @Override
-  public void salvage(Range range, long view, Consumer<@Nullable Salvage> then) {
+  public void salvage(Range range, long view, Consumer<@Nullable SalvagedRange> then) {
     if (!isPossible(range) || !isWholeSectors(range) || view > views.lineage().number()) {
       then.accept(null);
       return;

@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.Answer;
-import io.sandrift.server.replication.protocol.Link;
+import io.sandrift.server.replication.protocol.LinkId;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
 import io.sandrift.server.replication.protocol.Range;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("S12")
 class CodecTest {
   private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 3);
-  private static final Link LINK = new Link(4, 5);
+  private static final LinkId LINK = new LinkId(4, 5);
   private static final RequestId ID = new RequestId("hôte", 6, 7);
   private static final PartitionEntry ENTRY =
       new PartitionEntry(

@@ -5,7 +5,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.replication.ReplicaControl;
-import io.sandrift.server.replication.ReplicaStanding;
+import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -76,7 +76,7 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
   private Map<Integer, Report.Replica> notable(HostedLineage volume) {
     PartitionMap map = volume.map();
     Map<Integer, Report.Replica> notable = new HashMap<>();
-    for (ReplicaStanding standing : replicas.standings(volume.volume().id())) {
+    for (ReplicaStatus standing : replicas.standings(volume.volume().id())) {
       if (!isWhole(map.entry(standing.partition()), standing)) {
         long bytes = standing.bytesToCopy().values().stream().mapToLong(Long::longValue).sum();
         notable.put(
@@ -88,7 +88,7 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
     return notable;
   }
 
-  private boolean isWhole(PartitionEntry entry, ReplicaStanding standing) {
+  private boolean isWhole(PartitionEntry entry, ReplicaStatus standing) {
     return entry.inSync().size() == entry.replicas().size()
         && standing.isLeading() == entry.primary().equals(self)
         && standing.lastInSync() > 0

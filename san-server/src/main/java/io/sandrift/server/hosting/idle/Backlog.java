@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.idle;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ final class Backlog {
   private final LocalCopies copies;
   private final Set<VolumeId> due = new LinkedHashSet<>();
   private final Set<VolumeId> withLeftovers = new HashSet<>();
-  private Outlook outlook = Outlook.NONE;
+  private ReconcileInputs outlook = ReconcileInputs.NONE;
   private PlacementNeeds placement = new PlacementNeeds(outlook);
   private boolean hasDiskFailed;
 
@@ -36,7 +36,7 @@ final class Backlog {
    * Looks at the volumes that have changed or are being worked on, or at all if the servers, the
    * plans or the disk have.
    */
-  void follow(Set<VolumeId> changed, Outlook current, boolean isDiskFailed) {
+  void follow(Set<VolumeId> changed, ReconcileInputs current, boolean isDiskFailed) {
     Set<VolumeId> concerned = new LinkedHashSet<>();
     if (!current.equals(outlook) || isDiskFailed != hasDiskFailed) {
       outlook = current;

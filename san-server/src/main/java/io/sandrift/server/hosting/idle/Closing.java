@@ -7,7 +7,7 @@ import io.sandrift.server.hosting.ClosableVolume;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.Mesh;
-import io.sandrift.server.replication.protocol.Readiness;
+import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -70,12 +70,12 @@ final class Closing {
             volumes
                 .closable(new VolumeId(order.lineage()))
                 .map(volume -> carryOut(order, volume))
-                .orElse(completedFuture(Readiness.READY)));
+                .orElse(completedFuture(CloseReadiness.READY)));
   }
 
   /** Makes one attempt; never fails. */
   CompletableFuture<?> attempt(PartitionMap map, Set<ServerId> servers) {
-    Function<Step, CompletableFuture<Readiness>> all =
+    Function<Step, CompletableFuture<CloseReadiness>> all =
         step -> tell(servers, new Order(map.volume().value(), map.version(), step));
     return all.apply(Step.ASK)
         .thenCompose(
@@ -87,20 +87,20 @@ final class Closing {
                       all.apply(Step.PAUSE)
                           .thenCompose(
                               paused ->
-                                  all.apply(paused == Readiness.READY ? Step.CLOSE : Step.RESUME));
+                                  all.apply(paused == CloseReadiness.READY ? Step.CLOSE : Step.RESUME));
                 });
   }
 
-  private CompletableFuture<Readiness> tell(Set<ServerId> servers, Order order) {
-    return mesh.askAll(servers, TOPIC, order, Readiness.class, ANSWER_LIMIT)
+  private CompletableFuture<CloseReadiness> tell(Set<ServerId> servers, Order order) {
+    return mesh.askAll(servers, TOPIC, order, CloseReadiness.class, ANSWER_LIMIT)
         .thenApply(
             answers ->
                 answers.size() < servers.size()
-                    ? Readiness.BUSY
-                    : answers.values().stream().reduce(Readiness.READY, Readiness::worse));
+                    ? CloseReadiness.BUSY
+                    : answers.values().stream().reduce(CloseReadiness.READY, CloseReadiness::worse));
   }
 
-  private CompletableFuture<Readiness> carryOut(Order order, ClosableVolume volume) {
+  private CompletableFuture<CloseReadiness> carryOut(Order order, ClosableVolume volume) {
     return switch (order.step()) {
       case ASK -> readiness(order, volume);
       case CLEAR -> each(volume, Replica::clearMarks);
@@ -108,7 +108,7 @@ final class Closing {
           readiness(order, volume)
               .thenCompose(
                   found ->
-                      found == Readiness.READY
+                      found == CloseReadiness.READY
                           ? each(volume, Replica::pause)
                           : completedFuture(found));
       case RESUME -> each(volume, Replica::resume);
@@ -117,17 +117,17 @@ final class Closing {
               .closeLineage(volume.volume().id())
               .thenCompose(
                   isClosed ->
-                      isClosed ? completedFuture(Readiness.READY) : each(volume, Replica::resume));
+                      isClosed ? completedFuture(CloseReadiness.READY) : each(volume, Replica::resume));
     };
   }
 
-  private CompletableFuture<Readiness> readiness(Order order, ClosableVolume volume) {
+  private CompletableFuture<CloseReadiness> readiness(Order order, ClosableVolume volume) {
     return volume.map().version() == order.mapVersion() && isIdle.test(volume)
         ? volume.replicas().readiness()
-        : completedFuture(Readiness.BUSY);
+        : completedFuture(CloseReadiness.BUSY);
   }
 
-  private static CompletableFuture<Readiness> each(ClosableVolume volume, Consumer<Replica> step) {
-    return volume.replicas().forEachReplica(step).thenApply(done -> Readiness.READY);
+  private static CompletableFuture<CloseReadiness> each(ClosableVolume volume, Consumer<Replica> step) {
+    return volume.replicas().forEachReplica(step).thenApply(done -> CloseReadiness.READY);
   }
 }

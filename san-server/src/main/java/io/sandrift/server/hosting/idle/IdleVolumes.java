@@ -9,7 +9,7 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -86,7 +86,7 @@ public final class IdleVolumes implements AutoCloseable {
   private final Backlog backlog;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isRoundDue = new AtomicBoolean();
-  private volatile Outlook outlook = Outlook.NONE;
+  private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
   private volatile int waiting;
 
   // Owned by the thread.
@@ -140,7 +140,7 @@ public final class IdleVolumes implements AutoCloseable {
   /**
    * To be told every few seconds; each time is followed by a round, if one may have anything to do.
    */
-  public void follow(Outlook current) {
+  public void follow(ReconcileInputs current) {
     boolean isNews = !current.equals(outlook);
     outlook = current;
     if (isNews
@@ -170,7 +170,7 @@ public final class IdleVolumes implements AutoCloseable {
   private void round() {
     isRoundDue.set(false);
     try {
-      Set<VolumeId> ids = outlook.equals(Outlook.NONE) ? Set.of() : new HashSet<>(changed);
+      Set<VolumeId> ids = outlook.equals(ReconcileInputs.NONE) ? Set.of() : new HashSet<>(changed);
       ids.forEach(changed::remove);
       backlog.follow(ids, outlook, hasDiskFailed.getAsBoolean());
       closeUnused();

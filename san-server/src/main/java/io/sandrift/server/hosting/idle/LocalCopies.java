@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.replication.ledger.Ledger;
-import io.sandrift.server.replication.ledger.VolumeLedger;
+import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -36,7 +36,7 @@ final class LocalCopies {
    */
   Finding examine(
       PackedMap packed, boolean isOpen, Predicate<ServerId> isPresent, boolean hasDiskFailed) {
-    VolumeLedger records = ledger.find(packed.volume()).orElse(null);
+    LineageLedger records = ledger.find(packed.volume()).orElse(null);
     if (records == null && !packed.isReplicated()) {
       return new Finding(true, false);
     }

@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.idle;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -29,11 +29,11 @@ final class PlacementNeeds {
 
   private static final int MOST_ANSWERS = 20_000;
 
-  private final Outlook outlook;
+  private final ReconcileInputs outlook;
   private final Topology servers;
   private final Map<Question, Boolean> answers = new HashMap<>();
 
-  PlacementNeeds(Outlook outlook) {
+  PlacementNeeds(ReconcileInputs outlook) {
     this.outlook = outlook;
     this.servers = outlook.servers();
   }

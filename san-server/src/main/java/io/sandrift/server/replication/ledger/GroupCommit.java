@@ -9,19 +9,19 @@ import java.util.Set;
 /** Gathers the changes to one table, and makes them durable together. */
 final class GroupCommit {
 
-  private final Table table;
+  private final LedgerTable table;
   private final Runnable wake;
 
   /** Guarded by this. */
-  private final Set<Change> waiting = new LinkedHashSet<>();
+  private final Set<PendingChange> waiting = new LinkedHashSet<>();
 
-  GroupCommit(Table table, Runnable wake) {
+  GroupCommit(LedgerTable table, Runnable wake) {
     this.table = table;
     this.wake = wake;
   }
 
   /** For any thread. */
-  void submit(Change change) {
+  void submit(PendingChange change) {
     if (add(change)) {
       wake.run();
     }
@@ -33,8 +33,8 @@ final class GroupCommit {
    */
   void run() throws IOException {
     IOException failure = null;
-    List<Change> staged = new ArrayList<>();
-    for (Change change : takeWaiting()) {
+    List<PendingChange> staged = new ArrayList<>();
+    for (PendingChange change : takeWaiting()) {
       try {
         change.stage(table);
         staged.add(change);
@@ -49,23 +49,23 @@ final class GroupCommit {
       staged.forEach(this::fail);
       throw e;
     }
-    staged.forEach(Change::committed);
+    staged.forEach(PendingChange::committed);
     if (failure != null) {
       throw failure;
     }
   }
 
-  private void fail(Change change) {
+  private void fail(PendingChange change) {
     add(change);
     change.failed();
   }
 
-  private synchronized boolean add(Change change) {
+  private synchronized boolean add(PendingChange change) {
     return waiting.add(change);
   }
 
-  private synchronized List<Change> takeWaiting() {
-    List<Change> taken = List.copyOf(waiting);
+  private synchronized List<PendingChange> takeWaiting() {
+    List<PendingChange> taken = List.copyOf(waiting);
     waiting.clear();
     return taken;
   }

@@ -23,9 +23,9 @@ public final class Ledger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
 
   private final LedgerFiles files;
-  private final Tables tables;
+  private final LedgerTables tables;
   private final LedgerWriter writer;
-  private final Map<VolumeId, VolumeLedger> volumes;
+  private final Map<VolumeId, LineageLedger> volumes;
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /**
@@ -38,7 +38,7 @@ public final class Ledger implements AutoCloseable {
   public record Store(String id, Set<VolumeId> volumes, BooleanSupplier isHealthy) {}
 
   private Ledger(
-      LedgerFiles files, Tables tables, LedgerWriter writer, Map<VolumeId, VolumeLedger> volumes) {
+      LedgerFiles files, LedgerTables tables, LedgerWriter writer, Map<VolumeId, LineageLedger> volumes) {
     this.files = files;
     this.tables = tables;
     this.writer = writer;
@@ -56,10 +56,10 @@ public final class Ledger implements AutoCloseable {
 
   static Ledger open(LedgerFiles files, Store store, String bootId) throws IOException {
     try {
-      Tables tables = Tables.open(files, store.id());
+      LedgerTables tables = LedgerTables.open(files, store.id());
       RunRow run = RunRow.running(bootId);
       LedgerWriter writer = new LedgerWriter(tables, run.boot(), store.isHealthy());
-      Map<VolumeId, VolumeLedger> volumes = new Recovery(tables, writer, store.volumes()).run(run);
+      Map<VolumeId, LineageLedger> volumes = new LedgerRecovery(tables, writer, store.volumes()).run(run);
       writer.start();
       return new Ledger(files, tables, writer, volumes);
     } catch (IOException | RuntimeException e) {
@@ -75,12 +75,12 @@ public final class Ledger implements AutoCloseable {
    *
    * @throws UncheckedIOException if that fails, or the ledger is closed
    */
-  public VolumeLedger volume(VolumeId id, int partitions) {
-    VolumeLedger known = volumes.get(id);
+  public LineageLedger volume(VolumeId id, int partitions) {
+    LineageLedger known = volumes.get(id);
     if (known != null && known.isRetired()) {
       erase(id, known);
     }
-    VolumeLedger volume = volumes.computeIfAbsent(id, key -> new VolumeLedger(key, writer));
+    LineageLedger volume = volumes.computeIfAbsent(id, key -> new LineageLedger(key, writer));
     if (isClosed.get()) {
       throw new UncheckedIOException(new IOException("the ledger is closed"));
     }
@@ -89,7 +89,7 @@ public final class Ledger implements AutoCloseable {
   }
 
   /** A volume's ledger, if it has one. Never blocks. */
-  public Optional<VolumeLedger> find(VolumeId id) {
+  public Optional<LineageLedger> find(VolumeId id) {
     return Optional.ofNullable(volumes.get(id));
   }
 
@@ -98,7 +98,7 @@ public final class Ledger implements AutoCloseable {
    * again. Blocks.
    */
   public void pack(VolumeId id) {
-    VolumeLedger volume = volumes.get(id);
+    LineageLedger volume = volumes.get(id);
     if (volume != null) {
       volume.release();
       try {
@@ -116,7 +116,7 @@ public final class Ledger implements AutoCloseable {
    * @throws UncheckedIOException if the disk fails; it may be called again
    */
   public void delete(VolumeId id) {
-    VolumeLedger volume = volumes.get(id);
+    LineageLedger volume = volumes.get(id);
     if (volume != null) {
       erase(id, volume);
     }
@@ -141,7 +141,7 @@ public final class Ledger implements AutoCloseable {
     closeWith(() -> {});
   }
 
-  private void erase(VolumeId id, VolumeLedger volume) {
+  private void erase(VolumeId id, LineageLedger volume) {
     try {
       writer.call(
           () -> {
@@ -164,7 +164,7 @@ public final class Ledger implements AutoCloseable {
           () -> {
             try (files) {
               writer.stop();
-              volumes.values().forEach(VolumeLedger::retire);
+              volumes.values().forEach(LineageLedger::retire);
               last.run();
             }
           });

@@ -28,7 +28,7 @@ final class LedgerWriter {
   /** How long a caller waits for a disk that hangs. */
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
-  private final Tables tables;
+  private final LedgerTables tables;
   private final UUID boot;
   private final BooleanSupplier isStoreHealthy;
   private final GroupCommit records;
@@ -51,7 +51,7 @@ final class LedgerWriter {
     void run() throws IOException;
   }
 
-  LedgerWriter(Tables tables, UUID boot, BooleanSupplier isStoreHealthy) {
+  LedgerWriter(LedgerTables tables, UUID boot, BooleanSupplier isStoreHealthy) {
     this.tables = tables;
     this.boot = boot;
     this.isStoreHealthy = isStoreHealthy;
@@ -84,7 +84,7 @@ final class LedgerWriter {
   StoredPartition newPartition(PartitionKey key) {
     use();
     return new StoredPartition(
-        new PartitionRecord(key, records), new PartitionMarks(key, regions, tables.pieces()));
+        new PartitionRecord(key, records), new ResyncBitmap(key, regions, tables.pieces()));
   }
 
   boolean isHealthy() {

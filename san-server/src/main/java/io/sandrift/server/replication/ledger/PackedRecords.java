@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The saved records of one volume's partitions, in 8 bytes each: equal records are kept once.
- * Guarded by its {@link VolumeLedger}.
+ * Guarded by its {@link LineageLedger}.
  */
 final class PackedRecords {
 
@@ -27,7 +27,7 @@ final class PackedRecords {
 
   void remove(int partition) {
     if (partition < rows.length) {
-      rows[partition] = Table.NO_ROW;
+      rows[partition] = LedgerTable.NO_ROW;
       records[partition] = null;
     }
   }
@@ -38,7 +38,7 @@ final class PackedRecords {
   }
 
   int row(int partition) {
-    return partition < rows.length ? rows[partition] : Table.NO_ROW;
+    return partition < rows.length ? rows[partition] : LedgerTable.NO_ROW;
   }
 
   ReplicaRecord record(int partition) {

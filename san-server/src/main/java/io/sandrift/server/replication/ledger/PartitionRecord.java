@@ -5,16 +5,16 @@ import java.io.IOException;
 import java.util.function.IntConsumer;
 
 /** A partition's record on its way to the disk. Its lock is never held while the disk works. */
-final class PartitionRecord implements Change {
+final class PartitionRecord implements PendingChange {
 
   private final PartitionKey key;
   private final GroupCommit commits;
-  private final Waiters waiters = new Waiters();
+  private final CommitWaiters waiters = new CommitWaiters();
   private volatile ReplicaRecord record = ReplicaRecord.NONE;
   private volatile boolean isRetired;
 
   /** Owned by the ledger's thread. */
-  private int row = Table.NO_ROW;
+  private int row = LedgerTable.NO_ROW;
 
   PartitionRecord(PartitionKey key, GroupCommit commits) {
     this.key = key;
@@ -43,11 +43,11 @@ final class PartitionRecord implements Change {
   }
 
   @Override
-  public void stage(Table table) throws IOException {
+  public void stage(LedgerTable table) throws IOException {
     if (isRetired) {
       return;
     }
-    if (row == Table.NO_ROW) {
+    if (row == LedgerTable.NO_ROW) {
       row = table.freeRow();
     }
     synchronized (this) {
@@ -70,7 +70,7 @@ final class PartitionRecord implements Change {
 
   /** Saves nothing from now on, and gives up its row. */
   synchronized void retire(IntConsumer rows) {
-    if (!isRetired && row != Table.NO_ROW) {
+    if (!isRetired && row != LedgerTable.NO_ROW) {
       rows.accept(row);
     }
     isRetired = true;

@@ -53,7 +53,7 @@ record RunRow(State state, UUID boot) {
   }
 
   ByteBuffer content() {
-    return Table.content()
+    return LedgerTable.content()
         .put(state.code)
         .putLong(boot.getMostSignificantBits())
         .putLong(boot.getLeastSignificantBits());

@@ -22,7 +22,7 @@ final class Span {
   private static final int[] NO_WORDS = {};
 
   private final int number;
-  private int row = Table.NO_ROW;
+  private int row = LedgerTable.NO_ROW;
   private PiecePage page;
 
   /** As long as it has to be. Only the partition's replica touches it. */

@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 
 /** A partition's ledger: a record and marks, each of which goes to the disk by itself. */
-record StoredPartition(PartitionRecord saved, PartitionMarks marked) implements PartitionLedger {
+record StoredPartition(PartitionRecord saved, ResyncBitmap marked) implements PartitionLedger {
 
   @Override
   public ReplicaRecord record() {

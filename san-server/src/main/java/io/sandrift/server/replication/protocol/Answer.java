@@ -24,7 +24,7 @@ public sealed interface Answer {
    * @param process tells this process of the answering server from others
    * @param left the links that it has left, until the other one has heard of that
    */
-  record Granted(long process, Map<PartitionId, Link> left) implements Answer {}
+  record Granted(long process, Map<PartitionId, LinkId> left) implements Answer {}
 
   /**
    * To {@link Message.Open}.
@@ -36,7 +36,7 @@ public sealed interface Answer {
   record Opened(long process, ReplicaRecord record, BitSet marks) implements Answer {}
 
   /** To {@link Message.AskSalvage}. */
-  record Salvaged(Salvage salvage) implements Answer {}
+  record Salvaged(SalvagedRange salvage) implements Answer {}
 
   /** To {@link Message.AskStanding}. */
   enum Standing implements Answer {

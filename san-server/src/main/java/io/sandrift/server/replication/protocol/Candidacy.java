@@ -30,13 +30,13 @@ final class Candidacy {
   boolean mayLead(long now) {
     PartitionEntry entry = replica.entry();
     ReplicaRecord record = replica.copy().record();
-    if (!entry.inSync().contains(replica.self()) && replica.rules().has(Rule.ONLY_MEMBERS_LEAD)) {
+    if (!entry.inSync().contains(replica.self()) && replica.rules().has(SafetyRule.ONLY_MEMBERS_LEAD)) {
       return false;
     }
     if (record.isNone()) {
-      return !replica.rules().has(Rule.EMPTY_DISKS_DONT_LEAD);
+      return !replica.rules().has(SafetyRule.EMPTY_DISKS_DONT_LEAD);
     }
-    if (!record.isUnsure() || !replica.rules().has(Rule.UNSURE_COPIES_WAIT)) {
+    if (!record.isUnsure() || !replica.rules().has(SafetyRule.UNSURE_COPIES_WAIT)) {
       return true;
     }
     if (epoch != entry.epoch()) {

@@ -25,20 +25,20 @@ final class Leases {
   static final long RENEW = Duration.ofMillis(250).toNanos();
 
   private final long process;
-  private final Rule.Book rules;
-  private final Map<Run, Term> granted = new HashMap<>();
-  private final Map<Run, Term> promised = new HashMap<>();
+  private final SafetyRule.Book rules;
+  private final Map<ServerRun, LeaseTerm> granted = new HashMap<>();
+  private final Map<ServerRun, LeaseTerm> promised = new HashMap<>();
 
   /** Links of the primary's that this server has left, until the primary has heard of it. */
-  private final Map<ServerId, Map<PartitionId, Link>> left = new HashMap<>();
+  private final Map<ServerId, Map<PartitionId, LinkId>> left = new HashMap<>();
 
   /** What the other server has left, by its last answer. */
-  private final Map<ServerId, Map<PartitionId, Link>> heard = new HashMap<>();
+  private final Map<ServerId, Map<PartitionId, LinkId>> heard = new HashMap<>();
 
   /**
    * @param process this run of the server
    */
-  Leases(long process, Rule.Book rules) {
+  Leases(long process, SafetyRule.Book rules) {
     this.process = process;
     this.rules = rules;
   }
@@ -50,32 +50,32 @@ final class Leases {
 
   /** A secondary promises; the promise begins with this answer. */
   Answer.Granted answer(ServerId primary, Message.AskLease ask, long now) {
-    Map<PartitionId, Link> toTell = left.computeIfAbsent(primary, by -> new HashMap<>());
+    Map<PartitionId, LinkId> toTell = left.computeIfAbsent(primary, by -> new HashMap<>());
     ask.heard().forEach(toTell::remove);
     // Kept beyond its end, for those who let others take over first.
     promised.values().removeIf(term -> !term.holds(now - PROMISE));
     promised
-        .computeIfAbsent(new Run(primary, ask.process()), by -> new Term(now))
+        .computeIfAbsent(new ServerRun(primary, ask.process()), by -> new LeaseTerm(now))
         .extend(now + PROMISE);
-    boolean tells = rules.has(Rule.LEASES_NAME_WHAT_WAS_LEFT);
+    boolean tells = rules.has(SafetyRule.LEASES_NAME_WHAT_WAS_LEFT);
     return new Answer.Granted(process, tells ? new LinkedHashMap<>(toTell) : Map.of());
   }
 
   /**
    * The primary's lease begins when it asked.
    *
-   * @param renewal the number that {@link Renewals} gave it
+   * @param renewal the number that {@link LeaseRenewals} gave it
    * @param askedAt on this server's clock
    */
   void granted(ServerId secondary, Answer.Granted answer, long renewal, long askedAt) {
-    Term lease = from(new Run(secondary, answer.process()), askedAt);
+    LeaseTerm lease = from(new ServerRun(secondary, answer.process()), askedAt);
     lease.extend(askedAt + SERVE);
     lease.renewedBy(renewal);
     heard.put(secondary, answer.left());
   }
 
   /** The lease that a run of a secondary grants; renewed for as long as that run goes on. */
-  Term from(Run secondary, long now) {
+  LeaseTerm from(ServerRun secondary, long now) {
     if (!granted.containsKey(secondary)) {
       granted
           .entrySet()
@@ -83,12 +83,12 @@ final class Leases {
               old ->
                   old.getKey().server().equals(secondary.server()) && !old.getValue().holds(now));
     }
-    return granted.computeIfAbsent(secondary, by -> new Term(now));
+    return granted.computeIfAbsent(secondary, by -> new LeaseTerm(now));
   }
 
   /** Until when a run of a primary counts on this server; in the past if it doesn't. */
-  long promisedTo(Run primary, long now) {
-    Term term = promised.get(primary);
+  long promisedTo(ServerRun primary, long now) {
+    LeaseTerm term = promised.get(primary);
     return term == null ? now : term.until();
   }
 
@@ -96,8 +96,8 @@ final class Leases {
    * This server follows no longer; from now on answers say so. The newest link counts: a replica
    * that was opened again may have accepted an older one that came late.
    */
-  void left(ServerId primary, PartitionId partition, Link link) {
+  void left(ServerId primary, PartitionId partition, LinkId link) {
     left.computeIfAbsent(primary, by -> new HashMap<>())
-        .merge(partition, link, BinaryOperator.maxBy(Link::compareTo));
+        .merge(partition, link, BinaryOperator.maxBy(LinkId::compareTo));
   }
 }

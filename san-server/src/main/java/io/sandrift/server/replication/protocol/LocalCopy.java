@@ -40,7 +40,7 @@ public interface LocalCopy {
    *
    * @param then gets null if the store has failed, or the view isn't known yet
    */
-  void salvage(Range range, long view, Consumer<@Nullable Salvage> then);
+  void salvage(Range range, long view, Consumer<@Nullable SalvagedRange> then);
 
   /** Marks the pieces that the range touches, and writes it. */
   void write(Range range, Content content, Consumer<Written> then);

@@ -13,7 +13,7 @@ public sealed interface Message {
    * @param process tells this process of the sender from others
    * @param heard the links that an earlier answer named as left, and that the sender has given up
    */
-  record AskLease(long process, Map<PartitionId, Link> heard) implements Message {}
+  record AskLease(long process, Map<PartitionId, LinkId> heard) implements Message {}
 
   /** Concerns one partition. */
   sealed interface OfPartition extends Message {
@@ -27,7 +27,7 @@ public sealed interface Message {
    */
   record Open(
       PartitionId partition,
-      Link link,
+      LinkId link,
       long process,
       PartitionEntry entry,
       long cleared,
@@ -41,7 +41,7 @@ public sealed interface Message {
    */
   record Write(
       PartitionId partition,
-      Link link,
+      LinkId link,
       long number,
       long finished,
       Range range,
@@ -50,24 +50,24 @@ public sealed interface Message {
       implements OfPartition {}
 
   /** The receiver's copy is whole: it makes it durable, and records that it was in sync. */
-  record Complete(PartitionId partition, Link link, PartitionEntry entry, RequestIds.Known ids)
+  record Complete(PartitionId partition, LinkId link, PartitionEntry entry, RequestIds.Known ids)
       implements OfPartition {}
 
   /** Asks whether the receiver still follows. Only earlier builds send it, instead of a renewal. */
-  record Confirm(PartitionId partition, Link link) implements OfPartition {}
+  record Confirm(PartitionId partition, LinkId link) implements OfPartition {}
 
   /**
    * The primary holds the range, and asks what the receiver can read of it in the view of that
    * number.
    */
-  record AskSalvage(PartitionId partition, Link link, Range range, long view)
+  record AskSalvage(PartitionId partition, LinkId link, Range range, long view)
       implements OfPartition {}
 
   /** The sender has found damage in its copy, and asks the primary to mend the range. */
   record AskMending(PartitionId partition, Range range, long view) implements OfPartition {}
 
   /** The marks are cleared, one step after the other. */
-  record Clear(PartitionId partition, Link link, Step step, long epoch) implements OfPartition {
+  record Clear(PartitionId partition, LinkId link, Step step, long epoch) implements OfPartition {
 
     public enum Step {
       TURN,
@@ -82,7 +82,7 @@ public sealed interface Message {
    * @param isWhole whether the sender's copy is equal to the receiver's, so that it stays in the
    *     set
    */
-  record Release(PartitionId partition, Link link, PartitionEntry entry, boolean isWhole)
+  record Release(PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole)
       implements OfPartition {}
 
   /** What does the receiver's disk say of its copy? Asked by one that may have lost writes. */

@@ -37,10 +37,10 @@ public final class Replica {
 
   private final long openedAt;
   private final PartitionId partition;
-  private final Host host;
+  private final ReplicaHost host;
   private final LocalCopy store;
-  private final OwnCopy copy;
-  private final Secondary secondary;
+  private final TrackedCopy copy;
+  private final SecondaryRole secondary;
   private final Candidacy candidacy;
   private final RequestIds ids = new RequestIds();
   private PartitionEntry entry;
@@ -52,26 +52,26 @@ public final class Replica {
   private boolean knowsIds;
 
   private @Nullable Takeover takeover;
-  private volatile @Nullable Leading leading;
+  private volatile @Nullable PrimaryRole leading;
   private boolean isClosed;
 
   /**
    * @param entry as read after this process has started
    */
-  Replica(PartitionId partition, Host host, LocalCopy store, PartitionEntry entry) {
+  Replica(PartitionId partition, ReplicaHost host, LocalCopy store, PartitionEntry entry) {
     this.partition = partition;
     this.host = host;
     this.store = store;
     this.entry = entry;
-    this.copy = new OwnCopy(store, host.rules());
-    this.secondary = new Secondary(this, copy);
+    this.copy = new TrackedCopy(store, host.rules());
+    this.secondary = new SecondaryRole(this, copy);
     this.candidacy = new Candidacy(this);
     this.openedAt = now();
     this.promisedUntil = now();
-    if (rules().has(Rule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
+    if (rules().has(SafetyRule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
       promise();
     }
-    if (!rules().has(Rule.A_RESTART_IS_A_TAKEOVER)) {
+    if (!rules().has(SafetyRule.A_RESTART_IS_A_TAKEOVER)) {
       goOn();
     }
   }
@@ -104,7 +104,7 @@ public final class Replica {
   }
 
   private boolean hasPromised(long now) {
-    Following following = secondary.following();
+    FollowedPrimary following = secondary.following();
     return promisedUntil - now > 0
         || (following != null && host.leases().promisedTo(following.primary, now) - now > 0);
   }
@@ -116,7 +116,7 @@ public final class Replica {
     }
     PartitionEntry before = entry;
     entry = newer;
-    Following following = secondary.following();
+    FollowedPrimary following = secondary.following();
     if (leading != null) {
       if (newer.primary().equals(self())) {
         leading.adopt(before, newer);
@@ -172,22 +172,22 @@ public final class Replica {
     leadNoMore("pauses");
   }
 
-  public Readiness readiness() {
+  public CloseReadiness readiness() {
     // A new replica would not know of a failed sync, and could record the copy as sure.
     if (copy.hasFailed() || takeover != null || (leading != null && !leading.isIdle())) {
-      return Readiness.BUSY;
+      return CloseReadiness.BUSY;
     }
     if (store.marks().isEmpty()) {
-      return Readiness.READY;
+      return CloseReadiness.READY;
     }
     boolean canBeCleared =
         entry.inSync().size() == entry.replicas().size()
             && (leading != null || secondary.following() != null);
     if (canBeCleared) {
-      return Readiness.MARKED;
+      return CloseReadiness.MARKED;
     }
     // Closed with marks, the set would shrink to one copy at the next opening.
-    return entry.inSync().size() > 1 && isSureMember() ? Readiness.BUSY : Readiness.READY;
+    return entry.inSync().size() > 1 && isSureMember() ? CloseReadiness.BUSY : CloseReadiness.READY;
   }
 
   private boolean isSureMember() {
@@ -196,11 +196,11 @@ public final class Replica {
 
   /** Whether it was opened a moment ago, and still waits for the links of its set. */
   public boolean isStarting() {
-    Following following = secondary.following();
+    FollowedPrimary following = secondary.following();
     boolean isLinked =
         leading != null
             ? leading.membership().members().stream()
-                .allMatch(member -> !member.isCounted || member.step == Member.Step.COMPLETE)
+                .allMatch(member -> !member.isCounted || member.step == SecondaryLink.Step.COMPLETE)
             : following != null && following.isWhole;
     return !isLinked && isSureMember() && now() - openedAt < STARTING;
   }
@@ -252,12 +252,12 @@ public final class Replica {
       ids.beginAt(entry.epoch());
     }
     become(Role.LEADING, "");
-    leading = new Leading(this, settled, isResumed);
+    leading = new PrimaryRole(this, settled, isResumed);
   }
 
   /** Another replica leads, or is about to. */
   void leadNoMore(String reason) {
-    Leading old = leading;
+    PrimaryRole old = leading;
     if (old != null) {
       leading = null;
       promise();
@@ -299,7 +299,7 @@ public final class Replica {
   }
 
   /** A link is shut; what was promised to its primary still holds. */
-  void left(Following old, String reason) {
+  void left(FollowedPrimary old, String reason) {
     long until = host.leases().promisedTo(old.primary, now());
     if (until - promisedUntil > 0) {
       promisedUntil = until;
@@ -334,7 +334,7 @@ public final class Replica {
    * @param then run when that was tried
    */
   public void mend(Range range, long view, Runnable then) {
-    Following following = secondary.following();
+    FollowedPrimary following = secondary.following();
     if (leading != null) {
       leading.mend(range, view, outcome -> then.run());
     } else if (following != null) {
@@ -358,7 +358,7 @@ public final class Replica {
   }
 
   /** The primary's side, for requests; null if this server doesn't lead. On any thread. */
-  public @Nullable Leading leading() {
+  public @Nullable PrimaryRole leading() {
     return leading;
   }
 
@@ -374,7 +374,7 @@ public final class Replica {
     return entry;
   }
 
-  OwnCopy copy() {
+  TrackedCopy copy() {
     return copy;
   }
 
@@ -394,7 +394,7 @@ public final class Replica {
     return host.process();
   }
 
-  Surroundings around() {
+  ReplicaEnvironment around() {
     return host.around();
   }
 
@@ -402,7 +402,7 @@ public final class Replica {
     return host.leases();
   }
 
-  Renewals renewals() {
+  LeaseRenewals renewals() {
     return host.renewals();
   }
 
@@ -414,7 +414,7 @@ public final class Replica {
     return host.hasLeases();
   }
 
-  Rule.Book rules() {
+  SafetyRule.Book rules() {
     return host.rules();
   }
 

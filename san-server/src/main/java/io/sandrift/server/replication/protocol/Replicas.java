@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replicas {
 
-  private final Host host;
+  private final ReplicaHost host;
   private final Map<PartitionId, Replica> replicas = new HashMap<>();
 
   /** Replicas that go by all rules, and clear their marks once a minute. */
-  public Replicas(ServerId self, long process, Surroundings around, boolean hasLeases) {
-    this(self, process, around, hasLeases, Duration.ofMinutes(1), Rule.Book.ALL);
+  public Replicas(ServerId self, long process, ReplicaEnvironment around, boolean hasLeases) {
+    this(self, process, around, hasLeases, Duration.ofMinutes(1), SafetyRule.Book.ALL);
   }
 
   /**
@@ -31,14 +31,14 @@ public final class Replicas {
   Replicas(
       ServerId self,
       long process,
-      Surroundings around,
+      ReplicaEnvironment around,
       boolean hasLeases,
       Duration clearEvery,
-      Rule.Book rules) {
+      SafetyRule.Book rules) {
     Leases leases = new Leases(process, rules);
-    Renewals renewals = new Renewals(self, around, leases, replicas);
+    LeaseRenewals renewals = new LeaseRenewals(self, around, leases, replicas);
     this.host =
-        new Host(self, process, around, leases, renewals, hasLeases, clearEvery.toNanos(), rules);
+        new ReplicaHost(self, process, around, leases, renewals, hasLeases, clearEvery.toNanos(), rules);
   }
 
   /**
@@ -88,7 +88,7 @@ public final class Replicas {
     }
   }
 
-  /** See {@link Renewals#meet}. */
+  /** See {@link LeaseRenewals#meet}. */
   public void meet(PartitionEntry entry) {
     host.renewals().meet(entry);
   }

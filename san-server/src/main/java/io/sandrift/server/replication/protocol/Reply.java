@@ -3,5 +3,5 @@ package io.sandrift.server.replication.protocol;
 /** Told once how a request ended. */
 @FunctionalInterface
 public interface Reply {
-  void end(Outcome outcome);
+  void end(RequestOutcome outcome);
 }

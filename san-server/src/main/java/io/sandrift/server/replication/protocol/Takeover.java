@@ -130,7 +130,7 @@ final class Takeover {
   /** The other members, each with what may differ there. */
   Map<ServerId, List<Range>> settled() {
     Map<ServerId, List<Range>> others = new HashMap<>();
-    boolean sends = replica.rules().has(Rule.UNFINISHED_WRITES_ARE_SETTLED);
+    boolean sends = replica.rules().has(SafetyRule.UNFINISHED_WRITES_ARE_SETTLED);
     for (ServerId server : settled.keySet()) {
       others.put(server, sends ? List.copyOf(unfinished) : List.of());
     }

@@ -5,7 +5,7 @@
  *
  * <p>State and rules only. {@link io.sandrift.server.replication.protocol.Replicas} is driven from
  * outside: requests, messages and ticks come in, messages, operations on the local copy and changes
- * of entries go out through {@link io.sandrift.server.replication.protocol.Surroundings} and {@link
+ * of entries go out through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and {@link
  * io.sandrift.server.replication.protocol.LocalCopy}. One thread at a time. Knows neither sockets
  * nor files nor ZooKeeper; imports the entries of {@code volume.partition}.
  *

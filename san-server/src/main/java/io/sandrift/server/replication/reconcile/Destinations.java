@@ -23,7 +23,7 @@ final class Destinations {
   private static final Logger LOG = LoggerFactory.getLogger(Destinations.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
-  private static final long RENEWAL_NANOS = Admission.LAPSE_NANOS / 5;
+  private static final long RENEWAL_NANOS = JoinAdmission.LAPSE_NANOS / 5;
   private static final long ROOM_KNOWN_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
 
@@ -45,7 +45,7 @@ final class Destinations {
   /** False if it has lately said that it hasn't, or has said nothing. */
   boolean mayHaveRoom(ServerId server, long bytes) {
     Heard last = heard.get(server);
-    return last == null || Admission.fits(bytes, last.roomBytes());
+    return last == null || JoinAdmission.fits(bytes, last.roomBytes());
   }
 
   /** Whether it has lately said that it uses its reserve. */

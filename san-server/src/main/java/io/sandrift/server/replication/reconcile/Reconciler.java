@@ -33,11 +33,11 @@ public final class Reconciler implements AutoCloseable {
   private static final long LONGEST_SWEEPING_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final ClusterView cluster;
-  private final Sweeper sweeper;
+  private final LeftoverSweeper sweeper;
   private final PeerCalls calls;
   private final LongSupplier roomBytes;
   private final Reconciliation reconciliation;
-  private final Admission admission = new Admission();
+  private final JoinAdmission admission = new JoinAdmission();
   private final Thread polling = daemon(this::run, "reconcile");
   private final Thread sweeping = daemon(this::sweep, "reconcile-sweep");
   private final AtomicBoolean isCalled = new AtomicBoolean();
@@ -50,7 +50,7 @@ public final class Reconciler implements AutoCloseable {
   private volatile boolean maySweep;
 
   private volatile boolean isClosed;
-  private volatile Consumer<Outlook> onOutlook = outlook -> {};
+  private volatile Consumer<ReconcileInputs> onOutlook = outlook -> {};
 
   /**
    * @param roomBytes what new replicas may take of this server's store; may block
@@ -67,11 +67,11 @@ public final class Reconciler implements AutoCloseable {
       Duration rebuildAfter) {
     this.calls = calls.since(ReplicaControl.PROTOCOL);
     this.roomBytes = roomBytes;
-    Builds builds = new Builds(control, this.calls, System::nanoTime);
+    ReplicaBuilder builds = new ReplicaBuilder(control, this.calls, System::nanoTime);
     this.reconciliation =
         new Reconciliation(self, volumes, cluster, control, orders, builds, rebuildAfter);
     this.cluster = cluster;
-    this.sweeper = new Sweeper(volumes);
+    this.sweeper = new LeftoverSweeper(volumes);
     control.onChange(this::call);
     orders.onPosted(this::call);
     volumes.known().watch(id -> call());
@@ -80,7 +80,7 @@ public final class Reconciler implements AutoCloseable {
   /**
    * @param listener told after each poll; must not block
    */
-  public void tellOutlook(Consumer<Outlook> listener) {
+  public void tellOutlook(Consumer<ReconcileInputs> listener) {
     onOutlook = listener;
   }
 

@@ -5,7 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.ReplicaControl;
-import io.sandrift.server.replication.ReplicaStanding;
+import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -38,7 +38,7 @@ final class Reconciliation {
   private static final class Round {
     final long now;
     final Set<LedPartition> watched = new HashSet<>();
-    final List<Builds.Wish> wishes = new ArrayList<>();
+    final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
     int withoutRoom;
     boolean hasActed;
@@ -53,10 +53,10 @@ final class Reconciliation {
   private final ClusterView cluster;
   private final ReplicaControl control;
   private final MoveOrders orders;
-  private final Builds builds;
+  private final ReplicaBuilder builds;
   private final Duration rebuildAfter;
-  private final Absences absences;
-  private final Map<VolumeId, WatchedVolume> known = new HashMap<>();
+  private final AbsenceTracker absences;
+  private final Map<VolumeId, WatchedLineage> known = new HashMap<>();
   private final Set<ServerId> holders = new HashSet<>();
   private Topology servers = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
 
@@ -65,7 +65,7 @@ final class Reconciliation {
 
   private boolean hasWarnedOfRoom;
   private boolean isAtRest;
-  private volatile Outlook outlook = Outlook.NONE;
+  private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
 
   Reconciliation(
       ServerId self,
@@ -73,7 +73,7 @@ final class Reconciliation {
       ClusterView cluster,
       ReplicaControl control,
       MoveOrders orders,
-      Builds builds,
+      ReplicaBuilder builds,
       Duration rebuildAfter) {
     this.self = self;
     this.volumes = volumes;
@@ -82,11 +82,11 @@ final class Reconciliation {
     this.orders = orders;
     this.builds = builds;
     this.rebuildAfter = rebuildAfter;
-    this.absences = new Absences(rebuildAfter);
+    this.absences = new AbsenceTracker(rebuildAfter);
   }
 
   /** As of the last poll. On any thread. */
-  Outlook outlook() {
+  ReconcileInputs outlook() {
     return outlook;
   }
 
@@ -107,7 +107,7 @@ final class Reconciliation {
       // Its session with ZooKeeper has ended: what it knows of the others can't be trusted.
       return false;
     }
-    outlook = new Outlook(servers, absences.overdueAmong(servers.away(), now), orders.all());
+    outlook = new ReconcileInputs(servers, absences.overdueAmong(servers.away(), now), orders.all());
     Round round = new Round(now);
     known.values().forEach(volume -> lookAt(volume, round));
     orders.tell(round.statuses);
@@ -124,7 +124,7 @@ final class Reconciliation {
     boolean hasOtherHolders = false;
     for (HostedLineage hosted : all) {
       VolumeId id = hosted.volume().id();
-      WatchedVolume volume = known.computeIfAbsent(id, key -> new WatchedVolume(hosted));
+      WatchedLineage volume = known.computeIfAbsent(id, key -> new WatchedLineage(hosted));
       hasOtherHolders |= volume.follow(hosted, orders.moves(id));
     }
     if (known.size() > all.size()) {
@@ -161,22 +161,22 @@ final class Reconciliation {
           new TreeSet<>(away));
     }
     servers = current;
-    known.values().forEach(WatchedVolume::unsettle);
+    known.values().forEach(WatchedLineage::unsettle);
   }
 
-  private void lookAt(WatchedVolume volume, Round round) {
+  private void lookAt(WatchedLineage volume, Round round) {
     Map<Integer, LedPartition> unsettled = volume.unsettled(self, round.now);
     if (unsettled.isEmpty()) {
       return;
     }
     PartitionMap map = volume.map();
-    Map<Integer, ReplicaStanding> standings = new HashMap<>();
+    Map<Integer, ReplicaStatus> standings = new HashMap<>();
     control.standings(map.volume()).forEach(each -> standings.put(each.partition(), each));
     Shares shares = new Shares(map, volume.wanted(), servers);
     unsettled.forEach(
         (partition, led) -> {
           PartitionEntry entry = map.entry(partition);
-          ReplicaStanding standing = standings.get(partition);
+          ReplicaStatus standing = standings.get(partition);
           observe(led, entry, standing == null ? Map.of() : standing.bytesToCopy(), round);
           if (standing == null || standing.isLeading()) {
             decide(volume, partition, led, shares, round);
@@ -197,7 +197,7 @@ final class Reconciliation {
   }
 
   private void decide(
-      WatchedVolume volume, int partition, LedPartition led, Shares shares, Round round) {
+      WatchedLineage volume, int partition, LedPartition led, Shares shares, Round round) {
     PartitionEntry entry = led.entry();
     List<Move> moves = volume.moves(partition);
     boolean isBrokenOff = moves.stream().anyMatch(move -> breaksOff(move, led, volume.wanted()));
@@ -234,7 +234,7 @@ final class Reconciliation {
               volume.bytes(partition, round.now),
               build.cause().isUrgent(),
               orders.rate(volume.map().volume()));
-      Builds.Wish wish = new Builds.Wish(volume.volume(), partition, led, build, transfer, copies);
+      ReplicaBuilder.Wish wish = new ReplicaBuilder.Wish(volume.volume(), partition, led, build, transfer, copies);
       round.wishes.add(wish);
       hasNoRoom = builds.destination(wish).isEmpty();
       round.withoutRoom += hasNoRoom && build.cause().isUrgent() ? 1 : 0;

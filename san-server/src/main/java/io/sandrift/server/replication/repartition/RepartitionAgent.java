@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
-import io.sandrift.server.replication.repartition.Troubles.Trouble;
+import io.sandrift.server.replication.repartition.MoveFailures.Trouble;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -58,7 +58,7 @@ public final class RepartitionAgent implements AutoCloseable {
   private final PlanReports reports;
 
   /** Of moves of plans that aren't over. Touched by the thread only. */
-  private final Troubles troubles = new Troubles(System::nanoTime);
+  private final MoveFailures troubles = new MoveFailures(System::nanoTime);
 
   /** What holds each plan up, by its id. */
   private final Map<Long, String> waiting = new ConcurrentHashMap<>();

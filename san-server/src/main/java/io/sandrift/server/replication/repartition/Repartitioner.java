@@ -89,7 +89,7 @@ public final class Repartitioner implements AutoCloseable {
   private final PlanRecords records;
   private final InstantSource clock;
   private final RepartitionAgent agent;
-  private final StandingSurvey survey;
+  private final PlanInputs survey;
   private final ServerId self;
   private final Supplier<List<Member>> members;
   private final Supplier<Optional<String>> upgrade;
@@ -130,7 +130,7 @@ public final class Repartitioner implements AutoCloseable {
     this.clock = clock;
     this.agent = new RepartitionAgent(self, volumes, maps, records, upgrade, slowdown, clock);
     this.survey =
-        new StandingSurvey(
+        new PlanInputs(
             self, volumes, calls, room, members, load, isDraining, PartitionRates.INTERVAL);
   }
 

@@ -27,8 +27,8 @@ final class ReplicaPace implements JoinPace {
   private record Join(VolumeId volume, int partition, ServerId to) {}
 
   private final LongSupplier nanoTime;
-  private final Pace repairs;
-  private final Pace moves;
+  private final CopyRateControl repairs;
+  private final CopyRateControl moves;
   private final Map<ServerId, Long> lastSent = new HashMap<>();
 
   /** The joins of plans, each with its limit in bytes a second; 0 for none. */
@@ -54,8 +54,8 @@ final class ReplicaPace implements JoinPace {
       LongSupplier nanoTime,
       InstantSource clock) {
     this.nanoTime = nanoTime;
-    this.repairs = Pace.ofRepairs(() -> worst(self, slowdown), nanoTime, clock);
-    this.moves = new Pace(() -> worst(self, slowdown), nanoTime, clock);
+    this.repairs = CopyRateControl.ofRepairs(() -> worst(self, slowdown), nanoTime, clock);
+    this.moves = new CopyRateControl(() -> worst(self, slowdown), nanoTime, clock);
     this.heldAt = nanoTime.getAsLong() - LATELY_NANOS;
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.replication.reconcile.Outlook;
+import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PackedMap;
@@ -52,7 +52,7 @@ class PlacementNeedsTest {
       String overdue,
       String draining,
       boolean needsWork) {
-    Outlook outlook = new Outlook(servers(present, draining), Set.copyOf(ids(overdue)), Map.of());
+    ReconcileInputs outlook = new ReconcileInputs(servers(present, draining), Set.copyOf(ids(overdue)), Map.of());
 
     assertThat(new PlacementNeeds(outlook).needsWork(map(replicas, set), wanted))
         .isEqualTo(needsWork);
@@ -63,7 +63,7 @@ class PlacementNeedsTest {
     Move move = new Move(new VolumeName("db"), VOLUME, 0, new ServerId("a"), new ServerId("b"), 0);
     PlacementNeeds needs =
         new PlacementNeeds(
-            new Outlook(servers("abc", ""), Set.of(), Map.of(VOLUME, List.of(move))));
+            new ReconcileInputs(servers("abc", ""), Set.of(), Map.of(VOLUME, List.of(move))));
 
     assertThat(needs.needsWork(map("a", "a"), 1)).isTrue();
     assertThat(needs.needsWork(map("b", "b"), 1)).isFalse();

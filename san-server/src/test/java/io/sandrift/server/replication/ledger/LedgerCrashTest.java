@@ -41,7 +41,7 @@ class LedgerCrashTest {
       CompletableFuture<Boolean> death =
           files.dieAfter(random.nextInt(random.nextBoolean() ? 30 : 200));
       try (Ledger ledger = Ledger.open(files, STORE, "boot " + boot)) {
-        VolumeLedger volume = ledger.volume(VOLUME, models.size());
+        LineageLedger volume = ledger.volume(VOLUME, models.size());
         for (int number = 0; number < models.size(); number++) {
           models.get(number).checkStart(volume.partition(number));
         }

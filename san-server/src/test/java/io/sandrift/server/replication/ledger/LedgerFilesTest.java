@@ -44,16 +44,16 @@ class LedgerFilesTest {
   @Test
   void thousandsOfRecordsAreReadBack() throws IOException {
     try (Ledger ledger = open()) {
-      VolumeLedger large = ledger.volume(VOLUME, 5000);
+      LineageLedger large = ledger.volume(VOLUME, 5000);
       IntStream.range(0, 5000)
           .mapToObj(p -> Durably.saving(large.partition(p), new ReplicaRecord(p + 1, 0, false)))
           .toList()
           .forEach(CompletableFuture::join);
     }
-    flip("records.a", 3000 * Table.ROW_BYTES + 27);
+    flip("records.a", 3000 * LedgerTable.ROW_BYTES + 27);
 
     try (Ledger ledger = open()) {
-      VolumeLedger read = ledger.volume(VOLUME, 5000);
+      LineageLedger read = ledger.volume(VOLUME, 5000);
       assertThat(IntStream.range(0, 5000)).allMatch(p -> read.record(p).member() == p + 1);
     }
   }
@@ -61,7 +61,7 @@ class LedgerFilesTest {
   @Test
   void oneDamagedCopyIsMendedFromTheOther() throws IOException {
     for (String copy : List.of(".a", ".b")) {
-      flip("records" + copy, Table.ROW_BYTES + 27);
+      flip("records" + copy, LedgerTable.ROW_BYTES + 27);
       Files.delete(directory.resolve("regions" + copy));
       assertThat(records()).containsExactly(RECORD, RECORD);
     }
@@ -69,8 +69,8 @@ class LedgerFilesTest {
 
   @Test
   void aRecordThatIsDamagedTwiceIsNone() throws IOException {
-    flip("records.a", Table.ROW_BYTES + 27);
-    flip("records.b", Table.ROW_BYTES + 27);
+    flip("records.a", LedgerTable.ROW_BYTES + 27);
+    flip("records.b", LedgerTable.ROW_BYTES + 27);
 
     assertThat(records()).containsExactly(ReplicaRecord.NONE, RECORD);
   }
@@ -79,7 +79,7 @@ class LedgerFilesTest {
   void aDamagedPageCostsItsPartitionAFullCopy() throws IOException {
     flip("pieces", PiecePage.BYTES + 78);
 
-    assertThat(records()).containsExactly(Recovery.MARKS_LOST, RECORD);
+    assertThat(records()).containsExactly(LedgerRecovery.MARKS_LOST, RECORD);
   }
 
   @ParameterizedTest
@@ -90,17 +90,17 @@ class LedgerFilesTest {
     }
     open().close();
 
-    assertThat(records()).containsOnly(Recovery.MARKS_LOST);
+    assertThat(records()).containsOnly(LedgerRecovery.MARKS_LOST);
   }
 
   @Test
   void regionsThatWereCutOffCostAFullCopy() throws IOException {
     for (String name : List.of("regions.a", "regions.b")) {
       Path file = directory.resolve(name);
-      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2 * Table.ROW_BYTES));
+      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2 * LedgerTable.ROW_BYTES));
     }
 
-    assertThat(records()).containsOnly(Recovery.MARKS_LOST);
+    assertThat(records()).containsOnly(LedgerRecovery.MARKS_LOST);
   }
 
   @Test
@@ -120,8 +120,8 @@ class LedgerFilesTest {
   @Test
   void aNewerFormatIsRefused() throws IOException {
     try (DiskFiles files = new DiskFiles(directory)) {
-      Table table = new Table(files, "records", "store");
-      table.put(0, Table.content().putInt(2));
+      LedgerTable table = new LedgerTable(files, "records", "store");
+      table.put(0, LedgerTable.content().putInt(2));
       table.commit();
     }
 

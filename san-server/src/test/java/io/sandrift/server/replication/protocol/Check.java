@@ -136,7 +136,7 @@ final class Check {
   private void onlyThePrimaryAnswers(PartitionId partition) {
     ServerId primary = world.entry(partition).primary();
     for (SimulatedServer server : world.servers()) {
-      Leading leading = server.leading(partition);
+      PrimaryRole leading = server.leading(partition);
       if (leading != null && !server.id.equals(primary) && leading.mayAnswer()) {
         fail("%s may answer reads of %d, which %s leads", server.id, partition.number(), primary);
       }

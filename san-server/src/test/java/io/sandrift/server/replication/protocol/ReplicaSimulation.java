@@ -46,7 +46,7 @@ final class ReplicaSimulation {
 
   private static final VolumeId VOLUME = new VolumeId(new UUID(1, 2));
 
-  private final Rule.Book rules;
+  private final SafetyRule.Book rules;
   private final World world;
   private final Check check;
   private final List<PartitionId> partitions =
@@ -62,7 +62,7 @@ final class ReplicaSimulation {
   private int shortReigns;
 
   /** Six seeds in a row have two, three and four servers, each with leases and without. */
-  private ReplicaSimulation(long seed, Rule.Book rules, boolean isRecorded) {
+  private ReplicaSimulation(long seed, SafetyRule.Book rules, boolean isRecorded) {
     boolean hasLeases = seed % 2 == 0;
     int servers = 2 + Math.floorMod(seed, 3);
     this.rules = rules;
@@ -102,7 +102,7 @@ final class ReplicaSimulation {
    * Runs one schedule, and returns what went wrong. Where a rule is left out, only wrong data
    * count: not leases, nor whether all recover.
    */
-  static Optional<String> violation(long seed, Rule.Book rules) {
+  static Optional<String> violation(long seed, SafetyRule.Book rules) {
     try {
       return new ReplicaSimulation(seed, rules, false).run();
     } catch (RuntimeException e) {
@@ -119,7 +119,7 @@ final class ReplicaSimulation {
    * @param hasPauses whether those that stay open pause and resume meanwhile
    */
   static Optional<String> violationWithClosings(long seed, boolean hasPauses, boolean isRecorded) {
-    ReplicaSimulation simulation = new ReplicaSimulation(seed, Rule.Book.ALL, isRecorded);
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded);
     simulation.nextClosing(hasPauses);
     return simulation
         .run()
@@ -156,7 +156,7 @@ final class ReplicaSimulation {
   }
 
   /** All that happens in a schedule, in readable lines. */
-  static String story(long seed, Rule.Book rules) {
+  static String story(long seed, SafetyRule.Book rules) {
     ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, true);
     String end = simulation.run().orElse("nothing went wrong");
     return "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines());
@@ -179,7 +179,7 @@ final class ReplicaSimulation {
   private void runUntil(long time) {
     while (world.step(time)) {
       check.lookAtData();
-      if (rules == Rule.Book.ALL) {
+      if (rules == SafetyRule.Book.ALL) {
         check.lookAtLeases();
       }
     }
@@ -195,7 +195,7 @@ final class ReplicaSimulation {
     while (!isWell() && world.now() < TROUBLE + RECOVERY) {
       runUntil(world.now() + 100 * World.MILLI);
     }
-    if (!isWell() && rules == Rule.Book.ALL) {
+    if (!isWell() && rules == SafetyRule.Book.ALL) {
       check.fail(
           "a request, a leader or a copy is still waited for %d s after the trouble",
           RECOVERY / World.SECOND);
@@ -314,7 +314,7 @@ final class ReplicaSimulation {
     }
   }
 
-  private void atPrimary(PartitionId partition, Consumer<Leading> wish) {
+  private void atPrimary(PartitionId partition, Consumer<PrimaryRole> wish) {
     SimulatedServer primary = world.server(world.entry(partition).primary());
     primary.run(
         primary.run(), () -> Optional.ofNullable(primary.leading(partition)).ifPresent(wish));

@@ -22,8 +22,8 @@ class ReplicaSimulationTest {
   void noScheduleLosesOrShowsWrongData() {
     for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {
       long tried = seed;
-      assertThat(ReplicaSimulation.violation(seed, Rule.Book.ALL))
-          .withFailMessage(() -> ReplicaSimulation.story(tried, Rule.Book.ALL))
+      assertThat(ReplicaSimulation.violation(seed, SafetyRule.Book.ALL))
+          .withFailMessage(() -> ReplicaSimulation.story(tried, SafetyRule.Book.ALL))
           .isEmpty();
     }
   }

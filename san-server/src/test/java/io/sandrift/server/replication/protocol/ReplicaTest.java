@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S12")
 class ReplicaTest {
 
-  private final Scene scene = new Scene(2, Rule.Book.ALL);
+  private final Scene scene = new Scene(2, SafetyRule.Book.ALL);
   private final SimulatedServer a = scene.a;
   private final SimulatedServer b = scene.b;
 
@@ -38,22 +38,22 @@ class ReplicaTest {
     scene.reopen(b);
     scene.pass(1000);
 
-    assertThat(scene.replica(a).readiness()).isEqualTo(Readiness.BUSY);
+    assertThat(scene.replica(a).readiness()).isEqualTo(CloseReadiness.BUSY);
 
     scene.pass(10_000);
-    assertThat(scene.replica(a).readiness()).isEqualTo(Readiness.READY);
+    assertThat(scene.replica(a).readiness()).isEqualTo(CloseReadiness.READY);
   }
 
   @Test
   void twoCopiesWithMarksForAThirdStayOpen() {
-    Scene three = new Scene(3, Rule.Book.ALL);
+    Scene three = new Scene(3, SafetyRule.Book.ALL);
     three.world.servers().get(2).kill();
     three.await(() -> three.entry().inSync().size() == 2);
     three.pass(500);
     three.write(three.a);
     three.pass(5000);
 
-    assertThat(three.replica(three.b).readiness()).isEqualTo(Readiness.BUSY);
+    assertThat(three.replica(three.b).readiness()).isEqualTo(CloseReadiness.BUSY);
   }
 
   @Test
@@ -72,7 +72,7 @@ class ReplicaTest {
 
   @Test
   void aSecondaryWithAWriteThatTheResumedPrimaryLacksIsTakenOut() {
-    Scene three = new Scene(3, Rule.Book.ALL);
+    Scene three = new Scene(3, SafetyRule.Book.ALL);
     three.pass(5000);
     three.writeAtAllBut(three.world.servers().get(2));
     three.giveUpWrite();
@@ -89,12 +89,12 @@ class ReplicaTest {
   void aFlushIsAnsweredThoughTheDiskCantEvenRecordItsFailure() {
     scene.disk(b).failsNextSync = true;
     scene.disk(b).failsWhole = true;
-    assertThat(scene.flush(b, scene.entry().epoch())).isCompletedWithValue(Outcome.MOVED);
+    assertThat(scene.flush(b, scene.entry().epoch())).isCompletedWithValue(RequestOutcome.MOVED);
   }
 
   @Test
   void theFirstSecondaryTakesOverThoughTheOthersClockIsFaster() {
-    Scene three = new Scene(3, Rule.Book.ALL, -0.1);
+    Scene three = new Scene(3, SafetyRule.Book.ALL, -0.1);
     List<ServerId> set = three.entry().inSync();
 
     three.tellEntry(three.b);
@@ -139,19 +139,19 @@ class ReplicaTest {
     long before = scene.entry().epoch();
     scene.leading(a).handOver(b.id);
     scene.awaitAllInSync();
-    assertThat(scene.flush(a, before)).isCompletedWithValue(Outcome.MOVED);
+    assertThat(scene.flush(a, before)).isCompletedWithValue(RequestOutcome.MOVED);
   }
 
   @Test
   void aFlushIsNotRepeatedForAJoinThatCompletesAfterItCame() {
     joinUpToTheLongFlush();
     scene.disk(a).isStuck = true;
-    CompletableFuture<Outcome> flush = scene.flush(a, scene.entry().epoch());
+    CompletableFuture<RequestOutcome> flush = scene.flush(a, scene.entry().epoch());
     scene.await(() -> scene.entry().inSync().contains(b.id));
     scene.pass(20);
     scene.disk(a).unstick();
     scene.pass(500);
-    assertThat(flush).isCompletedWithValue(Outcome.DONE);
+    assertThat(flush).isCompletedWithValue(RequestOutcome.DONE);
   }
 
   @Test
@@ -214,7 +214,7 @@ class ReplicaTest {
 
   @Test
   void aCompareAndWriteThatOutlivesTwoPrimariesDoesNotMiscompareWithItself() {
-    Scene three = new Scene(3, Rule.Book.ALL);
+    Scene three = new Scene(3, SafetyRule.Book.ALL);
     SimulatedServer c = three.world.servers().get(2);
     long first = three.entry().epoch();
     three.world.swallows = (to, message) -> to == three.b && message instanceof Message.Write;
@@ -224,7 +224,7 @@ class ReplicaTest {
     three.awaitLead(three.b);
     three.b.kill();
     three.awaitLead(c);
-    assertThat(three.compareAndWrite(c, first)).isCompletedWithValue(Outcome.UNKNOWN);
+    assertThat(three.compareAndWrite(c, first)).isCompletedWithValue(RequestOutcome.UNKNOWN);
   }
 
   private void joinUpToTheLongFlush() {

@@ -26,19 +26,19 @@ final class Scene {
   private final Check check;
   private final Register register;
 
-  Scene(int servers, Rule.Book rules) {
+  Scene(int servers, SafetyRule.Book rules) {
     this(servers, rules, 0.1);
   }
 
-  Scene(int servers, Rule.Book rules, double slower) {
+  Scene(int servers, SafetyRule.Book rules, double slower) {
     this(servers, rules, slower, true);
   }
 
-  static Scene withoutLeases(Rule.Book rules) {
+  static Scene withoutLeases(SafetyRule.Book rules) {
     return new Scene(2, rules, 0.1, false);
   }
 
-  private Scene(int servers, Rule.Book rules, double slower, boolean hasLeases) {
+  private Scene(int servers, SafetyRule.Book rules, double slower, boolean hasLeases) {
     check = new Check(world, List.of(PARTITION), 2, hasLeases);
     register = check.register(PARTITION, 0);
     world.trouble = 0;
@@ -69,7 +69,7 @@ final class Scene {
     return server.copy(PARTITION);
   }
 
-  Leading leading(SimulatedServer server) {
+  PrimaryRole leading(SimulatedServer server) {
     return server.leading(PARTITION);
   }
 
@@ -130,7 +130,7 @@ final class Scene {
         entry().epoch(),
         register.write(),
         outcome -> {
-          if (outcome == Outcome.DONE) {
+          if (outcome == RequestOutcome.DONE) {
             check.acknowledged(PARTITION, 0);
             world.touch(PARTITION);
           }
@@ -151,12 +151,12 @@ final class Scene {
   }
 
   /** Sends the same COMPARE AND WRITE of 0 to 1 each time, and lets a moment pass. */
-  CompletableFuture<Outcome> compareAndWrite(SimulatedServer at, long firstEpoch) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+  CompletableFuture<RequestOutcome> compareAndWrite(SimulatedServer at, long firstEpoch) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
     if (!register.may(1)) {
       register.write();
     }
-    Leading.Change change =
+    PrimaryRole.Change change =
         there ->
             ((SimulatedCopy.Values) there).values()[0] == 0
                 ? new SimulatedCopy.Values(new int[] {1})
@@ -186,7 +186,7 @@ final class Scene {
         leading(at).since(),
         PIECE,
         (outcome, content) -> {
-          if (outcome == Outcome.DONE && !read.end(((SimulatedCopy.Values) content).values()[0])) {
+          if (outcome == RequestOutcome.DONE && !read.end(((SimulatedCopy.Values) content).values()[0])) {
             check.fail("%s was read at %s, it may be %s", content, at.id, read);
           }
           world.touch(PARTITION);
@@ -195,8 +195,8 @@ final class Scene {
   }
 
   /** Sends a flush to one member, and lets a moment pass. */
-  CompletableFuture<Outcome> flush(SimulatedServer at, long epoch) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+  CompletableFuture<RequestOutcome> flush(SimulatedServer at, long epoch) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
     at.flush(PARTITION, epoch, outcome::complete);
     pass(20);
     return outcome;

@@ -190,11 +190,11 @@ final class SimulatedClient {
                         id,
                         outcome -> then.accept(outcome, null)),
             (outcome, read) -> {
-              if (outcome == Outcome.DONE) {
+              if (outcome == RequestOutcome.DONE) {
                 check.acknowledged(partition, piece);
                 return;
               }
-              if (outcome == Outcome.MISCOMPARE && !register.hasLostWhileWriting()) {
+              if (outcome == RequestOutcome.MISCOMPARE && !register.hasLostWhileWriting()) {
                 check.fail(
                     "client %d can't change %d to %d at %d of %d",
                     number, there, value, piece, partition.number());
@@ -212,7 +212,7 @@ final class SimulatedClient {
     int[] awaited = {entry.inSync().size()};
     Reply reply =
         outcome -> {
-          if (outcome != Outcome.DONE) {
+          if (outcome != RequestOutcome.DONE) {
             world.after(world.random(World.MILLI, PATIENCE), () -> flushAgain(partition, attempt));
           } else if (--awaited[0] == 0 && attempt == attempts) {
             attempts++;
@@ -247,7 +247,7 @@ final class SimulatedClient {
   }
 
   private interface Begin {
-    void at(SimulatedServer primary, long epoch, BiConsumer<Outcome, Content> then);
+    void at(SimulatedServer primary, long epoch, BiConsumer<RequestOutcome, Content> then);
   }
 
   /** One request, as often as it takes. */
@@ -255,10 +255,10 @@ final class SimulatedClient {
     private final PartitionId partition;
     private final String what;
     private final Begin begin;
-    private final BiConsumer<Outcome, Content> done;
+    private final BiConsumer<RequestOutcome, Content> done;
     private long current;
 
-    Attempts(PartitionId partition, String what, Begin begin, BiConsumer<Outcome, Content> done) {
+    Attempts(PartitionId partition, String what, Begin begin, BiConsumer<RequestOutcome, Content> done) {
       this.partition = partition;
       this.what = what;
       this.begin = begin;
@@ -284,16 +284,16 @@ final class SimulatedClient {
 
     private void begin(SimulatedServer server, PartitionEntry entry, long attempt) {
       if (server.leading(partition) == null) {
-        answered(server, attempt, Outcome.MOVED, null);
+        answered(server, attempt, RequestOutcome.MOVED, null);
         return;
       }
       begin.at(
           server, entry.epoch(), (outcome, content) -> answered(server, attempt, outcome, content));
     }
 
-    private void answered(SimulatedServer server, long attempt, Outcome outcome, Content content) {
+    private void answered(SimulatedServer server, long attempt, RequestOutcome outcome, Content content) {
       boolean isAnswer =
-          outcome == Outcome.DONE || outcome == Outcome.MISCOMPARE || outcome == Outcome.UNKNOWN;
+          outcome == RequestOutcome.DONE || outcome == RequestOutcome.MISCOMPARE || outcome == RequestOutcome.UNKNOWN;
       if (world.happens(0.01)) {
         world.say(() -> "client " + number + "  gets no answer: " + what);
       } else if (attempt == current && isAnswer) {

@@ -26,14 +26,14 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   /** The value of one piece: null if it has rotted. */
-  record Remains(Integer value) implements Salvage {
+  record Remains(Integer value) implements SalvagedRange {
     @Override
     public boolean isWhole() {
       return value != null;
     }
 
     @Override
-    public Salvage with(Salvage other) {
+    public SalvagedRange with(SalvagedRange other) {
       return isWhole() ? this : other;
     }
   }
@@ -176,7 +176,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   @Override
-  public void salvage(Range range, long view, Consumer<Salvage> then) {
+  public void salvage(Range range, long view, Consumer<SalvagedRange> then) {
     int piece = pieceAt(range.offset());
     later(
         () ->

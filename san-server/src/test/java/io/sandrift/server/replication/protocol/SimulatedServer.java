@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A machine with its disk, and the process that runs there, if one does. */
-final class SimulatedServer implements Surroundings {
+final class SimulatedServer implements ReplicaEnvironment {
 
   final ServerId id;
   final Set<ServerId> isCutFrom = new HashSet<>();
@@ -25,7 +25,7 @@ final class SimulatedServer implements Surroundings {
   int changesUnderWay;
 
   private final World world;
-  private final Rule.Book rules;
+  private final SafetyRule.Book rules;
   private final boolean hasLeases;
 
   /** How fast this machine's clock goes. */
@@ -34,7 +34,7 @@ final class SimulatedServer implements Surroundings {
   /** By the partition's number. */
   private final List<SimulatedCopy> copies = new ArrayList<>();
 
-  private final List<SimulatedCustody> custodies = new ArrayList<>();
+  private final List<SimulatedLifecycle> custodies = new ArrayList<>();
   private final List<Runnable> missed = new ArrayList<>();
   private Replicas replicas;
   private long run;
@@ -47,7 +47,7 @@ final class SimulatedServer implements Surroundings {
 
   private Map<Integer, List<Runnable>> underWay = new HashMap<>();
 
-  SimulatedServer(World world, String id, double speed, boolean hasLeases, Rule.Book rules) {
+  SimulatedServer(World world, String id, double speed, boolean hasLeases, SafetyRule.Book rules) {
     this.world = world;
     this.id = new ServerId(id);
     this.speed = speed;
@@ -72,7 +72,7 @@ final class SimulatedServer implements Surroundings {
   }
 
   /** Null unless it runs, and believes that it leads. */
-  Leading leading(PartitionId partition) {
+  PrimaryRole leading(PartitionId partition) {
     Replica replica = isUp ? custodies.get(partition.number()).replica() : null;
     return replica == null ? null : replica.leading();
   }
@@ -147,7 +147,7 @@ final class SimulatedServer implements Surroundings {
     for (SimulatedCopy copy : copies) {
       copy.opened();
       PartitionEntry entry = world.entry(copy.partition);
-      custodies.add(new SimulatedCustody(this, copy.partition, entry));
+      custodies.add(new SimulatedLifecycle(this, copy.partition, entry));
       hear(copy.partition, entry);
     }
     tick(run);
@@ -292,7 +292,7 @@ final class SimulatedServer implements Surroundings {
   void flush(PartitionId partition, long epoch, Reply reply) {
     Replica replica = replicas.replica(partition);
     if (replica == null) {
-      reply.end(Outcome.MOVED);
+      reply.end(RequestOutcome.MOVED);
       return;
     }
     flushes++;
@@ -305,10 +305,10 @@ final class SimulatedServer implements Surroundings {
   }
 
   /** Reads as a primary does: first the store, then the question whether it may answer. */
-  void read(PartitionId partition, long epoch, Range range, BiConsumer<Outcome, Content> then) {
-    Leading leading = leading(partition);
+  void read(PartitionId partition, long epoch, Range range, BiConsumer<RequestOutcome, Content> then) {
+    PrimaryRole leading = leading(partition);
     if (!leading.covers(epoch)) {
-      then.accept(Outcome.MOVED, null);
+      then.accept(RequestOutcome.MOVED, null);
       return;
     }
     copy(partition)
@@ -320,7 +320,7 @@ final class SimulatedServer implements Surroundings {
               if (content == null) {
                 leading.readFailed(reply);
               } else if (leading.mayAnswer()) {
-                reply.end(Outcome.DONE);
+                reply.end(RequestOutcome.DONE);
               } else {
                 leading.confirm(reply);
               }

@@ -9,7 +9,7 @@ import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.ReplicaControl;
-import io.sandrift.server.replication.ReplicaStanding;
+import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -52,7 +52,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   boolean isHeldBack;
   int questions;
 
-  private final Map<ServerId, Admission> admissions = new HashMap<>();
+  private final Map<ServerId, JoinAdmission> admissions = new HashMap<>();
   private final MemoryLineage hosted;
   private final Reconciliation reconciliation;
   private PartitionMap map;
@@ -73,7 +73,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     hosted = new MemoryLineage(id('a'), volume, map, () -> Optional.of(map));
     IntStream.range(0, mebibytes * entries.length).forEach(unit -> hosted.write(unit, 1));
     IntStream.range(0, entries.length).forEach(p -> change(p, entries[p]));
-    Builds builds = new Builds(this, this, () -> now);
+    ReplicaBuilder builds = new ReplicaBuilder(this, this, () -> now);
     reconciliation = new Reconciliation(id('a'), hosted, this, this, orders, builds, REBUILD_AFTER);
   }
 
@@ -127,10 +127,10 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
-  public List<ReplicaStanding> standings(VolumeId volume) {
+  public List<ReplicaStatus> standings(VolumeId volume) {
     questions++;
     return toCopy.entrySet().stream()
-        .map(each -> new ReplicaStanding(each.getKey(), true, 1, false, each.getValue()))
+        .map(each -> new ReplicaStatus(each.getKey(), true, 1, false, each.getValue()))
         .toList();
   }
 
@@ -194,7 +194,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     long room = full.contains(to) ? 0 : 1L << 30;
     return CompletableFuture.completedFuture(
         admissions
-            .computeIfAbsent(to, id -> new Admission())
+            .computeIfAbsent(to, id -> new JoinAdmission())
             .admit(id('a'), AdmissionMessages.Request.decode(request), room, now)
             .encode());
   }

@@ -1,0 +1,48 @@
+package io.sandrift.server.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Does something once for all that ask in the same batch of requests, or while it is being done.
+ * Each gets the result of a run that began after it asked. On the loop.
+ */
+final class BatchedTask {
+  private final ReplicaLoop loop;
+  private final Consumer<Consumer<Boolean>> work;
+  private List<Consumer<Boolean>> waiting = new ArrayList<>();
+  private boolean isRunning;
+
+  /**
+   * @param work says once, on any thread, whether it has succeeded
+   */
+  BatchedTask(ReplicaLoop loop, Consumer<Consumer<Boolean>> work) {
+    this.loop = loop;
+    this.work = work;
+  }
+
+  void ask(Consumer<Boolean> then) {
+    waiting.add(then);
+    if (!isRunning) {
+      isRunning = true;
+      loop.here().execute(this::run);
+    }
+  }
+
+  private void run() {
+    List<Consumer<Boolean>> served = waiting;
+    waiting = new ArrayList<>();
+    Executor here = loop.here();
+    loop.afterTurn(() -> work.accept(isDone -> here.execute(() -> ended(served, isDone))));
+  }
+
+  private void ended(List<Consumer<Boolean>> served, boolean isDone) {
+    isRunning = !waiting.isEmpty();
+    if (isRunning) {
+      run();
+    }
+    served.forEach(then -> then.accept(isDone));
+  }
+}

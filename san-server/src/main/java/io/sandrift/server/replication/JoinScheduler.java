@@ -1,0 +1,152 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.PartitionId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whose piece is copied next, of all joins that this server feeds: the partition with the
+ * fewest copies, then the one that began first. On the loop; the figures are for any thread.
+ */
+final class JoinScheduler {
+  /** Pieces under way: those of two joins. */
+  static final int WINDOW = 16;
+
+  private record Key(PartitionId partition, ServerId to) {}
+
+  private static final class Join {
+    final Key key;
+    final int inSync;
+    final long number;
+    final Queue<Consumer<Consumer<@Nullable Content>>> pieces = new ArrayDeque<>();
+
+    /** Pieces that are under way, or whose pause isn't over. */
+    int busy;
+
+    int pauses;
+
+    Join(Key key, int inSync, long number) {
+      this.key = key;
+      this.inSync = inSync;
+      this.number = number;
+    }
+  }
+
+  private final ReplicaLoop loop;
+  private final Map<Key, Join> joins = new HashMap<>();
+  private final TreeSet<Join> ready =
+      new TreeSet<>(
+          Comparator.<Join>comparingInt(join -> join.inSync)
+              .thenComparingLong(join -> join.number));
+  private final AtomicLong bytes = new AtomicLong();
+  private volatile JoinPace pace = (volume, partition, to, count) -> 0;
+  private volatile double bytesPerSecond;
+  private long begun;
+  private int underWay;
+  private long measuredBytes;
+
+  JoinScheduler(ReplicaLoop loop) {
+    this.loop = loop;
+  }
+
+  void paceBy(JoinPace newPace) {
+    pace = newPace;
+  }
+
+  /** See {@link Surroundings#inTurn}. */
+  void add(
+      PartitionId partition, ServerId to, int inSync, Consumer<Consumer<@Nullable Content>> copy) {
+    Join join =
+        joins.computeIfAbsent(new Key(partition, to), key -> new Join(key, inSync, begun++));
+    join.pieces.add(copy);
+    file(join);
+    loop.soon(this::goOn);
+  }
+
+  private void file(Join join) {
+    if (join.pauses == 0 && !join.pieces.isEmpty()) {
+      ready.add(join);
+    } else {
+      ready.remove(join);
+    }
+    if (join.busy == 0 && join.pieces.isEmpty()) {
+      joins.remove(join.key, join);
+    }
+  }
+
+  private void goOn() {
+    while (underWay < WINDOW && !ready.isEmpty()) {
+      Join join = ready.first();
+      PartitionId partition = join.key.partition();
+      long wait = pace.untilTurn(partition.volume(), partition.number(), join.key.to());
+      if (wait > 0) {
+        join.busy++;
+        pause(join, wait);
+        file(join);
+        continue;
+      }
+      var copy = join.pieces.remove();
+      underWay++;
+      join.busy++;
+      file(join);
+      copy.accept(
+          sent ->
+              loop.soon(
+                  () -> copied(join, sent instanceof CopiedPart last ? last.bytesSoFar() : 0)));
+    }
+  }
+
+  private void copied(Join join, int count) {
+    underWay--;
+    bytes.addAndGet(count);
+    PartitionId partition = join.key.partition();
+    long pause =
+        count == 0 ? 0 : pace.due(partition.volume(), partition.number(), join.key.to(), count);
+    if (pause > 0) {
+      pause(join, pause);
+    } else {
+      join.busy--;
+    }
+    file(join);
+    goOn();
+  }
+
+  private void pause(Join join, long nanos) {
+    join.pauses++;
+    loop.after(Duration.ofNanos(nanos), () -> paused(join));
+  }
+
+  private void paused(Join join) {
+    join.pauses--;
+    join.busy--;
+    file(join);
+    goOn();
+  }
+
+  /** Works out the rate; called each time that this much time has passed. */
+  void measure(Duration passed) {
+    long now = bytes.get();
+    double rate = (now - measuredBytes) * 1e9 / passed.toNanos();
+    measuredBytes = now;
+    double before = bytesPerSecond;
+    bytesPerSecond = before == 0 || joins.isEmpty() ? rate : 0.75 * before + 0.25 * rate;
+  }
+
+  long bytes() {
+    return bytes.get();
+  }
+
+  double bytesPerSecond() {
+    return bytesPerSecond;
+  }
+}

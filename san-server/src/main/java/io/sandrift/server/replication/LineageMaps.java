@@ -1,0 +1,113 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.MapSource;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMapFollower;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Where a volume's map comes from: from ZooKeeper, or from other servers while that doesn't answer
+ * here. Sets change without this server's doing, so it couldn't go on with an old map. Safe for all
+ * threads.
+ */
+final class LineageMaps implements MapSource {
+  /** Asks for the map that the other server knows. */
+  private static final String KNOWN = "map.known";
+
+  /** The same, after that server has looked in ZooKeeper. */
+  private static final String FRESH = "map.fresh";
+
+  private static final Duration SHORT_WAIT = Duration.ofMillis(250);
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
+  private static final int ASKED = 2;
+
+  private final ReplicationContext site;
+  private final PartitionMapFollower follower;
+
+  /** The query to peers, shared by all callers that currently need one. Guarded by this. */
+  private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
+
+  LineageMaps(ReplicationContext site, PartitionMapFollower follower) {
+    this.site = site;
+    this.follower = follower;
+  }
+
+  /** Answers other servers from now on; a question that {@code volumes} fails for fails, too. */
+  static void serve(PeerCalls calls, Function<VolumeId, LineageMaps> volumes) {
+    Function<byte[], LineageMaps> find =
+        id -> volumes.apply(VolumeId.parse(new String(id, StandardCharsets.UTF_8)));
+    calls.serve(
+        KNOWN, (from, id) -> CompletableFuture.completedFuture(find.apply(id).follower.toPeer()));
+    calls.serve(FRESH, (from, id) -> find.apply(id).fresh());
+  }
+
+  private CompletableFuture<byte[]> fresh() {
+    return follower.refresh(current()).thenApply(map -> follower.toPeer());
+  }
+
+  @Override
+  public PartitionMap current() {
+    return follower.current();
+  }
+
+  @Override
+  public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
+    CompletableFuture<PartitionMap> read = follower.refresh(known);
+    return known.isReplicated()
+        ? read.orTimeout(SHORT_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionallyCompose(failure -> askPeers())
+        : read;
+  }
+
+  @Override
+  public void expectChange() {
+    follower.expectChange();
+    if (!follower.isConnected()) {
+      askPeers();
+    }
+  }
+
+  /** See {@link EntryChanges#change}. */
+  CompletableFuture<PartitionMap> change(int partition, PartitionEntry to) {
+    return site.entries().change(follower, partition, to);
+  }
+
+  /** Completes if that server reaches ZooKeeper, and so could write an entry. */
+  CompletableFuture<?> isReadBy(ServerId server) {
+    return ask(server, FRESH);
+  }
+
+  private synchronized CompletableFuture<PartitionMap> askPeers() {
+    if (question.isDone()) {
+      List<ServerId> others = new ArrayList<>(current().servers());
+      others.remove(site.self());
+      Collections.shuffle(others);
+      question =
+          CompletableFuture.allOf(
+                  others.stream()
+                      .limit(ASKED)
+                      .map(server -> ask(server, KNOWN))
+                      .toArray(CompletableFuture<?>[]::new))
+              .orTimeout(SHORT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return question.handle((done, failure) -> current());
+  }
+
+  private CompletableFuture<?> ask(ServerId server, String topic) {
+    byte[] id = current().volume().toString().getBytes(StandardCharsets.UTF_8);
+    return site.calls()
+        .call(server, topic, id, CALL_LIMIT)
+        .thenAcceptAsync(follower::takeFromPeer, site.loop()::soon);
+  }
+}

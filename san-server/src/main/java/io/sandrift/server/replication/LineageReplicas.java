@@ -1,0 +1,343 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.MapSource;
+import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.replication.protocol.RequestOutcome;
+import io.sandrift.server.replication.protocol.CloseReadiness;
+import io.sandrift.server.replication.protocol.Replica;
+import io.sandrift.server.replication.protocol.Reply;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMapFollower;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The replicas of one volume at this server. A volume that never had any costs next to nothing.
+ * Public methods are safe for all threads; the others are the loop's unless they only read.
+ */
+public final class LineageReplicas {
+  private static final Logger LOG = LoggerFactory.getLogger(LineageReplicas.class);
+  private static final Duration FENCE_AGAIN = Duration.ofMillis(100);
+  private static final Duration FENCE_LIMIT = Duration.ofSeconds(5);
+
+  private final ReplicationContext site;
+  private final LineageStorage store;
+  private final LineageGates owned;
+  private final BatchedTask fences;
+  private final Set<Reply> awaited = new HashSet<>();
+  private volatile Volume volume;
+  private volatile int minInSync;
+  private volatile @Nullable LineageMaps maps;
+
+  /** One for each partition, or none as long as all have one copy. */
+  private volatile List<ReplicaLifecycle> custodies = List.of();
+
+  private volatile List<ReplicaStatus> standings = List.of();
+  private volatile boolean isClosed;
+  private PartitionMap map;
+  private boolean haveStandingsChanged;
+  private boolean willTell;
+
+  LineageReplicas(
+      ReplicationContext site,
+      Volume volume,
+      PartitionMap map,
+      LineageStorage store,
+      LineageGates owned,
+      NexusEpochs epochs) {
+    this.site = site;
+    this.volume = volume;
+    this.map = map;
+    this.store = store;
+    this.owned = owned;
+    this.fences =
+        new BatchedTask(
+            site.loop(),
+            then ->
+                epochs
+                    .logins(volume)
+                    .thenCombine(
+                        owned.lineageGate().refreshForTakeover(), (logins, refreshed) -> logins)
+                    .orTimeout(FENCE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenAccept(owned::admitOnly)
+                    .whenComplete((done, failure) -> then.accept(failure == null)));
+    if (map.isReplicated()
+        || IntStream.range(0, map.size()).anyMatch(p -> !store.ledger().record(p).isNone())) {
+      takeCustody(map);
+    }
+  }
+
+  /** Reads and changes the map through this follower, which tells {@link #follow}. */
+  public void use(PartitionMapFollower follower) {
+    maps = new LineageMaps(site, follower);
+    follow(follower.current());
+  }
+
+  /** Where requests get the map from; after {@link #use}. */
+  public MapSource maps() {
+    return volumeMaps();
+  }
+
+  LineageMaps volumeMaps() {
+    return Objects.requireNonNull(maps, "the volume is being opened");
+  }
+
+  /** The volume's properties have changed. */
+  public void become(Volume changed) {
+    volume = changed;
+    minInSync = Math.min(changed.live().minInSync(), changed.live().replicas());
+  }
+
+  /** Has the gates and the replicas take up a newer map. */
+  public void follow(PartitionMap newer) {
+    if (newer.isReplicated()) {
+      takeCustody(newer);
+    }
+    owned.follow(newer);
+    site.loop().soon(() -> take(newer));
+  }
+
+  private synchronized void takeCustody(PartitionMap by) {
+    if (custodies.isEmpty() && !isClosed) {
+      // The ledger drops the records of a volume that the store has forgotten in a power cut.
+      store.extents().recordWithNextFlush();
+      custodies =
+          IntStream.range(0, by.size()).mapToObj(p -> new ReplicaLifecycle(this, site, p, by)).toList();
+    }
+  }
+
+  private void take(PartitionMap newer) {
+    if (newer.version() < map.version() || isClosed) {
+      return;
+    }
+    PartitionMap before = map;
+    map = newer;
+    custodies.forEach(custody -> custody.follow(newer));
+    replicasChanged();
+    Set<ServerId> behindBefore = behind(before);
+    Set<ServerId> behind = behind(newer);
+    for (ServerId server : fallenOut(before, newer)) {
+      site.suspect().accept(server);
+      if (server.equals(site.self())) {
+        // It may be the disk that hangs.
+        List.copyOf(awaited).forEach(reply -> reply.end(RequestOutcome.MOVED));
+      }
+      if (!behindBefore.contains(server)) {
+        LOG.atLevel(unlessEmpty(Level.WARN))
+            .log("Volume '{}' goes on without its copies at {}", volume.name(), server);
+      }
+    }
+    if (behind.isEmpty() && !behindBefore.isEmpty() && volume.live().replicas() > 1) {
+      LOG.atLevel(unlessEmpty(Level.INFO))
+          .log("Volume '{}': all copies are in sync", volume.name());
+    }
+  }
+
+  /** A rebuild may go through thousands of volumes that have neither data here nor hosts. */
+  private Level unlessEmpty(Level level) {
+    return store.extents().unitLimit() > 0 || owned.hasNexuses() ? level : Level.DEBUG;
+  }
+
+  /** The servers that have a replica which isn't in sync. */
+  private static Set<ServerId> behind(PartitionMap map) {
+    return map.entries().stream().flatMap(LineageReplicas::behind).collect(Collectors.toSet());
+  }
+
+  private static Stream<ServerId> behind(PartitionEntry entry) {
+    return entry.replicas().stream().filter(server -> !entry.inSync().contains(server));
+  }
+
+  private static Set<ServerId> fallenOut(PartitionMap before, PartitionMap after) {
+    Set<ServerId> servers = new HashSet<>();
+    for (int p = 0; p < after.size(); p++) {
+      behind(after.entry(p)).filter(before.entry(p).inSync()::contains).forEach(servers::add);
+    }
+    return servers;
+  }
+
+  /** See {@link Surroundings#change}. */
+  void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+    LineageMaps through = maps;
+    if (through == null || isClosed) {
+      site.loop().soon(() -> then.accept(Optional.empty()));
+      return;
+    }
+    through
+        .change(partition, to)
+        .whenComplete(
+            (after, failure) ->
+                site.loop()
+                    .soon(
+                        () ->
+                            then.accept(
+                                Optional.ofNullable(after).map(found -> found.entry(partition)))));
+  }
+
+  /** See {@link Surroundings#fence}. */
+  void fence(Runnable then) {
+    fences.ask(
+        isDone -> {
+          if (isDone) {
+            then.run();
+          } else if (!isClosed) {
+            site.loop().after(FENCE_AGAIN, () -> fence(then));
+          }
+        });
+  }
+
+  /** Only to a server that reaches ZooKeeper: another couldn't take the lead. */
+  void handOver(int partition, ServerId to) {
+    LineageMaps through = maps;
+    if (through != null) {
+      through.isReadBy(to).thenRun(() -> site.loop().soon(() -> handOverNow(partition, to)));
+    }
+  }
+
+  private void handOverNow(int partition, ServerId to) {
+    if (!isClosed) {
+      custody(partition).handOver(to);
+    }
+  }
+
+  /** The FLUSH and ALLOCATION requests that wait for replicas here. */
+  Set<Reply> awaited() {
+    return awaited;
+  }
+
+  /** Another server knows a newer map. */
+  void refresh() {
+    LineageMaps through = maps;
+    if (through != null) {
+      through.refresh(map);
+    }
+  }
+
+  /** Runs something once the newest map is taken up, or can't be read. */
+  void refreshThen(Runnable then) {
+    LineageMaps through = maps;
+    if (through == null) {
+      then.run();
+    } else {
+      through.refresh(through.current()).whenComplete((newest, failure) -> site.loop().soon(then));
+    }
+  }
+
+  void replicasChanged() {
+    haveStandingsChanged = true;
+    if (!willTell) {
+      willTell = true;
+      site.loop().soon(this::tell);
+    }
+  }
+
+  private void tell() {
+    willTell = false;
+    publishStandings();
+    site.changed().run();
+  }
+
+  /** Brings {@link #standings} up to date. */
+  void publishStandings() {
+    if (haveStandingsChanged) {
+      standings =
+          custodies.stream()
+              .filter(custody -> custody.partition() != null)
+              .map(ReplicaLifecycle::standing)
+              .toList();
+      haveStandingsChanged = !behind(map).isEmpty();
+    }
+  }
+
+  /** Brings the standings up to date, after all that the loop was given before. */
+  public CompletableFuture<Void> tellStandings() {
+    return CompletableFuture.runAsync(this::publishStandings, site.loop()::soon);
+  }
+
+  /** Whether all replicas here may be closed. */
+  public CompletableFuture<CloseReadiness> readiness() {
+    return CompletableFuture.supplyAsync(
+        () -> custodies.stream().map(ReplicaLifecycle::readiness).reduce(CloseReadiness.READY, CloseReadiness::worse),
+        site.loop()::soon);
+  }
+
+  /** Has each replica here do something, on the loop. */
+  public CompletableFuture<Void> forEachReplica(Consumer<Replica> step) {
+    return CompletableFuture.runAsync(
+        () ->
+            custodies.stream()
+                .map(ReplicaLifecycle::partition)
+                .filter(Objects::nonNull)
+                .map(ReplicatedPartition::replica)
+                .forEach(step),
+        site.loop()::soon);
+  }
+
+  /** Completes when no replica writes any more. */
+  CompletableFuture<Void> close() {
+    isClosed = true;
+    List<CompletableFuture<Void>> all = new ArrayList<>();
+    for (ReplicaLifecycle custody : custodies) {
+      CompletableFuture<Void> quiet = new CompletableFuture<>();
+      custody.close(() -> quiet.complete(null));
+      all.add(quiet);
+    }
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+  }
+
+  ReplicaLifecycle custody(int partition) {
+    takeCustody(map);
+    return custodies.get(partition);
+  }
+
+  List<ReplicaLifecycle> custodies() {
+    return custodies;
+  }
+
+  List<ReplicaStatus> standings() {
+    return standings;
+  }
+
+  VolumeId id() {
+    return volume.id();
+  }
+
+  PartitionMap map() {
+    return map;
+  }
+
+  LineageStorage store() {
+    return store;
+  }
+
+  LineageGates owned() {
+    return owned;
+  }
+
+  int minInSync() {
+    return minInSync;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+}

@@ -1,0 +1,58 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.BlockRequest.Operation;
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * What this server's disk has of one volume, as its replicas share it.
+ *
+ * @param syncs one flush of the volume serves all its partitions
+ */
+record LineageStorage(
+    StripeLayout layout,
+    LineageStore extents,
+    LineageLedger ledger,
+    DiskWatch watch,
+    BooleanSupplier hasRoom,
+    BatchedTask syncs) {
+
+  static LineageStorage of(
+      Volume volume,
+      LineageStore extents,
+      LineageLedger ledger,
+      DiskWatch watch,
+      BooleanSupplier hasRoom,
+      ReplicaLoop loop) {
+    BatchedTask syncs = new BatchedTask(loop, then -> flush(extents, then));
+    return new LineageStorage(
+        new StripeLayout(volume.fixed().stripeUnitBytes(), volume.fixed().partitions()),
+        extents,
+        ledger,
+        watch,
+        hasRoom,
+        syncs);
+  }
+
+  /** Watched from here on, since the thread that is to begin it may hang at the disk. */
+  void sync(Consumer<Boolean> then) {
+    watch.syncs.begin();
+    syncs.ask(
+        isDone -> {
+          watch.syncs.end();
+          then.accept(isDone);
+        });
+  }
+
+  private static void flush(LineageStore extents, Consumer<Boolean> then) {
+    IoCompletion ended = status -> then.accept(status == IoStatus.OK);
+    extents.submit(new BlockRequest(Operation.FLUSH, 0, 0, 0, ended));
+  }
+}

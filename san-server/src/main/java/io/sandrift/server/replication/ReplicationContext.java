@@ -1,0 +1,22 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.protocol.Replicas;
+import io.sandrift.volume.partition.EntryChanges;
+import java.util.function.Consumer;
+
+/**
+ * What all replicated volumes of a server share.
+ *
+ * @param suspect told of each server that has fallen out of a set
+ * @param changed told when a map or the role of a replica has changed
+ */
+record ReplicationContext(
+    ServerId self,
+    ReplicaLoop loop,
+    Replicas replicas,
+    EntryChanges entries,
+    PeerCalls calls,
+    Consumer<ServerId> suspect,
+    Runnable changed) {}

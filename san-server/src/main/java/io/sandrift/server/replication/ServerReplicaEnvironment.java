@@ -1,0 +1,137 @@
+package io.sandrift.server.replication;
+
+import io.netty.buffer.ByteBuf;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerMessages;
+import io.sandrift.server.replication.protocol.Answer;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.Message;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.replication.protocol.Replica;
+import io.sandrift.server.replication.protocol.ReplicaEnvironment;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The real clock, network and ZooKeeper, as replicas see them. On the loop. */
+final class ServerReplicaEnvironment implements ReplicaEnvironment {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerReplicaEnvironment.class);
+
+  private final PeerMessages messages;
+  private final ReplicaLoop loop;
+  private final Map<VolumeId, LineageReplicas> volumes;
+  private final JoinScheduler turns;
+  private final ConnectivityCheck witness;
+  private final AtomicLong takeovers = new AtomicLong();
+
+  ServerReplicaEnvironment(
+      PeerMessages messages,
+      ReplicaLoop loop,
+      Map<VolumeId, LineageReplicas> volumes,
+      JoinScheduler turns,
+      ConnectivityCheck witness) {
+    this.messages = messages;
+    this.loop = loop;
+    this.volumes = volumes;
+    this.turns = turns;
+    this.witness = witness;
+  }
+
+  long takeovers() {
+    return takeovers.get();
+  }
+
+  @Override
+  public long now() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public void send(ServerId server, Message message, Consumer<Answer> then) {
+    // Within the turn: after it, the request may end and its buffer be gone.
+    ByteBuf encoded = MessageCodec.encode(message);
+    Consumer<byte @Nullable []> answered =
+        bytes -> {
+          Answer answer = bytes == null ? Answer.Plain.LOST : decode(server, bytes);
+          loop.run(() -> then.accept(answer));
+        };
+    loop.afterTurn(() -> messages.send(server, encoded, answered));
+  }
+
+  @Override
+  public void afterBatch(Runnable then) {
+    loop.here().execute(then);
+  }
+
+  private static Answer decode(ServerId server, byte[] bytes) {
+    try {
+      return AnswerCodec.decode(bytes);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      LOG.warn("an answer of {} can't be read: {}", server, e.toString());
+      return Answer.Plain.LOST;
+    }
+  }
+
+  @Override
+  public void change(
+      PartitionId partition,
+      PartitionEntry from,
+      PartitionEntry to,
+      Consumer<Optional<PartitionEntry>> then) {
+    Consumer<Optional<PartitionEntry>> counted =
+        found -> {
+          if (found.equals(Optional.of(to)) && !to.inSync().contains(from.primary())) {
+            takeovers.incrementAndGet();
+          }
+          then.accept(found);
+        };
+    Runnable change = () -> at(partition, volume -> volume.change(partition.number(), to, counted));
+    if (to.inSync().containsAll(from.inSync())) {
+      change.run();
+    } else {
+      witness.find(change);
+    }
+  }
+
+  @Override
+  public void fence(PartitionId partition, Runnable then) {
+    at(partition, volume -> volume.fence(then));
+  }
+
+  @Override
+  public void inTurn(
+      PartitionId partition, ServerId to, int inSync, Consumer<Consumer<@Nullable Content>> copy) {
+    turns.add(partition, to, inSync, copy);
+  }
+
+  @Override
+  public void changed(PartitionId partition, Replica.Role role, long epoch, String reason) {
+    LOG.debug(
+        "partition {} of volume {} is {} at epoch {}: {}",
+        partition.number(),
+        partition.volume(),
+        role,
+        epoch,
+        reason);
+    at(
+        partition,
+        volume -> {
+          volume.custody(partition.number()).setLed(role == Replica.Role.LEADING);
+          volume.replicasChanged();
+        });
+  }
+
+  /** Nothing is done for a volume that was deleted. */
+  private void at(PartitionId partition, Consumer<LineageReplicas> work) {
+    LineageReplicas volume = volumes.get(partition.volume());
+    if (volume != null) {
+      work.accept(volume);
+    }
+  }
+}

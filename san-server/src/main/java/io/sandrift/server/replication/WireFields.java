@@ -1,0 +1,188 @@
+package io.sandrift.server.replication;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.ByteBufUtil;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.LinkId;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.server.replication.protocol.Range;
+import io.sandrift.server.replication.protocol.RequestId;
+import io.sandrift.server.replication.protocol.RequestIds;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that messages and answers consist of, on the wire: big-endian, lists and texts behind
+ * their length. Reading throws {@link IllegalArgumentException} or {@link
+ * IndexOutOfBoundsException} at what can't be.
+ */
+final class WireFields {
+  /** One bit for each piece of 64 TiB. */
+  private static final int MAX_MARK_BYTES = 128 << 20;
+
+  private WireFields() {}
+
+  static void putText(ByteBuf out, String text) {
+    out.writeShort(ByteBufUtil.utf8Bytes(text)).writeCharSequence(text, StandardCharsets.UTF_8);
+  }
+
+  static String text(ByteBuf in) {
+    return in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
+  }
+
+  static <T> void putList(ByteBuf out, Collection<T> items, BiConsumer<ByteBuf, T> put) {
+    out.writeInt(items.size());
+    items.forEach(item -> put.accept(out, item));
+  }
+
+  static <T> List<T> list(ByteBuf in, Function<ByteBuf, T> item) {
+    List<T> items = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      items.add(item.apply(in));
+    }
+    return items;
+  }
+
+  static void putPartition(ByteBuf out, PartitionId partition) {
+    out.writeLong(partition.volume().value().getMostSignificantBits())
+        .writeLong(partition.volume().value().getLeastSignificantBits())
+        .writeInt(partition.number());
+  }
+
+  static PartitionId partition(ByteBuf in) {
+    return new PartitionId(new VolumeId(new UUID(in.readLong(), in.readLong())), in.readInt());
+  }
+
+  static void putLink(ByteBuf out, LinkId link) {
+    out.writeLong(link.since()).writeLong(link.number());
+  }
+
+  static LinkId link(ByteBuf in) {
+    return new LinkId(in.readLong(), in.readLong());
+  }
+
+  static void putLinks(ByteBuf out, Map<PartitionId, LinkId> links) {
+    out.writeInt(links.size());
+    links.forEach(
+        (partition, link) -> {
+          putPartition(out, partition);
+          putLink(out, link);
+        });
+  }
+
+  static Map<PartitionId, LinkId> links(ByteBuf in) {
+    Map<PartitionId, LinkId> links = new HashMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      links.put(partition(in), link(in));
+    }
+    return links;
+  }
+
+  static void putRange(ByteBuf out, Range range) {
+    out.writeLong(range.offset()).writeInt((int) range.length());
+  }
+
+  static Range range(ByteBuf in) {
+    return new Range(in.readLong(), in.readInt());
+  }
+
+  /** Its depth, then the chain from its root on. */
+  static void putView(ByteBuf out, View view) {
+    putChain(out.writeByte(view.depth()), view);
+  }
+
+  private static void putChain(ByteBuf out, @Nullable View view) {
+    if (view != null) {
+      putChain(out, view.parent());
+      out.writeLong(view.branch()).writeLong(view.from()).writeLong(view.to());
+    }
+  }
+
+  static View view(ByteBuf in) {
+    View view = null;
+    for (int left = in.readUnsignedByte(); left > 0; left--) {
+      view = new View(in.readLong(), in.readLong(), in.readLong(), view);
+    }
+    if (view == null || !view.isWritable()) {
+      throw new IllegalArgumentException("a write to " + view);
+    }
+    return view;
+  }
+
+  static void putEntry(ByteBuf out, PartitionEntry entry) {
+    out.writeLong(entry.epoch());
+    putList(out, entry.replicas(), WireFields::putServer);
+    putList(out, entry.inSync(), WireFields::putServer);
+  }
+
+  static PartitionEntry entry(ByteBuf in) {
+    return new PartitionEntry(in.readLong(), list(in, WireFields::server), list(in, WireFields::server));
+  }
+
+  private static void putServer(ByteBuf out, ServerId server) {
+    putText(out, server.value());
+  }
+
+  private static ServerId server(ByteBuf in) {
+    return new ServerId(text(in));
+  }
+
+  static void putId(ByteBuf out, RequestId id) {
+    putText(out, id.nexus());
+    out.writeLong(id.epoch()).writeLong(id.number());
+  }
+
+  static RequestId id(ByteBuf in) {
+    return new RequestId(text(in), in.readLong(), in.readLong());
+  }
+
+  static void putIds(ByteBuf out, RequestIds.Known ids) {
+    out.writeLong(ids.since());
+    putList(out, ids.ids(), WireFields::putId);
+  }
+
+  static RequestIds.Known ids(ByteBuf in) {
+    return new RequestIds.Known(in.readLong(), list(in, WireFields::id));
+  }
+
+  /** Deflated; nothing may follow. */
+  static void putMarks(ByteBuf out, BitSet marks) {
+    try (OutputStream deflating = new DeflaterOutputStream(new ByteBufOutputStream(out))) {
+      deflating.write(marks.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static BitSet marks(ByteBuf in) {
+    try (InputStream inflating = new InflaterInputStream(new ByteBufInputStream(in))) {
+      byte[] bytes = inflating.readNBytes(MAX_MARK_BYTES);
+      if (inflating.read() >= 0) {
+        throw new IllegalArgumentException("more marks than a partition has pieces");
+      }
+      return BitSet.valueOf(bytes);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("marks can't be read", e);
+    }
+  }
+}

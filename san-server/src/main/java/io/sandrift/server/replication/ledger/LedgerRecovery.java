@@ -1,0 +1,155 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the ledger at a start, and draws the conclusions from a power cut and from damage. Each
+ * conclusion is durable before its evidence is mended, so a start may be cut short anywhere. Used
+ * once, by one thread.
+ */
+final class LedgerRecovery {
+
+  /** Of a replica whose marks are lost: the next join compares all pieces, whoever leads. */
+  static final ReplicaRecord MARKS_LOST = new ReplicaRecord(1, Long.MAX_VALUE, true);
+
+  /** Bounds the memory of a start that has to change every record. */
+  private static final int ROWS_PER_COMMIT = 1 << 16;
+
+  private static final Logger LOG = LoggerFactory.getLogger(LedgerRecovery.class);
+
+  private final LedgerTables tables;
+  private final LedgerWriter writer;
+  private final Set<VolumeId> stored;
+  private final Map<VolumeId, LineageLedger> volumes = new HashMap<>();
+  private final Map<Integer, RegionRow> spans = new TreeMap<>();
+  private final Set<PartitionKey> withDamagedPages = new HashSet<>();
+  private final List<Integer> orphanedRecords = new ArrayList<>();
+  private boolean isPowerLost;
+
+  LedgerRecovery(LedgerTables tables, LedgerWriter writer, Set<VolumeId> stored) {
+    this.tables = tables;
+    this.writer = writer;
+    this.stored = stored;
+  }
+
+  /** Returns the ledgers of the store's volumes, with this run noted. */
+  Map<VolumeId, LineageLedger> run(RunRow thisRun) throws IOException {
+    Map<Integer, RunRow> runs = new HashMap<>();
+    tables.run().read((row, content) -> runs.put(row, RunRow.read(content)));
+    RunRow lastRun = runs.get(RunRow.ROW);
+    boolean areRecordsWhole = tables.records().read(this::restoreRecord);
+    boolean areRegionsWhole =
+        tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
+    isPowerLost = lastRun == null || !lastRun.leftAllWritesTo(thisRun);
+    if (!areRecordsWhole && (lastRun != null || !volumes.isEmpty())) {
+      LOG.error(
+          "records in the ledger are damaged or missing. Their replicas count as new: they can't lead, and are copied again from other servers. If there is no other copy, see 'sandrift volume recover --help'. Check the data directory's disk");
+    }
+
+    checkPages();
+    if (isPowerLost || !areRegionsWhole || !withDamagedPages.isEmpty()) {
+      doubtRecords(areRegionsWhole);
+    }
+    tables.records().erase(orphanedRecords);
+    restoreMarks();
+    tables.note(thisRun);
+    return volumes;
+  }
+
+  private void checkPages() throws IOException {
+    tables.pieces().keepUpTo(spans.keySet().stream().reduce(0, Math::max));
+    if (isPowerLost) {
+      return; // no page is believed
+    }
+    for (Map.Entry<Integer, RegionRow> span : spans.entrySet()) {
+      if (!tables.pieces().page(span.getKey()).isWhole()) {
+        withDamagedPages.add(span.getValue().key());
+      }
+    }
+  }
+
+  private void restoreRecord(int row, ByteBuffer content) {
+    RecordRow found = RecordRow.read(content);
+    VolumeId id = found.key().volume();
+    LineageLedger volume = volumes.get(id);
+    if (volume == null && stored.contains(id)) {
+      volume = volume(id);
+    }
+    if (volume != null) {
+      volume.packed().put(found.key().partition(), row, found.record());
+    } else {
+      orphanedRecords.add(row);
+    }
+  }
+
+  private void doubtRecords(boolean areRegionsWhole) throws IOException {
+    int unsure = 0;
+    int withoutMarks = 0;
+    int changed = 0;
+    for (Map.Entry<VolumeId, LineageLedger> volume : volumes.entrySet()) {
+      PackedRecords records = volume.getValue().packed();
+      for (int number = 0; number < records.limit(); number++) {
+        PartitionKey key = new PartitionKey(volume.getKey(), number);
+        ReplicaRecord record = records.record(number);
+        if (!record.isNone() && (!areRegionsWhole || withDamagedPages.contains(key))) {
+          record = MARKS_LOST;
+          withoutMarks++;
+        } else if (!record.isNone() && isPowerLost) {
+          record = record.unsure();
+          unsure++;
+        }
+        if (!record.equals(records.record(number))) {
+          records.put(number, records.row(number), record);
+          tables.records().put(records.row(number), new RecordRow(key, record).content());
+          if (++changed % ROWS_PER_COMMIT == 0) {
+            tables.records().commit();
+          }
+        }
+      }
+    }
+    if (withoutMarks > 0) {
+      LOG.error(
+          "marks in the ledger are damaged or missing: {} replicas will be copied in full. Check the data directory's disk",
+          withoutMarks);
+    }
+    if (unsure > 0) {
+      LOG.warn(
+          "the last run ended with a power cut or a failed sync: {} replicas may lack writes, and are unsure until they have caught up",
+          unsure);
+    }
+  }
+
+  private void restoreMarks() throws IOException {
+    List<Integer> orphans = new ArrayList<>();
+    for (Map.Entry<Integer, RegionRow> span : spans.entrySet()) {
+      int row = span.getKey();
+      PartitionKey key = span.getValue().key();
+      if (stored.contains(key.volume())) {
+        boolean isPageTrusted = !isPowerLost && !withDamagedPages.contains(key);
+        volume(key.volume())
+            .stored(key.partition())
+            .marked()
+            .add(Span.restore(row, span.getValue(), tables.pieces().page(row), isPageTrusted));
+      } else {
+        orphans.add(row);
+      }
+    }
+    tables.regions().erase(orphans);
+  }
+
+  private LineageLedger volume(VolumeId id) {
+    return volumes.computeIfAbsent(id, key -> new LineageLedger(key, writer));
+  }
+}

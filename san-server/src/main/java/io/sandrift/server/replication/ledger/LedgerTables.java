@@ -1,0 +1,21 @@
+package io.sandrift.server.replication.ledger;
+
+import java.io.IOException;
+
+/** All that the ledger keeps on the disk. */
+record LedgerTables(LedgerTable run, LedgerTable records, LedgerTable regions, PieceFile pieces) {
+
+  static LedgerTables open(LedgerFiles files, String storeId) throws IOException {
+    return new LedgerTables(
+        new LedgerTable(files, "run", storeId),
+        new LedgerTable(files, "records", storeId),
+        new LedgerTable(files, "regions", storeId),
+        new PieceFile(files));
+  }
+
+  /** Notes durably how the server's run stands. */
+  void note(RunRow row) throws IOException {
+    run.put(RunRow.ROW, row.content());
+    run.commit();
+  }
+}

@@ -1,0 +1,143 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The ledgers of one volume's partitions, each made when it is asked for. Safe for all threads. */
+public final class LineageLedger {
+
+  private final VolumeId id;
+  private final LedgerWriter writer;
+
+  /** Those that are in use, or have marks. Guarded by this. */
+  private final Map<Integer, StoredPartition> partitions = new TreeMap<>();
+
+  /** The records of all others. */
+  private final PackedRecords packed = new PackedRecords();
+
+  private volatile int count;
+  private volatile boolean isRetired;
+
+  // What its partitions have given up and is yet to be erased. Owned by the ledger's thread.
+  private final List<Integer> recordRows = new ArrayList<>();
+  private final ArrayList<Integer> regionRows = new ArrayList<>();
+
+  LineageLedger(VolumeId id, LedgerWriter writer) {
+    this.id = id;
+    this.writer = writer;
+  }
+
+  /**
+   * The same object until the volume is {@linkplain Ledger#pack packed}. Never waits for the disk.
+   */
+  public PartitionLedger partition(int number) {
+    return stored(Objects.checkIndex(number, count));
+  }
+
+  /** A partition's record, without the memory that {@link #partition} takes. */
+  public synchronized ReplicaRecord record(int number) {
+    StoredPartition partition = partitions.get(number);
+    return partition == null ? packed.record(number) : partition.record();
+  }
+
+  /** Whether a partition of a volume that isn't open has marks. */
+  public synchronized boolean isMarked(int number) {
+    return partitions.containsKey(number);
+  }
+
+  /** For startup, before any other use of this object. */
+  PackedRecords packed() {
+    return packed;
+  }
+
+  /**
+   * See {@link Ledger#pack}. Regions without marked pieces only spare a later write its wait, and a
+   * copy without a record is compared in full anyway.
+   */
+  void pack(LedgerTables tables) throws IOException {
+    synchronized (this) {
+      if (count > 0) {
+        return; // opened again while this waited for the disk
+      }
+      for (int number : List.copyOf(partitions.keySet())) {
+        StoredPartition partition = stored(number);
+        ReplicaRecord record = partition.record();
+        if (partition.saved().isDurable() && (record.isNone() || partition.marks().isEmpty())) {
+          partition.saved().retire(row -> packed.put(number, row, record));
+          partition.marked().retire(regionRows);
+          partitions.remove(number);
+        }
+      }
+    }
+    eraseRows(tables.regions(), regionRows);
+    regionRows.trimToSize();
+  }
+
+  synchronized StoredPartition stored(int number) {
+    StoredPartition partition = partitions.get(number);
+    if (partition == null) {
+      partition = writer.newPartition(new PartitionKey(id, number));
+      partition.saved().restore(packed.row(number), packed.record(number));
+      packed.remove(number);
+      partitions.put(number, partition);
+      if (isRetired) {
+        retirePartition(partition);
+      }
+    }
+    return partition;
+  }
+
+  /** Nobody uses its partitions until {@link #setPartitions}. */
+  synchronized void release() {
+    count = 0;
+  }
+
+  synchronized void setPartitions(int partitionCount) {
+    count = partitionCount;
+  }
+
+  boolean isRetired() {
+    return isRetired;
+  }
+
+  /** From now on none of its ledgers touches a file. For the ledger's thread. */
+  void retire() {
+    List<StoredPartition> all;
+    synchronized (this) {
+      isRetired = true;
+      all = List.copyOf(partitions.values());
+      for (int number = 0; number < packed.limit(); number++) {
+        if (packed.row(number) != LedgerTable.NO_ROW) {
+          recordRows.add(packed.row(number));
+          packed.remove(number);
+        }
+      }
+    }
+    all.forEach(this::retirePartition);
+  }
+
+  /** Records go first, so that none is ever found without its marks. For the ledger's thread. */
+  void erase(LedgerTables tables) throws IOException {
+    retire();
+    eraseRows(tables.records(), recordRows);
+    eraseRows(tables.regions(), regionRows);
+  }
+
+  private static void eraseRows(LedgerTable table, List<Integer> rows) throws IOException {
+    if (!rows.isEmpty()) {
+      table.erase(rows);
+      rows.clear();
+    }
+  }
+
+  private void retirePartition(StoredPartition partition) {
+    partition.saved().retire(recordRows::add);
+    partition.marked().retire(regionRows);
+  }
+}

@@ -1,0 +1,16 @@
+package io.sandrift.server.replication.ledger;
+
+import java.io.IOException;
+
+/** What a partition wants from a group commit. Called on the ledger's thread, one at a time. */
+interface PendingChange {
+
+  /** Puts the changed rows. This commit serves all current waiters. */
+  void stage(LedgerTable table) throws IOException;
+
+  /** What was staged is durable. */
+  void committed();
+
+  /** Staging or the commit has failed; both will be tried again. */
+  void failed();
+}

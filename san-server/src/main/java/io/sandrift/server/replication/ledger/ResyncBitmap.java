@@ -1,0 +1,195 @@
+package io.sandrift.server.replication.ledger;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition's marks, shared by its replica and the ledger's thread. The lock is never held during
+ * a write or a sync, and a piece that is marked already takes none.
+ */
+final class ResyncBitmap implements PendingChange {
+
+  private static final Span[] NO_SPANS = {};
+
+  private final PartitionKey key;
+  private final GroupCommit commits;
+  private final PieceFile pieces;
+  private final CommitWaiters waiters = new CommitWaiters();
+
+  /** By number; null where nothing was ever marked. */
+  private volatile @Nullable Span[] spans = NO_SPANS;
+
+  private final Set<Span> changed = new LinkedHashSet<>();
+
+  /** The regions of the commit that is under way. */
+  private final Map<Span, Long> staged = new HashMap<>();
+
+  private boolean isRetired;
+
+  ResyncBitmap(PartitionKey key, GroupCommit commits, PieceFile pieces) {
+    this.key = key;
+    this.commits = commits;
+    this.pieces = pieces;
+  }
+
+  synchronized void add(Span span) {
+    @Nullable Span[] all = spans;
+    if (span.number() >= all.length) {
+      all = Arrays.copyOf(all, Math.max(span.number() + 1, 2 * all.length));
+    }
+    all[span.number()] = span;
+    spans = all;
+  }
+
+  boolean mark(int first, int count) {
+    Objects.checkFromIndexSize(first, count, Integer.MAX_VALUE);
+    boolean isWritable = true;
+    int piece = first;
+    int end = first + count;
+    while (piece < end) {
+      int number = piece / Span.PIECES;
+      int offset = piece % Span.PIECES;
+      int length = Math.min(end - piece, Span.PIECES - offset);
+      Span span = find(number);
+      if (span == null || !span.isWritable(offset, offset + length - 1)) {
+        isWritable &= markSpan(number, offset, offset + length - 1);
+      }
+      piece += length;
+    }
+    return isWritable;
+  }
+
+  void whenDurable(Consumer<Boolean> then) {
+    boolean isDurable;
+    synchronized (this) {
+      if (!changed.isEmpty() || !staged.isEmpty()) {
+        waiters.add(then);
+        if (changed.isEmpty()) {
+          waiters.stage(); // the commit that is under way has all
+        }
+        return;
+      }
+      isDurable = !isRetired;
+    }
+    then.accept(isDurable);
+  }
+
+  synchronized BitSet marks() {
+    List<Span> marked = all().stream().filter(Span::hasMarks).toList();
+    int count = marked.isEmpty() ? 0 : marked.get(marked.size() - 1).number() + 1;
+    long[] words = new long[count * (Span.PIECES / Long.SIZE)];
+    marked.forEach(span -> span.copyMarksTo(words));
+    return BitSet.valueOf(words);
+  }
+
+  synchronized void turn() {
+    all().forEach(Span::turn);
+  }
+
+  synchronized void drop() {
+    for (Span span : all()) {
+      if (span.drop()) {
+        submit(span);
+      }
+    }
+  }
+
+  @Override
+  public void stage(LedgerTable table) throws IOException {
+    for (Map.Entry<Span, Long> entry : takeChanged().entrySet()) {
+      Span span = entry.getKey();
+      if (span.row() == LedgerTable.NO_ROW) {
+        // The page is whole before a row points to it.
+        int row = table.freeRow();
+        PiecePage page = pieces.page(row);
+        synchronized (this) {
+          span.place(row, page);
+        }
+      }
+      table.put(span.row(), new RegionRow(key, span.number(), entry.getValue()).content());
+    }
+  }
+
+  @Override
+  public void committed() {
+    synchronized (this) {
+      staged.forEach(Span::setDurable);
+      staged.clear();
+    }
+    waiters.answer(true);
+  }
+
+  @Override
+  public void failed() {
+    synchronized (this) {
+      changed.addAll(staged.keySet());
+      staged.clear();
+    }
+    waiters.answer(false);
+  }
+
+  /** Refuses all marks from now on, and gives up its rows and their pages. */
+  void retire(Collection<Integer> rows) {
+    synchronized (this) {
+      all().stream().map(Span::row).filter(row -> row != LedgerTable.NO_ROW).forEach(rows::add);
+      isRetired = true;
+      spans = NO_SPANS;
+      changed.clear();
+      waiters.stage();
+    }
+    waiters.answer(false);
+  }
+
+  private synchronized boolean markSpan(int number, int first, int last) {
+    if (isRetired) {
+      return false;
+    }
+    Span span = find(number);
+    if (span == null) {
+      span = new Span(number, PiecePage.onHeap());
+      add(span);
+    }
+    if (span.mark(first, last)) {
+      submit(span);
+    }
+    return span.isWritable(first, last);
+  }
+
+  private void submit(Span span) {
+    changed.add(span);
+    commits.submit(this);
+  }
+
+  private synchronized Map<Span, Long> takeChanged() {
+    changed.forEach(span -> staged.put(span, span.regions()));
+    changed.clear();
+    waiters.stage();
+    return Map.copyOf(staged);
+  }
+
+  private @Nullable Span find(int number) {
+    @Nullable Span[] all = spans;
+    return number < all.length ? all[number] : null;
+  }
+
+  private List<Span> all() {
+    List<Span> all = new ArrayList<>();
+    for (Span span : spans) {
+      if (span != null) {
+        all.add(span);
+      }
+    }
+    return all;
+  }
+}

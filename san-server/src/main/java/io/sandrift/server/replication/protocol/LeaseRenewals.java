@@ -1,0 +1,143 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Asks other servers for {@link Leases}, and tells the primaries here of the answers.
+ *
+ * <p>An answer also shows that its sender still follows all links that this run of it has accepted,
+ * but for those that it names. That holds without any clock. So where clocks can't be relied on,
+ * one renewal confirms all reads and flushes that came before it was asked for.
+ */
+final class LeaseRenewals {
+
+  private final ServerId self;
+  private final ReplicaEnvironment around;
+  private final Leases leases;
+  private final Map<PartitionId, Replica> replicas;
+
+  /** Those that the last periodic renewal has asked, or that were met since. */
+  private final Set<ServerId> asked = new HashSet<>();
+
+  /** Those that are asked at the end of this batch, and who waits for each. */
+  private final Map<ServerId, Set<Replica>> due = new HashMap<>();
+
+  private long next = 1;
+  private long renewAt;
+  private boolean isWell = true;
+
+  /**
+   * @param replicas all of this server; maintained by the caller
+   */
+  LeaseRenewals(ServerId self, ReplicaEnvironment around, Leases leases, Map<PartitionId, Replica> replicas) {
+    this.self = self;
+    this.around = around;
+    this.leases = leases;
+    this.replicas = replicas;
+    this.renewAt = around.now();
+  }
+
+  /** Renewals from this number on are still to be asked for. */
+  long next() {
+    return next;
+  }
+
+  boolean isWell() {
+    return isWell;
+  }
+
+  /**
+   * @param isWell false while the store hangs: then nobody is asked
+   */
+  void tick(boolean isWell) {
+    this.isWell = isWell;
+    long now = around.now();
+    if (isWell && now - renewAt >= 0) {
+      renewAt = now + Leases.RENEW;
+      Set<ServerId> others = new TreeSet<>();
+      replicas.values().forEach(replica -> others.addAll(replica.entry().replicas()));
+      others.remove(self);
+      asked.clear();
+      others.forEach(this::renewAll);
+    }
+  }
+
+  /** Asks servers that are new to this one now: a short join ends before the next renewal. */
+  void meet(PartitionEntry entry) {
+    for (ServerId server : entry.replicas()) {
+      if (isWell && !server.equals(self) && !asked.contains(server)) {
+        renewAll(server);
+      }
+    }
+  }
+
+  /**
+   * Asks a server at the end of this batch. If that fails, the periodic renewal takes its place.
+   */
+  void renewSoon(ServerId server, Replica waiting) {
+    Set<Replica> all = due.get(server);
+    if (all == null) {
+      all = new LinkedHashSet<>();
+      due.put(server, all);
+      around.afterBatch(() -> renew(server, Objects.requireNonNull(due.remove(server))));
+    }
+    all.add(waiting);
+  }
+
+  private void renewAll(ServerId server) {
+    asked.add(server);
+    renew(server, replicas.values());
+  }
+
+  private void renew(ServerId server, Collection<Replica> concerned) {
+    if (!isWell) {
+      return;
+    }
+    long number = next++;
+    long askedAt = around.now();
+    around.send(
+        server,
+        leases.ask(server),
+        answer -> {
+          if (answer instanceof Answer.Granted granted) {
+            granted.left().forEach((partition, link) -> heardOfLeft(server, partition, link));
+            leases.granted(server, granted, number, askedAt);
+            concerned.forEach(replica -> renewed(replica, server, granted));
+          } else if (answer == Answer.Plain.LOST) {
+            concerned.forEach(replica -> unreachable(replica, server, askedAt));
+          }
+        });
+  }
+
+  private void heardOfLeft(ServerId server, PartitionId partition, LinkId link) {
+    Replica replica = replicas.get(partition);
+    if (replica != null && replica.leading() != null) {
+      replica.leading().membership().left(server, link);
+    }
+  }
+
+  private static void unreachable(Replica replica, ServerId server, long askedAt) {
+    PrimaryRole leading = replica.leading();
+    SecondaryLink member = leading == null ? null : leading.membership().member(server);
+    if (leading != null && member != null && !member.hasGrantedAfter(askedAt)) {
+      leading.lost(member);
+    }
+  }
+
+  private static void renewed(Replica replica, ServerId server, Answer.Granted granted) {
+    PrimaryRole leading = replica.leading();
+    if (leading != null && leading.membership().member(server) != null) {
+      leading.membership().heard(server, granted.process());
+      leading.changed();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.sandrift.server.replication.protocol;
+
+/**
+ * Until when something holds that one server has granted another: on the side that was granted it a
+ * lease, on the other a promise. Shared by all partitions that it counts for, so that one answer
+ * renews them all.
+ */
+final class LeaseTerm {
+
+  private long until;
+
+  /** Of a lease: the highest number among the {@link LeaseRenewals} that were granted. */
+  private long renewal;
+
+  /**
+   * @param until on this server's clock
+   */
+  LeaseTerm(long until) {
+    this.until = until;
+  }
+
+  void extend(long newUntil) {
+    if (newUntil - until > 0) {
+      until = newUntil;
+    }
+  }
+
+  void renewedBy(long number) {
+    renewal = Math.max(renewal, number);
+  }
+
+  boolean isRenewedSince(long number) {
+    return renewal >= number;
+  }
+
+  boolean holds(long now) {
+    return until - now > 0;
+  }
+
+  long until() {
+    return until;
+  }
+}

@@ -1,0 +1,529 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.lineage.View;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A partition's primary, from its takeover until it is replaced or gives the lead away. */
+public final class PrimaryRole {
+
+  /** More requests at a time are answered with BUSY. */
+  static final int MAX_UNDER_WAY = 4096;
+
+  /** Works out what COMPARE AND WRITE or OR puts in place of what is there. */
+  public interface Change {
+    /** Returns null if what is there isn't what was expected. */
+    @Nullable Content of(Content there);
+
+    /** What is there is read in this view. */
+    default View view() {
+      return View.PLAIN;
+    }
+  }
+
+  /** A request that has come in and isn't answered. */
+  private final class Request {
+    private final Reply reply;
+    private boolean isFlush;
+
+    private Request(Reply reply) {
+      this.reply = reply;
+      requests.add(this);
+    }
+
+    private void end(RequestOutcome outcome) {
+      if (requests.remove(this)) {
+        reply.end(outcome);
+        becomeQuiet();
+      }
+    }
+  }
+
+  private final Replica replica;
+  private final long since;
+  private final Queue<Request> requests = new ArrayDeque<>(2);
+  private final RangeLocks ranges = new RangeLocks();
+  private final ReplicaSet membership;
+  private final ReplicatedWrites writes;
+  private final ReplicaJoin joining;
+  private final LeaseCheck assurance;
+  private final MarkClearing clearing;
+  private List<Runnable> flushes = new ArrayList<>();
+
+  /** The last epoch by which a server came into the set. */
+  private long grownAt;
+
+  private boolean isOver;
+  private @Nullable ServerId successor;
+
+  /** Until when reads may be answered without asking; for the threads that read. */
+  private volatile long sureUntil;
+
+  /**
+   * @param settled the other members of the set, each with what may differ there
+   * @param isResumed see {@link Replica#resume}
+   */
+  PrimaryRole(Replica replica, Map<ServerId, List<Range>> settled, boolean isResumed) {
+    this.replica = replica;
+    this.since = replica.entry().epoch();
+    this.grownAt = since;
+    this.sureUntil = replica.now();
+    this.membership = new ReplicaSet(replica, this);
+    this.writes = new ReplicatedWrites(replica, membership.members(), this::lost);
+    this.joining = new ReplicaJoin(replica, this, ranges, writes, isResumed);
+    this.assurance = new LeaseCheck(replica, membership.members());
+    this.clearing = new MarkClearing(replica, this, membership, writes);
+    settled.forEach(
+        (server, unfinished) -> joining.begin(membership.open(server, true), unfinished));
+  }
+
+  /** The epoch at which this server began to lead; requests by older entries are refused. */
+  long since() {
+    return since;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Whether nothing is under way, except attempts to reach replicas that are out of the set. */
+  boolean isIdle() {
+    return requests.isEmpty()
+        && writes.size() == 0
+        && successor == null
+        && !membership.isChanging()
+        && !clearing.isUnderWay()
+        && membership.members().stream()
+            .allMatch(
+                member ->
+                    !member.isLost
+                        && member.step
+                            == (member.isCounted ? SecondaryLink.Step.COMPLETE : SecondaryLink.Step.OPENING));
+  }
+
+  void clearMarks() {
+    clearing.hasten();
+  }
+
+  ReplicaSet membership() {
+    return membership;
+  }
+
+  /** Whether a request that was routed by this epoch is meant for this reign. On any thread. */
+  public boolean covers(long epoch) {
+    return epoch >= since || !replica.rules().has(SafetyRule.REQUESTS_BELONG_TO_A_REIGN);
+  }
+
+  /**
+   * Whether what was read from the local copy during this reign may be answered now; else see
+   * {@link #confirm}. On any thread.
+   */
+  public boolean mayAnswer() {
+    return sureUntil - replica.now() > 0 || !replica.rules().has(SafetyRule.READS_NEED_THE_LEASE);
+  }
+
+  /** Replies DONE once what was read from the local copy during this reign may be answered. */
+  public void confirm(Reply reply) {
+    if (isOver && !replica.rules().has(SafetyRule.READS_END_WITH_THEIR_REIGN)) {
+      reply.end(RequestOutcome.DONE);
+      return;
+    }
+    Request request = admit(since, reply);
+    if (request != null) {
+      assurance.whenSure(() -> request.end(RequestOutcome.DONE));
+    }
+  }
+
+  /** See {@link RangeRepair}. */
+  public void mend(Range range, long view, Reply reply) {
+    Request request = admit(since, reply);
+    if (request != null) {
+      ranges.take(
+          range,
+          hold ->
+              mend(
+                  hold,
+                  view,
+                  outcome -> {
+                    ranges.release(hold);
+                    request.end(outcome);
+                  }));
+    }
+  }
+
+  private void mend(RangeLocks.Hold hold, long view, Reply reply) {
+    if (!isOver) {
+      new RangeRepair(replica, this, writes, hold.range, view, reply).begin();
+    }
+  }
+
+  /** The local copy can't be read: another member leads, if there is one. */
+  public void readFailed(Reply reply) {
+    Request request = admit(since, reply);
+    if (request != null) {
+      fail(request, RequestOutcome.FAILED);
+    }
+  }
+
+  /** Has {@link #mayAnswer} go by the members and leases as they are now. */
+  void publishLease() {
+    long now = replica.now();
+    sureUntil = isOver ? now : assurance.sureUntil(now);
+  }
+
+  /** Whether a request would be let in now. */
+  public boolean admits(long epoch) {
+    return !isOver && successor == null && covers(epoch);
+  }
+
+  public void write(long epoch, Range range, Content content, Reply reply) {
+    Request request = admit(epoch, reply);
+    if (request != null && replica.rules().has(SafetyRule.OVERLAPPING_WRITES_WAIT)) {
+      ranges.take(range, hold -> write(request, hold, content, null));
+    } else if (request != null) {
+      write(request, new RangeLocks.Hold(range, hold -> {}), content, null);
+    }
+  }
+
+  /**
+   * Carried out once, however often it is sent with the same id.
+   *
+   * @param first the epoch by which it was sent for the first time
+   * @param id null if it may be carried out twice
+   */
+  public void change(
+      long epoch, long first, Range range, Change change, @Nullable RequestId id, Reply reply) {
+    Request request = admit(epoch, reply);
+    if (request == null) {
+      return;
+    }
+    ranges.take(
+        range,
+        hold -> {
+          if (isOver) {
+            return;
+          }
+          boolean isDone = id != null && replica.ids().contains(id);
+          if (isDone || !replica.ids().reachesBackTo(first)) {
+            ranges.release(hold);
+            assurance.whenSure(() -> request.end(isDone ? RequestOutcome.DONE : RequestOutcome.UNKNOWN));
+            return;
+          }
+          read(request, hold, change.view(), there -> change(request, hold, change, there, id));
+        });
+  }
+
+  /** Reads a range that is held, and mends it if need be. Ends the request if no copy has it. */
+  private void read(
+      Request request, RangeLocks.Hold hold, View view, Consumer<@Nullable Content> then) {
+    Reply mended =
+        outcome -> {
+          if (outcome == RequestOutcome.DONE) {
+            replica.store().read(hold.range, view, then);
+          } else {
+            ranges.release(hold);
+            request.end(outcome);
+          }
+        };
+    replica
+        .store()
+        .read(
+            hold.range,
+            view,
+            there -> {
+              if (there != null) {
+                then.accept(there);
+              } else {
+                mend(hold, view.branch(), mended);
+              }
+            });
+  }
+
+  private void change(
+      Request request,
+      RangeLocks.Hold hold,
+      Change change,
+      @Nullable Content there,
+      @Nullable RequestId id) {
+    Content content = there == null || isOver ? null : change.of(there);
+    if (content != null) {
+      write(request, hold, content, id);
+      return;
+    }
+    ranges.release(hold);
+    if (there == null) {
+      fail(request, RequestOutcome.FAILED);
+    } else {
+      assurance.whenSure(() -> request.end(RequestOutcome.MISCOMPARE));
+    }
+  }
+
+  private void write(Request request, RangeLocks.Hold hold, Content content, @Nullable RequestId id) {
+    if (isOver) {
+      return;
+    }
+    writes.write(
+        hold.range,
+        content,
+        id,
+        written -> {
+          if (written == LocalCopy.Written.DONE && id != null) {
+            replica.ids().add(id);
+          }
+          ranges.release(hold);
+          if (written != LocalCopy.Written.DONE) {
+            // A member would remember an id as carried out.
+            boolean canTakeBack = written == LocalCopy.Written.FULL && id == null;
+            membership.closeJoining(member -> canTakeBack && joining.takeBack(member, hold.range));
+            fail(request, outcome(written));
+          } else if (!replica.rules().has(SafetyRule.ACKNOWLEDGEMENTS_NEED_THE_LEASE)) {
+            request.end(RequestOutcome.DONE);
+          } else {
+            acknowledge(request);
+          }
+        });
+  }
+
+  private static RequestOutcome outcome(LocalCopy.Written written) {
+    return switch (written) {
+      case DONE -> RequestOutcome.DONE;
+      case FULL -> RequestOutcome.NO_SPACE;
+      case BUSY -> RequestOutcome.BUSY;
+      case FAILED -> RequestOutcome.FAILED;
+    };
+  }
+
+  /** The members' answers to the write are as good as a confirmation, where there are no leases. */
+  private void acknowledge(Request request) {
+    if (replica.hasLeases()) {
+      assurance.whenSure(() -> request.end(RequestOutcome.DONE));
+    } else {
+      request.end(RequestOutcome.DONE);
+    }
+  }
+
+  /** What was acknowledged before becomes durable here; the sender asks the other members, too. */
+  void flush(long epoch, Reply reply) {
+    Request request = admit(epoch, reply);
+    if (request != null) {
+      request.isFlush = true;
+      flush(request, epoch);
+    }
+  }
+
+  /** A join that completes from here on ends with a sync of its own, which covers this flush. */
+  private void flush(Request request, long epoch) {
+    if (epoch < grownAt) {
+      request.end(RequestOutcome.MOVED);
+    } else if (membership.isGrowing() && replica.rules().has(SafetyRule.FLUSHES_WAIT_FOR_ADDITIONS)) {
+      flushes.add(() -> flush(request, epoch));
+    } else {
+      long renewal = assurance.askFromNow();
+      replica.copy().sync(isDone -> flushed(request, renewal, isDone));
+    }
+  }
+
+  private void flushed(Request request, long renewal, boolean isDone) {
+    if (!isDone) {
+      fail(request, RequestOutcome.FAILED);
+    } else if (replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED)) {
+      assurance.whenSure(renewal, () -> request.end(RequestOutcome.DONE));
+    } else {
+      request.end(RequestOutcome.DONE);
+    }
+  }
+
+  private @Nullable Request admit(long epoch, Reply reply) {
+    if (!admits(epoch)) {
+      reply.end(RequestOutcome.MOVED);
+      return null;
+    }
+    if (requests.size() >= MAX_UNDER_WAY) {
+      reply.end(RequestOutcome.BUSY);
+      return null;
+    }
+    return new Request(reply);
+  }
+
+  /** Only a primary that is alone tells of its failure; stepping down answers MOVED. */
+  private void fail(Request request, RequestOutcome outcome) {
+    stepDown();
+    request.end(outcome);
+  }
+
+  /**
+   * This server's own copy has failed, or is full. Other members may have what it lacks, so it
+   * can't go on with them: one of them leads, or this server anew, and alone. Without other members
+   * it stays.
+   */
+  void stepDown() {
+    if (isOver) {
+      return;
+    }
+    ServerId whole = next();
+    ServerId next = whole != null ? whole : stillSettling();
+    if (next != null) {
+      release(next, false);
+    } else if (membership.members().stream().anyMatch(member -> member.isCounted)) {
+      replica.leadNoMore("its own copy has failed");
+    }
+  }
+
+  /** Gives the lead to another member, once all that is under way has ended; false if none can. */
+  boolean handOver() {
+    successor = next();
+    becomeQuiet();
+    return successor != null || isOver;
+  }
+
+  /** Gives the lead to that member, if it is in sync. */
+  public void handOver(ServerId to) {
+    if (mayLead(to)) {
+      successor = to;
+      becomeQuiet();
+    }
+  }
+
+  /** Changes which servers hold the partition, unless the entry has changed since that epoch. */
+  public void place(long epoch, List<ServerId> servers) {
+    if (epoch == replica.entry().epoch() && successor == null) {
+      membership.place(servers);
+    }
+  }
+
+  /** How many pieces each joining replica still lacks. */
+  public Map<ServerId, Integer> piecesToCopy() {
+    Map<ServerId, Integer> pieces = new HashMap<>();
+    for (SecondaryLink member : membership.members()) {
+      if (!member.isCounted && member.step != SecondaryLink.Step.OPENING) {
+        pieces.put(member.server, member.toCopy.cardinality() + member.copying);
+      }
+    }
+    return pieces;
+  }
+
+  private @Nullable ServerId next() {
+    return replica.entry().inSync().stream().filter(this::mayLead).findFirst().orElse(null);
+  }
+
+  /** A member of the set that this reign hasn't evened out yet. It can lead, though only alone. */
+  private @Nullable ServerId stillSettling() {
+    for (ServerId server : replica.entry().inSync()) {
+      SecondaryLink member = membership.member(server);
+      if (member != null && !member.isLost) {
+        return server;
+      }
+    }
+    return null;
+  }
+
+  private boolean mayLead(ServerId server) {
+    SecondaryLink member = membership.member(server);
+    return member != null
+        && !member.isLost
+        && member.step == SecondaryLink.Step.COMPLETE
+        && replica.entry().inSync().contains(server);
+  }
+
+  /**
+   * Flushes aren't waited for: they may take long, and are repeated at the successor. A change of
+   * the entry is, as it would make the successor's fail.
+   */
+  private void becomeQuiet() {
+    if (successor != null
+        && !isOver
+        && mayLead(successor)
+        && !membership.isChanging()
+        && writes.size() == 0
+        && requests.stream().allMatch(request -> request.isFlush)) {
+      release(successor, true);
+    }
+  }
+
+  private void release(ServerId next, boolean isWhole) {
+    SecondaryLink member = membership.member(next);
+    PartitionEntry entry = replica.entry();
+    replica.leadNoMore("gives the lead to " + next);
+    if (member != null) {
+      Message release =
+          new Message.Release(
+              replica.partition(), member.link, entry, isWhole && entry.inSync().contains(next));
+      replica.around().send(next, release, answer -> {});
+    }
+  }
+
+  void tick(long now) {
+    if (successor != null && !mayLead(successor)) {
+      successor = null;
+    }
+    membership.tick(now);
+    clearing.tick(now);
+    changed();
+    becomeQuiet();
+  }
+
+  void join(SecondaryLink member) {
+    joining.begin(member, List.of());
+  }
+
+  void lost(SecondaryLink member) {
+    membership.lost(member);
+    changed();
+  }
+
+  /** A replica has become whole. */
+  void completed() {
+    membership.change();
+    changed();
+  }
+
+  /** A link is shut. */
+  void closed(SecondaryLink member) {
+    if (!isOver) {
+      writes.closed(member);
+      changed();
+    }
+  }
+
+  /** Leases or members have changed: what waits for them looks again. */
+  void changed() {
+    if (isOver) {
+      return;
+    }
+    publishLease();
+    assurance.check();
+    if (!flushes.isEmpty()) {
+      List<Runnable> waiting = flushes;
+      flushes = new ArrayList<>();
+      waiting.forEach(Runnable::run);
+    }
+  }
+
+  /** This server has changed the entry. */
+  void adopt(PartitionEntry before, PartitionEntry entry) {
+    if (!before.inSync().containsAll(entry.inSync())) {
+      grownAt = entry.epoch();
+    }
+    membership.adopt(entry);
+    changed();
+  }
+
+  /** Another replica leads, or is about to. Unanswered requests must be retried elsewhere. */
+  void end() {
+    isOver = true;
+    publishLease();
+    membership.closeAll();
+    ranges.releaseAll();
+    for (Request request : new ArrayList<>(requests)) {
+      request.end(RequestOutcome.MOVED);
+    }
+  }
+}

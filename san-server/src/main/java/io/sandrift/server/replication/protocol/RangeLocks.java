@@ -1,0 +1,97 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** Range locks for changes. A request that overlaps a held or queued range waits in order. */
+final class RangeLocks {
+
+  /** One that has taken a range, or waits for it. */
+  static final class Hold {
+    final Range range;
+    private final Consumer<Hold> then;
+
+    Hold(Range range, Consumer<Hold> then) {
+      this.range = range;
+      this.then = then;
+    }
+  }
+
+  private final List<Hold> taken = new ArrayList<>();
+  private final List<Hold> waiting = new ArrayList<>();
+
+  /** Taken and not yet told. A queue, as each may release in turn, thousands deep. */
+  private final Queue<Hold> next = new ArrayDeque<>();
+
+  private boolean isTelling;
+
+  /**
+   * Takes a range.
+   *
+   * @param then run once it is taken, perhaps before this returns; gets what to release
+   */
+  void take(Range range, Consumer<Hold> then) {
+    Hold hold = new Hold(range, then);
+    if (isFree(range, waiting.size())) {
+      taken.add(hold);
+      then.accept(hold);
+    } else {
+      waiting.add(hold);
+    }
+  }
+
+  /** Gives back what was taken; those that waited for it go on. */
+  void release(Hold hold) {
+    if (!taken.remove(hold)) {
+      return;
+    }
+
+    for (int i = 0; i < waiting.size(); i++) {
+      Hold waiter = waiting.get(i);
+      if (waiter.range.overlaps(hold.range) && isFree(waiter.range, i)) {
+        waiting.remove(i--);
+        taken.add(waiter);
+        next.add(waiter);
+      }
+    }
+    if (!isTelling) {
+      isTelling = true;
+      try {
+        for (Hold waiter = next.poll(); waiter != null; waiter = next.poll()) {
+          waiter.then.accept(waiter);
+        }
+      } finally {
+        isTelling = false;
+      }
+    }
+  }
+
+  /** Nothing is protected any more: all that wait go on. */
+  void releaseAll() {
+    while (!taken.isEmpty()) {
+      release(taken.get(0));
+    }
+  }
+
+  /** What is taken now. */
+  List<Range> taken() {
+    return taken.stream().map(hold -> hold.range).toList();
+  }
+
+  private boolean isFree(Range range, int before) {
+    for (Hold hold : taken) {
+      if (hold.range.overlaps(range)) {
+        return false;
+      }
+    }
+    for (int i = 0; i < before; i++) {
+      if (waiting.get(i).range.overlaps(range)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

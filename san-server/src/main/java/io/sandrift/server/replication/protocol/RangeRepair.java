@@ -1,0 +1,90 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Mends a range in all copies, while the primary holds it: piece by piece it puts together what
+ * they can still read, and hands that to each. Nobody leaves the set, so two copies that have
+ * rotted in different places lose nothing. Used once.
+ */
+final class RangeRepair {
+
+  private static final int STEP_BYTES = 64 << 10;
+
+  private final Replica replica;
+  private final PrimaryRole leading;
+  private final ReplicatedWrites writes;
+  private final Range range;
+  private final long view;
+  private final Reply reply;
+  private RequestOutcome outcome = RequestOutcome.DONE;
+
+  /**
+   * @param reply DONE if reading again is worth it, FAILED if no copy has all of it, BUSY if one
+   *     couldn't be asked
+   */
+  RangeRepair(Replica replica, PrimaryRole leading, ReplicatedWrites writes, Range range, long view, Reply reply) {
+    this.replica = replica;
+    this.leading = leading;
+    this.writes = writes;
+    this.range = range;
+    this.view = view;
+    this.reply = reply;
+  }
+
+  void begin() {
+    step(range.offset());
+  }
+
+  private void step(long offset) {
+    if (offset == range.end()) {
+      reply.end(outcome);
+      return;
+    }
+    Range part =
+        new Range(offset, Math.min(range.end() - offset, STEP_BYTES - offset % STEP_BYTES));
+    replica
+        .store()
+        .salvage(
+            part,
+            view,
+            own -> {
+              if (own == null) {
+                reply.end(RequestOutcome.DONE); // no rot, but a store that fails: the next read tells
+              } else {
+                gather(part, own, List.copyOf(leading.membership().members()).iterator(), true);
+              }
+            });
+  }
+
+  private void gather(Range part, SalvagedRange soFar, Iterator<SecondaryLink> members, boolean haveAllTold) {
+    if (leading.isOver()) {
+      reply.end(RequestOutcome.MOVED);
+      return;
+    }
+    if (soFar.isWhole() || !members.hasNext()) {
+      if (!soFar.isWhole() && outcome != RequestOutcome.FAILED) {
+        outcome = haveAllTold ? RequestOutcome.FAILED : RequestOutcome.BUSY;
+      }
+      // If this fails here, the copies still differ in nothing that can be read.
+      writes.write(part, soFar, null, written -> step(part.end()));
+      return;
+    }
+    SecondaryLink member = members.next();
+    if (member.step != SecondaryLink.Step.COMPLETE || member.isLost || member.isClosed()) {
+      gather(part, soFar, members, haveAllTold && !member.isCounted);
+      return;
+    }
+    member.ask(
+        new Message.AskSalvage(replica.partition(), member.link, part, view),
+        SecondaryLink.PATIENCE_WITH_WRITES,
+        answer -> {
+          if (answer instanceof Answer.Salvaged other) {
+            gather(part, soFar.with(other.salvage()), members, haveAllTold);
+          } else {
+            gather(part, soFar, members, false);
+          }
+        });
+  }
+}

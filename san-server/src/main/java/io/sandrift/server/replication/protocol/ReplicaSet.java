@@ -1,0 +1,258 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The primary's view of the replica set: links to the other members, and the entry changes that
+ * remove and add them. One change runs at a time, and is retried until ZooKeeper reports its
+ * outcome.
+ *
+ * <pre>
+ *   not linked ──▶ joining ──▶ counted ──▶ in the set ──▶ lost ──▶ not linked
+ *       ▲             │      (sent)      (ZooKeeper)   (silent)      (ZooKeeper)
+ *       └─────────────┘
+ * </pre>
+ */
+final class ReplicaSet {
+
+  /** Between two attempts to change the entry. */
+  private static final long PAUSE = Duration.ofMillis(100).toNanos();
+
+  /** Between the end of a link and the next one. */
+  private static final long REST = Duration.ofMillis(500).toNanos();
+
+  /** The same after a store was full, or has failed. */
+  private static final long REST_AFTER_FAILURE = Duration.ofSeconds(5).toNanos();
+
+  /** For how long the lease of a member may be over before it counts as lost. */
+  private static final long GRACE = Duration.ofMillis(250).toNanos();
+
+  private final Replica replica;
+  private final PrimaryRole leading;
+  private final Map<ServerId, SecondaryLink> members = new TreeMap<>();
+  private final Map<ServerId, Long> restUntil = new HashMap<>();
+  private long links;
+  private boolean isChanging;
+  private long changeFrom;
+
+  /** The entry with other replicas that is asked for; void once another change has come first. */
+  private @Nullable PartitionEntry placed;
+
+  ReplicaSet(Replica replica, PrimaryRole leading) {
+    this.replica = replica;
+    this.leading = leading;
+    this.changeFrom = replica.now();
+  }
+
+  /** All that the primary has a link to, or wants one; follows what happens. */
+  Collection<SecondaryLink> members() {
+    return members.values();
+  }
+
+  @Nullable SecondaryLink member(ServerId server) {
+    return members.get(server);
+  }
+
+  /** Whether a replica has become whole, and may be in the set already or soon. */
+  boolean isGrowing() {
+    for (SecondaryLink member : members.values()) {
+      if (member.step.compareTo(SecondaryLink.Step.COPYING) > 0
+          && !replica.entry().inSync().contains(member.server)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether ZooKeeper is being asked for a change. */
+  boolean isChanging() {
+    return isChanging;
+  }
+
+  /** Whether all replicas are in the set, and answer. */
+  boolean isComplete() {
+    return replica.entry().inSync().size() == replica.entry().replicas().size()
+        && members.values().stream()
+            .allMatch(member -> !member.isLost && member.step == SecondaryLink.Step.COMPLETE);
+  }
+
+  /** A member of the set, or one that wants to join, gets a new link. */
+  SecondaryLink open(ServerId server, boolean isCounted) {
+    SecondaryLink member =
+        new SecondaryLink(server, new LinkId(leading.since(), ++links), isCounted, replica.around());
+    members.put(server, member);
+    return member;
+  }
+
+  /** The other server is silent, refuses, or has failed. */
+  void lost(SecondaryLink member) {
+    if (member.isClosed()) {
+      return;
+    }
+    if (member.isCounted && replica.rules().has(SafetyRule.LOST_MEMBERS_ARE_TAKEN_OUT_FIRST)) {
+      member.isLost = true;
+    } else {
+      close(member);
+    }
+    change();
+  }
+
+  /** A run of the other server has answered: links that another run had accepted are gone. */
+  void heard(ServerId server, long process) {
+    SecondaryLink member = members.get(server);
+    if (member != null
+        && member.step != SecondaryLink.Step.OPENING
+        && !member.isLost
+        && member.process != process) {
+      lost(member);
+    }
+  }
+
+  /** The other server says that it has left a link. */
+  void left(ServerId server, LinkId link) {
+    SecondaryLink member = members.get(server);
+    if (member != null && member.link.equals(link)) {
+      lost(member);
+    }
+  }
+
+  void tick(long now) {
+    for (SecondaryLink member : new ArrayList<>(members.values())) {
+      if (!member.isLost && (member.isOverdue(now) || hasNoLease(member, now))) {
+        lost(member);
+      }
+    }
+    for (ServerId server : replica.entry().replicas()) {
+      if (!server.equals(replica.self())
+          && !members.containsKey(server)
+          && !replica.entry().inSync().contains(server)
+          && now - restUntil.getOrDefault(server, now) >= 0) {
+        leading.join(open(server, false));
+      }
+    }
+    change();
+  }
+
+  private static boolean hasNoLease(SecondaryLink member, long now) {
+    if (member.lease == null || member.lease.holds(now)) {
+      member.withoutLeaseSince = 0;
+    } else if (member.withoutLeaseSince == 0) {
+      member.withoutLeaseSince = now;
+    }
+    return member.withoutLeaseSince != 0 && now - member.withoutLeaseSince > GRACE;
+  }
+
+  /** Other servers are to hold the partition. */
+  void place(List<ServerId> servers) {
+    placed = replica.entry().placedAt(servers);
+    change();
+  }
+
+  /** Brings the entry nearer to what is the case. */
+  void change() {
+    if (isChanging || leading.isOver() || replica.now() - changeFrom < 0) {
+      return;
+    }
+    PartitionEntry to = wanted(replica.entry());
+    if (to == null) {
+      return;
+    }
+    isChanging = true;
+    leading.publishLease();
+    replica
+        .around()
+        .change(
+            replica.partition(),
+            replica.entry(),
+            to,
+            now -> {
+              isChanging = false;
+              changeFrom = replica.now() + PAUSE;
+              now.ifPresent(replica::learn);
+            });
+  }
+
+  private @Nullable PartitionEntry wanted(PartitionEntry entry) {
+    Set<ServerId> gone = new HashSet<>();
+    for (SecondaryLink member : members.values()) {
+      if (member.isLost) {
+        gone.add(member.server);
+      }
+    }
+    for (ServerId server : entry.inSync()) {
+      if (!server.equals(replica.self()) && !members.containsKey(server)) {
+        gone.add(server);
+      }
+    }
+    if (!gone.isEmpty()) {
+      // Also if it isn't in this entry: an addition that was sent may still be made of it.
+      return entry.without(gone);
+    }
+    SecondaryLink.Step whole =
+        replica.rules().has(SafetyRule.MEMBERS_ARE_WHOLE) ? SecondaryLink.Step.COMPLETE : SecondaryLink.Step.COPYING;
+    for (SecondaryLink member : members.values()) {
+      if (member.step.compareTo(whole) >= 0 && !entry.inSync().contains(member.server)) {
+        if (replica.rules().has(SafetyRule.AN_ADDITION_COUNTS_ONCE_SENT)) {
+          member.isCounted = true;
+        }
+        return entry.with(member.server);
+      }
+    }
+    return placed != null && placed.epoch() == entry.epoch() + 1 ? placed : null;
+  }
+
+  /** ZooKeeper has a newer entry, which this server has made. */
+  void adopt(PartitionEntry entry) {
+    List<SecondaryLink> out = new ArrayList<>();
+    for (SecondaryLink member : members.values()) {
+      if (entry.inSync().contains(member.server)) {
+        member.isCounted = true;
+      } else if (member.isCounted || !entry.replicas().contains(member.server)) {
+        out.add(member);
+      }
+    }
+    for (ServerId server : entry.inSync()) {
+      if (!server.equals(replica.self())
+          && !members.containsKey(server)
+          && replica.rules().has(SafetyRule.LOST_MEMBERS_ARE_TAKEN_OUT_FIRST)
+          && replica.rules().has(SafetyRule.AN_ADDITION_COUNTS_ONCE_SENT)) {
+        open(server, true).isLost = true;
+      }
+    }
+    out.forEach(this::close);
+  }
+
+  /** Ends all links. */
+  void closeAll() {
+    new ArrayList<>(members.values()).forEach(this::close);
+  }
+
+  /** Those that aren't in the set begin anew: this server's copy lacks what they have. */
+  void closeJoining(Predicate<SecondaryLink> mayGoOn) {
+    for (SecondaryLink member : new ArrayList<>(members.values())) {
+      if (!member.isCounted && !mayGoOn.test(member)) {
+        close(member);
+      }
+    }
+  }
+
+  private void close(SecondaryLink member) {
+    members.remove(member.server, member);
+    member.isCounted = false;
+    restUntil.put(member.server, replica.now() + (member.hasFailed ? REST_AFTER_FAILURE : REST));
+    member.close();
+    leading.closed(member);
+  }
+}

@@ -1,0 +1,163 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The primary's writes that are under way: first to all members, and when all have answered, to its
+ * own copy. So no read at the primary can show a write that may yet vanish.
+ */
+final class ReplicatedWrites {
+
+  private final class UnderWay {
+    private final Message.Write write;
+    private final Consumer<LocalCopy.Written> then;
+    private final List<SecondaryLink> awaited = new ArrayList<>(2);
+    private boolean isHere;
+    private LocalCopy.@Nullable Written written;
+
+    private UnderWay(Message.Write write, Consumer<LocalCopy.Written> then) {
+      this.write = write;
+      this.then = then;
+    }
+
+    private void sendTo(SecondaryLink member) {
+      member.ask(
+          over(member.link),
+          SecondaryLink.PATIENCE_WITH_WRITES,
+          answer -> {
+            if (answer == Answer.Plain.DONE) {
+              awaited.remove(member);
+              goOn();
+            } else if (!member.isClosed()) {
+              lost.accept(member);
+            }
+          });
+    }
+
+    private Message.Write over(LinkId link) {
+      return new Message.Write(
+          write.partition(),
+          link,
+          write.number(),
+          finished(),
+          write.range(),
+          write.content(),
+          write.id());
+    }
+
+    private void goOn() {
+      if (awaited.isEmpty() && !isHere) {
+        writeHere();
+      }
+      if (awaited.isEmpty() && written != null && underWay.remove(this)) {
+        then.accept(written);
+      }
+    }
+
+    private void writeHere() {
+      isHere = true;
+      replica
+          .copy()
+          .write(
+              write.range(),
+              write.content(),
+              result -> {
+                written = result;
+                goOn();
+              });
+    }
+  }
+
+  private final Replica replica;
+  private final Collection<SecondaryLink> members;
+  private final Consumer<SecondaryLink> lost;
+
+  /** By number. */
+  private final Queue<UnderWay> underWay = new ArrayDeque<>(2);
+
+  private long next = 1;
+
+  /**
+   * @param members the servers that the primary has links to; maintained by the primary
+   * @param lost told of a member that refuses a write, or fails to carry it out
+   */
+  ReplicatedWrites(Replica replica, Collection<SecondaryLink> members, Consumer<SecondaryLink> lost) {
+    this.replica = replica;
+    this.members = members;
+    this.lost = lost;
+  }
+
+  /**
+   * Writes everywhere; the range is taken.
+   *
+   * @param then gets what became of it here, once it is everywhere
+   */
+  void write(
+      Range range, Content content, @Nullable RequestId id, Consumer<LocalCopy.Written> then) {
+    long number = next++;
+    UnderWay write =
+        new UnderWay(
+            new Message.Write(replica.partition(), LinkId.NONE, number, number, range, content, id),
+            then);
+    underWay.add(write);
+    for (SecondaryLink member : members) {
+      boolean isOpen = member.step != SecondaryLink.Step.OPENING && !member.isLost;
+      if (isOpen || member.isCounted) {
+        write.awaited.add(member);
+      }
+    }
+    if (!replica.rules().has(SafetyRule.THE_PRIMARY_WRITES_LAST)) {
+      write.writeHere();
+    }
+    for (SecondaryLink member : new ArrayList<>(write.awaited)) {
+      if (member.step != SecondaryLink.Step.OPENING && !member.isLost) {
+        write.sendTo(member);
+      }
+    }
+    write.goOn();
+  }
+
+  /** A piece for a member that joins; its range is taken. */
+  Message.Write copy(SecondaryLink member, Range range, Content content) {
+    return new Message.Write(
+        replica.partition(), member.link, next++, finished(), range, content, null);
+  }
+
+  /** A member of the set has accepted its link: it gets what waits for it. */
+  void opened(SecondaryLink member) {
+    for (UnderWay write : new ArrayList<>(underWay)) {
+      if (write.awaited.contains(member)) {
+        write.sendTo(member);
+      }
+    }
+  }
+
+  /** Stops waiting for a member whose link is closed. */
+  void closed(SecondaryLink member) {
+    for (UnderWay write : new ArrayList<>(underWay)) {
+      if (write.awaited.remove(member)) {
+        write.goOn();
+      }
+    }
+  }
+
+  /** All writes with smaller numbers have ended. */
+  long finished() {
+    return underWay.isEmpty() ? next : underWay.element().write.number();
+  }
+
+  /** The number that the next write gets. */
+  long next() {
+    return next;
+  }
+
+  int size() {
+    return underWay.size();
+  }
+}

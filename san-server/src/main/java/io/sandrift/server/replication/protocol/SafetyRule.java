@@ -1,0 +1,97 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * The rules that a schedule is known for which loses or shows wrong data without them. A server
+ * goes by all of them; the simulation leaves out one at a time, and must notice.
+ */
+enum SafetyRule {
+  /** A primary answers reads only while no other can have taken over. */
+  READS_NEED_THE_LEASE,
+  /** So it acknowledges writes: the copies that answered may have lost them since, with power. */
+  ACKNOWLEDGEMENTS_NEED_THE_LEASE,
+  /**
+   * A read is answered by the same reign that began it: what a follower's copy holds isn't known to
+   * last.
+   */
+  READS_END_WITH_THEIR_REIGN,
+  /** Without leases: a renewal that was asked for before a request came says nothing of it. */
+  CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS,
+
+  /** A new process can't know what the one before it promised. */
+  A_NEW_PROCESS_PROMISES,
+  /** An answer that renews the lease for all partitions names those that its sender has left. */
+  LEASES_NAME_WHAT_WAS_LEFT,
+  /** Otherwise two writes land in different orders on different copies. */
+  OVERLAPPING_WRITES_WAIT,
+  /** Otherwise a copied piece lands on top of a newer write. */
+  COPIES_HOLD_THEIR_RANGE,
+  /** What a shut link still brings is refused. */
+  OLDER_LINKS_ARE_REFUSED,
+  /** What a replaced primary still sends is refused. */
+  OLDER_REIGNS_ARE_REFUSED,
+  /** What was handed to the store before ends before a replica follows or leads. */
+  COPIES_ARE_QUIET_FIRST,
+  /** Otherwise a read shows a write that no other copy has yet. */
+  THE_PRIMARY_WRITES_LAST,
+  /** A member that doesn't answer is out of the set before anything is acknowledged without it. */
+  LOST_MEMBERS_ARE_TAKEN_OUT_FIRST,
+  /** A restarted primary can't know what it had under way. */
+  A_RESTART_IS_A_TAKEOVER,
+  /** A piece differs as well when only the returning replica has changed it. */
+  MARKS_OF_BOTH_SIDES_COUNT,
+  /** What was flushed before the join is on the new member's disk, too. */
+  JOINS_END_WITH_A_FLUSH,
+  /** What is flushed during the addition would not be on the new member's disk. */
+  FLUSHES_WAIT_FOR_ADDITIONS,
+  /** Any member of the set can become primary, so its copy must be complete. */
+  MEMBERS_ARE_WHOLE,
+  /** ZooKeeper may have made a change whose answer was lost. */
+  AN_ADDITION_COUNTS_ONCE_SENT,
+  /** Others lack what was acknowledged without them. */
+  ONLY_MEMBERS_LEAD,
+  /** After a failed handover, the primary may have resumed the lead and continued alone. */
+  LATE_RELEASES_ARE_VOID,
+
+  /** After a power cut a copy may lack what another one still has. */
+  UNSURE_COPIES_WAIT,
+  /** The kernel forgets what it couldn't write, and the next sync succeeds. */
+  FAILED_SYNCS_ARE_RECORDED,
+  /** A new disk is empty, whatever ZooKeeper says of its server. */
+  EMPTY_DISKS_DONT_LEAD,
+  /** A request that was under way when its primary was replaced must not land in a later reign. */
+  REQUESTS_BELONG_TO_A_REIGN,
+  /**
+   * Members confirm the reign that a flush was sent to. Otherwise the flush could miss the current
+   * primary.
+   */
+  FLUSHES_ARE_CONFIRMED,
+  /** What the old primary had sent to one member only is on all or none when the next one opens. */
+  UNFINISHED_WRITES_ARE_SETTLED,
+
+  /** A member whose primary dies while it evens out a takeover no longer knows what may differ. */
+  ONLY_WHOLE_COPIES_SETTLE;
+
+  /** Which rules a replica goes by. */
+  static final class Book {
+
+    /** What servers go by. */
+    static final Book ALL = new Book(EnumSet.noneOf(SafetyRule.class));
+
+    private final Set<SafetyRule> leftOut;
+
+    private Book(Set<SafetyRule> leftOut) {
+      this.leftOut = leftOut;
+    }
+
+    static Book without(SafetyRule rule) {
+      return new Book(EnumSet.of(rule));
+    }
+
+    boolean has(SafetyRule rule) {
+      return !leftOut.contains(rule);
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica does for a primary: follows one link at a time, and carries out what it brings.
+ */
+final class SecondaryRole {
+
+  private final Replica replica;
+  private final TrackedCopy copy;
+  private @Nullable FollowedPrimary following;
+
+  /**
+   * The newest link that was accepted, or is to be; or the reign that this server has had since.
+   */
+  private LinkId newest = LinkId.NONE;
+
+  SecondaryRole(Replica replica, TrackedCopy copy) {
+    this.replica = replica;
+    this.copy = copy;
+  }
+
+  @Nullable FollowedPrimary following() {
+    return following;
+  }
+
+  /** Where this copy may differ from other members'; null if that isn't known. */
+  @Nullable List<Range> unfinished() {
+    return following != null
+            && (following.isWhole || !replica.rules().has(SafetyRule.ONLY_WHOLE_COPIES_SETTLE))
+        ? following.unfinished()
+        : null;
+  }
+
+  void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
+    if (message instanceof Message.Open open) {
+      open(from, open, reply);
+    } else if (message instanceof Message.Write write) {
+      write(write, reply);
+    } else if (message instanceof Message.Complete complete) {
+      complete(complete, reply);
+    } else if (message instanceof Message.Confirm confirm) {
+      reply.accept(follows(confirm.link()) ? Answer.Plain.DONE : Answer.Plain.REFUSED);
+    } else if (message instanceof Message.AskSalvage ask) {
+      salvage(ask, reply);
+    } else if (message instanceof Message.Clear clear) {
+      clear(clear, reply);
+    } else if (message instanceof Message.Release release) {
+      release(from, release);
+      reply.accept(Answer.Plain.DONE);
+    } else if (message instanceof Message.Settle settle) {
+      settle(settle, reply);
+    } else if (message instanceof Message.AskStanding ask) {
+      replica.learn(ask.entry());
+      reply.accept(replica.standing(ask.entry().epoch()));
+    }
+  }
+
+  private void open(ServerId from, Message.Open open, Consumer<Answer> reply) {
+    boolean isReplaced =
+        open.entry().epoch() < replica.entry().epoch() && !replica.entry().primary().equals(from);
+    if (isReplaced || open.link().compareTo(newest) <= 0) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    replica.learn(open.entry());
+    if (!replica.mayFollow()) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    leave("has a new link");
+    newest = open.link();
+    copy.whenQuiet(
+        () -> {
+          if (!newest.equals(open.link()) || !replica.mayFollow()) {
+            reply.accept(Answer.Plain.REFUSED);
+            return;
+          }
+          following = new FollowedPrimary(new ServerRun(from, open.process()), open.link(), open.cleared());
+          replica.ids().beginAt(0);
+          replica.ids().add(open.ids());
+          replica.follow(from);
+          BitSet pieces = replica.store().marks();
+          if (!copy.record().isCoveredBy(open.cleared())) {
+            pieces.or(replica.store().allocated());
+          }
+          reply.accept(new Answer.Opened(replica.process(), copy.record(), pieces));
+        });
+  }
+
+  private void write(Message.Write write, Consumer<Answer> reply) {
+    if (!takes(write.link())) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    if (following != null) {
+      following.received(write);
+    }
+    copy.write(
+        write.range(),
+        write.content(),
+        written -> {
+          if (written == LocalCopy.Written.DONE) {
+            if (write.id() != null) {
+              replica.ids().add(write.id());
+            }
+            reply.accept(Answer.Plain.DONE);
+          } else {
+            reply.accept(Answer.Plain.FAILED);
+          }
+        });
+  }
+
+  /** The link is looked at last: another primary doesn't hold the range. */
+  private void salvage(Message.AskSalvage ask, Consumer<Answer> reply) {
+    replica
+        .store()
+        .salvage(
+            ask.range(),
+            ask.view(),
+            found ->
+                reply.accept(
+                    found != null && follows(ask.link())
+                        ? new Answer.Salvaged(found)
+                        : Answer.Plain.REFUSED));
+  }
+
+  private void complete(Message.Complete complete, Consumer<Answer> reply) {
+    if (following == null || !follows(complete.link())) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    following.isWhole = true;
+    replica.ids().add(complete.ids());
+    if (replica.rules().has(SafetyRule.JOINS_END_WITH_A_FLUSH)) {
+      copy.sync(isDone -> completed(complete, isDone, reply));
+    } else {
+      completed(complete, true, reply);
+    }
+  }
+
+  private void completed(Message.Complete complete, boolean isDone, Consumer<Answer> reply) {
+    if (!isDone) {
+      reply.accept(Answer.Plain.FAILED);
+    } else if (following == null || !follows(complete.link())) {
+      reply.accept(Answer.Plain.REFUSED);
+    } else {
+      copy.inSync(
+          complete.entry().epoch(), following.cleared, () -> reply.accept(Answer.Plain.DONE));
+    }
+  }
+
+  private void clear(Message.Clear clear, Consumer<Answer> reply) {
+    if (!follows(clear.link())) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    copy.clear(
+        clear.step(),
+        clear.epoch(),
+        isDone -> reply.accept(isDone ? Answer.Plain.DONE : Answer.Plain.FAILED));
+  }
+
+  private void release(ServerId from, Message.Release release) {
+    if (follows(release.link())) {
+      replica.learn(release.entry());
+      boolean isLate =
+          release.entry().epoch() < replica.entry().epoch()
+              && replica.rules().has(SafetyRule.LATE_RELEASES_ARE_VOID);
+      if (follows(release.link()) && !isLate && !copy.record().isUnsure()) {
+        replica.takeOver(release.isWhole() ? from : null, from + " has given the lead away");
+      }
+    }
+  }
+
+  private void settle(Message.Settle settle, Consumer<Answer> reply) {
+    replica.learn(settle.entry());
+    List<Range> unfinished = unfinished();
+    if (unfinished == null || settle.entry().epoch() != replica.entry().epoch()) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    replica.leave("settles for a takeover");
+    replica.promise();
+    copy.whenQuiet(() -> reply.accept(new Answer.Settled(unfinished)));
+  }
+
+  /**
+   * Makes writes durable, for a flush sent to all members. A flush sent before this reign may have
+   * missed the current primary.
+   */
+  void flush(long epoch, Reply reply) {
+    if (following == null
+        || (epoch < following.link.since() && replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED))) {
+      reply.end(RequestOutcome.MOVED);
+      return;
+    }
+    LinkId link = following.link;
+    copy.sync(
+        isDone -> {
+          if (!isDone) {
+            replica.leave("a sync has failed");
+          }
+          reply.end(isDone && follows(link) ? RequestOutcome.DONE : RequestOutcome.MOVED);
+        });
+  }
+
+  /** From now on what the link brings is refused, and the primary is told with the next lease. */
+  void leave(String reason) {
+    FollowedPrimary old = following;
+    if (old != null) {
+      following = null;
+      replica.left(old, reason);
+    }
+  }
+
+  /** This server leads: whatever others still send is older. */
+  void reigns(long since) {
+    newest = new LinkId(since, 0);
+  }
+
+  private boolean follows(LinkId link) {
+    return following != null && following.link.equals(link);
+  }
+
+  private boolean takes(LinkId link) {
+    return follows(link)
+        || !replica
+            .rules()
+            .has(
+                link.since() == newest.since()
+                    ? SafetyRule.OLDER_LINKS_ARE_REFUSED
+                    : SafetyRule.OLDER_REIGNS_ARE_REFUSED);
+  }
+}

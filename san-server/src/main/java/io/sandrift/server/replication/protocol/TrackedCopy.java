@@ -1,0 +1,102 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The local copy, with a count of what is being written there, and its record. */
+final class TrackedCopy {
+
+  private final LocalCopy copy;
+  private final SafetyRule.Book rules;
+  private List<Runnable> whenQuiet = new ArrayList<>();
+  private ReplicaRecord record;
+  private int writing;
+
+  /** Whether the last sync has failed. One that only lacked space is followed by good ones. */
+  private boolean hasFailed;
+
+  TrackedCopy(LocalCopy copy, SafetyRule.Book rules) {
+    this.copy = copy;
+    this.rules = rules;
+    this.record = copy.record();
+  }
+
+  void write(Range range, Content content, Consumer<LocalCopy.Written> then) {
+    writing++;
+    copy.write(
+        range,
+        content,
+        written -> {
+          writing--;
+          then.accept(written);
+          if (writing == 0) {
+            List<Runnable> waiting = whenQuiet;
+            whenQuiet = new ArrayList<>();
+            waiting.forEach(Runnable::run);
+          }
+        });
+  }
+
+  /** Runs something once nothing is being written, perhaps at once. */
+  void whenQuiet(Runnable then) {
+    if (writing == 0 || !rules.has(SafetyRule.COPIES_ARE_QUIET_FIRST)) {
+      then.run();
+    } else {
+      whenQuiet.add(then);
+    }
+  }
+
+  /**
+   * Makes durable what was written. If that fails, the copy is unsure until it has joined again,
+   * whatever restarts.
+   */
+  void sync(Consumer<Boolean> then) {
+    copy.sync(
+        isDone -> {
+          hasFailed = !isDone;
+          if (!isDone && !record.isUnsure() && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED)) {
+            // Not waited for: the disk that has just failed may never take it.
+            save(record.unsure(), () -> {});
+          }
+          then.accept(isDone);
+        });
+  }
+
+  /** One step of clearing the marks. */
+  void clear(Message.Clear.Step step, long epoch, Consumer<Boolean> then) {
+    switch (step) {
+      case TURN -> {
+        copy.turnMarks();
+        then.accept(true);
+      }
+      case SYNC -> sync(then);
+      case DROP ->
+          save(
+              record.cleared(epoch),
+              () -> {
+                copy.dropMarks();
+                then.accept(true);
+              });
+    }
+  }
+
+  /** The copy has all that was acknowledged at this epoch. */
+  void inSync(long epoch, long sourceCleared, Runnable then) {
+    ReplicaRecord sure = record.inSync(epoch, sourceCleared);
+    save(hasFailed && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED) ? sure.unsure() : sure, then);
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  ReplicaRecord record() {
+    return record;
+  }
+
+  void save(ReplicaRecord newRecord, Runnable then) {
+    record = newRecord;
+    copy.save(newRecord, then);
+  }
+}

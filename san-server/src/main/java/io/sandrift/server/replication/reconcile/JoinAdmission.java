@@ -1,0 +1,52 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
+import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which new replicas this server takes now: a few at a time, and only what it has room for.
+ * Primaries repeat what they have under way, so what a dead one held lapses. Used by one thread.
+ */
+final class JoinAdmission {
+
+  static final long LAPSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private record Held(List<Transfer> transfers, long since) {}
+
+  private final Map<ServerId, Held> held = new HashMap<>();
+
+  /**
+   * Answers a primary.
+   *
+   * @param roomBytes what the store has free beyond its reserve
+   */
+  Answer admit(ServerId primary, Request request, long roomBytes, long now) {
+    held.values().removeIf(old -> now - old.since() >= LAPSE_NANOS);
+    List<Transfer> own = new ArrayList<>(request.underWay());
+    held.put(primary, new Held(own, now));
+    BitSet admitted = new BitSet();
+    for (int i = 0; i < request.wished().size(); i++) {
+      Transfer wish = request.wished().get(i);
+      List<Transfer> all =
+          held.values().stream().flatMap(each -> each.transfers().stream()).toList();
+      long promised = all.stream().mapToLong(Transfer::bytes).sum();
+      if (fits(wish.bytes(), roomBytes - promised) && wish.mayArriveBeside(all)) {
+        own.add(wish);
+        admitted.set(i);
+      }
+    }
+    return new Answer(roomBytes, admitted);
+  }
+
+  /** Without any room not even an empty partition is taken. */
+  static boolean fits(long bytes, long roomBytes) {
+    return roomBytes > 0 && bytes <= roomBytes;
+  }
+}

@@ -1,0 +1,92 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.block.LineageGates;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees what this server has of partitions that their maps don't place here: left by a replica that
+ * was dropped, also while the server was down. Used by one thread; blocks on the disk and on
+ * ZooKeeper.
+ */
+final class LeftoverSweeper {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeftoverSweeper.class);
+
+  private final HostedLineages volumes;
+
+  /** The volumes that were swept, and how many partitions replicas had given back by then. */
+  private final Map<LineageGates, Integer> swept = new HashMap<>();
+
+  LeftoverSweeper(HostedLineages volumes) {
+    this.volumes = volumes;
+  }
+
+  /** Costs little unless a replica was dropped. Returns false if something has to wait. */
+  boolean sweep() {
+    List<HostedLineage> all = volumes.allHosted();
+    swept.keySet().retainAll(all.stream().map(HostedLineage::owned).collect(Collectors.toSet()));
+    boolean isDone = true;
+    for (HostedLineage volume : all) {
+      int givenBack = volume.owned().givenBack();
+      if (swept.getOrDefault(volume.owned(), -1) == givenBack || sweep(volume)) {
+        swept.put(volume.owned(), givenBack);
+      } else {
+        isDone = false;
+      }
+    }
+    return isDone;
+  }
+
+  private boolean sweep(HostedLineage volume) {
+
+    int[] left =
+        IntStream.range(0, volume.layout().partitions())
+            .filter(partition -> !volume.owned().isPlacedHere(partition))
+            .filter(partition -> units(volume, partition).findAny().isPresent())
+            .toArray();
+    if (left.length > 0 && !volume.refresh().handle((newest, failure) -> failure == null).join()) {
+      return false;
+    }
+    boolean isDone = true;
+    for (int partition : left) {
+      isDone &= units(volume, partition).allMatch(unit -> erase(volume, partition, unit));
+    }
+    return isDone;
+  }
+
+  private static LongStream units(HostedLineage volume, int partition) {
+    return volume.extents().unitsOf(volume.layout(), partition);
+  }
+
+  /** Borrows the partition for one unit only: it may be placed here again at any time. */
+  private static boolean erase(HostedLineage volume, int partition, long unit) {
+    LentPartition lent = volume.owned().lendLeftovers(partition);
+    if (lent == null) {
+      return false;
+    }
+    try {
+      IoStatus status = volume.extents().erase(unit);
+      if (status != IoStatus.OK) {
+        LOG.warn(
+            "what is left of partition {} of volume '{}' can't be freed yet: {}",
+            partition,
+            volume.volume().name(),
+            status);
+      }
+      return status == IoStatus.OK;
+    } finally {
+      lent.giveBack();
+    }
+  }
+}

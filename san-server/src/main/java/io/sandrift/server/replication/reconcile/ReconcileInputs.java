@@ -1,0 +1,22 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.placement.Topology;
+import io.sandrift.volume.repartition.Move;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What decides, beside its map, whether a volume needs the reconciler.
+ *
+ * @param overdue the servers that have been away for too long
+ * @param moves of the plans that run, by lineage
+ */
+public record ReconcileInputs(Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves) {
+
+  /** Until the servers are known: nothing can be done. */
+  public static final ReconcileInputs NONE =
+      new ReconcileInputs(new Topology(Map.of(), Set.of(), Set.of(), Set.of()), Set.of(), Map.of());
+}

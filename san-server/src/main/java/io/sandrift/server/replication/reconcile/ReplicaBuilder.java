@@ -1,0 +1,138 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.placement.PlacementStep;
+import io.sandrift.volume.placement.Topology;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Begins new replicas: those of partitions with the fewest copies first. Used by one thread. */
+final class ReplicaBuilder {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaBuilder.class);
+
+  /**
+   * A replica that the policy asks for.
+   *
+   * @param copies that the partition has, or is getting
+   */
+  record Wish(
+      Volume volume,
+      int partition,
+      LedPartition led,
+      PlacementStep.Build step,
+      Transfer transfer,
+      int copies) {}
+
+  private record Build(Wish wish, ServerId to) {
+
+    boolean isUnderWay(Topology servers) {
+      LedPartition led = wish.led();
+      return led.entry().replicas().contains(to)
+          ? !led.entry().inSync().contains(to) && !led.isStuck(to, servers)
+          : led.isChanging();
+    }
+  }
+
+  private final ReplicaControl control;
+  private final Destinations destinations;
+  private final LongSupplier nanoTime;
+  private final List<Build> underWay = new ArrayList<>();
+
+  ReplicaBuilder(ReplicaControl control, PeerCalls calls, LongSupplier nanoTime) {
+    this.control = control;
+    this.destinations = new Destinations(calls, nanoTime);
+    this.nanoTime = nanoTime;
+  }
+
+  /** The best candidate that isn't known to lack room. */
+  Optional<ServerId> destination(Wish wish) {
+    return wish.step().candidates().stream()
+        .filter(server -> destinations.mayHaveRoom(server, wish.transfer().bytes()))
+        .findFirst();
+  }
+
+  /** Whether a server that takes replicas in has begun to use its reserve. */
+  boolean isOverfull(ServerId server) {
+    return destinations.isOverfull(server);
+  }
+
+  /**
+   * Begins what both ends have room for. Waits for the other servers.
+   *
+   * @param watched all partitions that this server leads and that aren't at rest
+   * @return whether anything has begun
+   */
+  boolean begin(List<Wish> wishes, Set<LedPartition> watched, Topology servers) {
+    underWay.removeIf(build -> !watched.contains(build.wish().led()) || !build.isUnderWay(servers));
+    List<Build> chosen = choose(wishes);
+    int before = underWay.size();
+    destinations
+        .ask(transfers(underWay), transfers(chosen))
+        .forEach(
+            (server, admitted) -> {
+              List<Build> asked = chosen.stream().filter(each -> each.to().equals(server)).toList();
+              admitted.stream().mapToObj(asked::get).forEach(this::place);
+            });
+    return underWay.size() > before;
+  }
+
+  private List<Build> choose(List<Wish> wishes) {
+    List<Transfer> leaving = new ArrayList<>();
+    underWay.forEach(build -> leaving.add(build.wish().transfer()));
+    List<Build> chosen = new ArrayList<>();
+    Comparator<Wish> byNeed =
+        Comparator.comparingInt(Wish::copies).thenComparing(wish -> wish.step().cause());
+    for (Wish wish : wishes.stream().sorted(byNeed).toList()) {
+      Optional<ServerId> to = destination(wish);
+      if (to.isPresent()
+          && (wish.transfer().isSmall() || !destinations.isBusy(to.get()))
+          && wish.transfer().mayLeaveBeside(leaving)) {
+        leaving.add(wish.transfer());
+        chosen.add(new Build(wish, to.get()));
+      }
+    }
+    return chosen;
+  }
+
+  private void place(Build build) {
+    Wish wish = build.wish();
+    VolumeId volume = wish.volume().id();
+    PartitionEntry entry = wish.led().entry();
+    LOG.atLevel(wish.transfer().bytes() == 0 ? Level.DEBUG : Level.INFO)
+        .log(
+            "partition {} of volume '{}' gets a replica at {} ({}): {}",
+            wish.partition(),
+            wish.volume().name(),
+            build.to(),
+            wish.step().cause().name().toLowerCase(Locale.ROOT),
+            new ByteSize(wish.transfer().bytes()));
+    control.place(volume, wish.partition(), entry.epoch(), wish.step().replicas(entry, build.to()));
+    wish.led().asked(nanoTime.getAsLong());
+    underWay.add(build);
+  }
+
+  private static Map<ServerId, List<Transfer>> transfers(List<Build> builds) {
+    return builds.stream()
+        .collect(
+            Collectors.groupingBy(
+                Build::to,
+                Collectors.mapping(build -> build.wish().transfer(), Collectors.toList())));
+  }
+}

@@ -1,0 +1,120 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.repartition.Move;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the reconciler remembers of a volume, so that one at rest costs a few comparisons. Used by
+ * one thread.
+ */
+final class WatchedLineage {
+
+  private static final long SIZES_KNOWN_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private final Map<Integer, LedPartition> unsettled = new TreeMap<>();
+  private HostedLineage hosted;
+  private PartitionMap map;
+  private Set<ServerId> holders = Set.of();
+  private int wanted;
+  private List<Move> moves = List.of();
+  private Map<Integer, List<Move>> movesByPartition = Map.of();
+  private boolean hasChanged = true;
+  private long @Nullable [] sizes;
+  private long sizedAt;
+
+  WatchedLineage(HostedLineage hosted) {
+    this.hosted = hosted;
+    this.map = hosted.map();
+  }
+
+  /** Takes up how the volume is now; returns whether other servers hold it than before. */
+  boolean follow(HostedLineage current, List<Move> currentMoves) {
+    hosted = current;
+    PartitionMap currentMap = current.map();
+    int replicas = current.volume().live().replicas();
+    if (currentMap.entries().equals(map.entries())
+        && replicas == wanted
+        && currentMoves.equals(moves)) {
+      return false;
+    }
+    map = currentMap;
+    wanted = replicas;
+    if (!currentMoves.equals(moves)) {
+      moves = currentMoves;
+      movesByPartition = moves.stream().collect(Collectors.groupingBy(Move::partition));
+      sizes = null;
+    }
+    hasChanged = true;
+    Set<ServerId> before = holders;
+    holders = map.servers();
+    return !holders.equals(before);
+  }
+
+  /** All partitions are to be looked at again. */
+  void unsettle() {
+    hasChanged = true;
+  }
+
+  /** The partitions that this server leads and that aren't known to be at rest, by number. */
+  Map<Integer, LedPartition> unsettled(ServerId self, long now) {
+    for (int p = 0; hasChanged && p < map.size(); p++) {
+      PartitionEntry entry = map.entry(p);
+      if (entry.primary().equals(self)
+          && (entry.isReplicated() || wanted > 1 || movesByPartition.containsKey(p))) {
+        unsettled.computeIfAbsent(p, number -> new LedPartition(entry, now));
+      } else {
+        unsettled.remove(p);
+      }
+    }
+    hasChanged = false;
+    if (unsettled.isEmpty()) {
+      sizes = null;
+      return Map.of();
+    }
+    return new TreeMap<>(unsettled);
+  }
+
+  void settle(int partition) {
+    unsettled.remove(partition);
+  }
+
+  /** What a partition held lately. */
+  long bytes(int partition, long now) {
+    if (sizes == null || now - sizedAt >= SIZES_KNOWN_NANOS) {
+      sizes = hosted.extents().bytesByPartition(hosted.layout());
+      sizedAt = now;
+    }
+    return sizes[partition];
+  }
+
+  Volume volume() {
+    return hosted.volume();
+  }
+
+  PartitionMap map() {
+    return map;
+  }
+
+  Set<ServerId> holders() {
+    return holders;
+  }
+
+  int wanted() {
+    return wanted;
+  }
+
+  List<Move> moves(int partition) {
+    return movesByPartition.getOrDefault(partition, List.of());
+  }
+}

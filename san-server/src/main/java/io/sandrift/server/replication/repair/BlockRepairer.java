@@ -1,0 +1,167 @@
+package io.sandrift.server.replication.repair;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.idle.Rounds;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.replication.Replication;
+import io.sandrift.server.store.DamagedRange;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.StoreDamage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.scrub.Scrubber;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that goes through the store's damage whenever that has changed or a scrub has ended,
+ * and again now and then, since another copy may have come back. Its methods are safe for all
+ * threads.
+ */
+public final class BlockRepairer implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlockRepairer.class);
+
+  private static final int MOST_LOSSES = 100;
+  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final long PATIENCE_SECONDS = 30;
+  private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** What a round began with. */
+  private record Cause(long changes, @Nullable Instant scrubEnded) {}
+
+  private record Round(Cause cause, long damagedBlocks, List<DamageReport.Loss> losses) {
+    static final Round NONE = new Round(new Cause(0, null), 0, List.of());
+  }
+
+  private final StoreDamage damage;
+  private final Scrubber scrubber;
+  private final HostedLineages volumes;
+  private final Replication replication;
+  private final VolumeCatalog catalog;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("mending", true));
+  private volatile Round last = Round.NONE;
+
+  // Owned by the thread.
+  private long retryNanos;
+  private long endedNanos;
+
+  public BlockRepairer(
+      ExtentStore store, HostedLineages volumes, Replication replication, VolumeCatalog catalog) {
+    this.damage = store.damage();
+    this.scrubber = store.scrubber();
+    this.volumes = volumes;
+    this.replication = replication;
+    this.catalog = catalog;
+  }
+
+  public void start() {
+    Rounds looks =
+        new Rounds(
+            thread,
+            LOOK,
+            () -> {
+              look();
+              return damage.blocks() > 0 || !last.equals(Round.NONE);
+            });
+    damage.watch(looks::wake);
+    looks.wake();
+  }
+
+  public DamageReport report() {
+    if (damage.blocks() == 0) {
+      return new DamageReport(damage.foundBlocks(), 0, false, List.of());
+    }
+    Round round = last;
+    return new DamageReport(
+        damage.foundBlocks(), round.damagedBlocks, !round.cause.equals(cause()), round.losses);
+  }
+
+  /** Without an interrupt, which would close the store's files. */
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+
+  private Cause cause() {
+    return new Cause(damage.changes(), scrubber.progress().ended());
+  }
+
+  private void look() {
+    if (damage.blocks() == 0) {
+      last = Round.NONE;
+      return;
+    }
+    Cause cause = cause();
+    boolean isNews = !cause.equals(last.cause);
+    if (!isNews && System.nanoTime() - endedNanos < retryNanos) {
+      return;
+    }
+    try {
+      last = round(cause);
+    } catch (StoreException | RuntimeException e) {
+      LOG.warn("Damaged blocks can't be mended now", e);
+      last = new Round(cause, damage.blocks(), last.losses);
+    }
+    retryNanos = isNews ? SHORTEST_RETRY_NANOS : Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
+    endedNanos = System.nanoTime();
+  }
+
+  private Round round(Cause cause) throws StoreException {
+    List<DamageReport.Loss> losses = new ArrayList<>();
+    ViewNames names = new ViewNames(catalog);
+    long blocks = 0;
+    for (VolumeId id : volumes.known().ids()) {
+      if (volumes.hosted(id).isEmpty() && !damage.units(id).isEmpty()) {
+        volumes.open(id).exceptionally(failure -> null).join();
+      }
+    }
+    for (HostedLineage volume : volumes.allHosted()) {
+      Lineage lineage = volume.owned().lineageGate().lineage();
+      for (long unit : damage.units(lineage.id())) {
+        if (thread.isShutdown()) {
+          return last;
+        }
+        for (DamagedRange left : mend(lineage, unit)) {
+          blocks += left.length() / BlockMasks.BYTES;
+          if (losses.size() < MOST_LOSSES) {
+            losses.add(
+                new DamageReport.Loss(
+                    names.of(lineage, left.views()),
+                    unit * volume.layout().unitBytes() + left.offset(),
+                    left.length()));
+          }
+        }
+      }
+    }
+    return new Round(cause, blocks, List.copyOf(losses));
+  }
+
+  /** Returns what is left. */
+  private List<DamagedRange> mend(Lineage lineage, long unit) {
+    Map<Long, View> views = lineage.views();
+    for (DamagedRange range : damage.ranges(lineage.id(), unit, views)) {
+      replication
+          .mend(lineage.id(), range)
+          .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
+          .join();
+    }
+    return damage.ranges(lineage.id(), unit, views);
+  }
+}

@@ -1,0 +1,225 @@
+package io.sandrift.server.replication.repartition;
+
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Controls the copy rate: capped by the limit, and reduced while copying delays clients. The rate
+ * falls by a third in each second in which copying notably raises client latency. Otherwise it
+ * rises by a tenth. This is independent of the limit: once that is lifted, copying runs as fast as
+ * client latency allows.
+ *
+ * <p>Baseline latency is measured before copying starts, and again in a rest of a few seconds while
+ * the baseline is in doubt. This avoids blaming copying for a server that is busy anyway. All
+ * servers rest at the same clock times, so that servers copying to one destination don't count each
+ * other's traffic as baseline load. Used by one thread.
+ */
+final class CopyRateControl {
+
+  /** The latency that clients see. Thread-safe. */
+  interface Foreground {
+
+    /** Nobody knows. */
+    Foreground UNKNOWN = () -> 1;
+
+    /** Current command latency, relative to latency under light load. */
+    double slowdown();
+  }
+
+  /** Minimum rate, so that a throttled move still finishes. */
+  static final double LEAST_RATE = 4e6;
+
+  /** The same while a copy is missing. */
+  static final double LEAST_RATE_OF_REPAIRS = 32e6;
+
+  /** Repairs skip rests for this long. A returning server usually catches up in that time. */
+  private static final long REPAIRS_WITHOUT_REST_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Where the rate begins when there is no limit. */
+  private static final double FIRST_RATE = 200e6;
+
+  private static final double MOST_RATE = 4e9;
+
+  private static final double SLOW = 1.25;
+
+  /** Smoothing weight of each new second's slowdown, as percentiles vary widely between seconds. */
+  private static final double NEWS = 0.4;
+
+  /**
+   * Long enough for another server's samples to cover only the rest. Samples are medians over a few
+   * seconds, and take a few more to arrive.
+   */
+  private static final long REST_MILLIS = TimeUnit.SECONDS.toMillis(8);
+
+  /** From one rest's beginning to the next one's. */
+  private static final long REST_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(56);
+
+  /**
+   * A server that joins a rest later than this pauses for the remainder, but measures no baseline.
+   */
+  private static final long LATEST_MILLIS = TimeUnit.SECONDS.toMillis(2);
+
+  /** After this idle time, copying no longer affects the measured client latency. */
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final Foreground foreground;
+  private final LongSupplier nanoTime;
+  private final InstantSource clock;
+  private final boolean isOfRepairs;
+  private double limit;
+
+  /** Start of the current period of copying. */
+  private long beganNanos;
+
+  /** What clients allow. */
+  private double allowed = FIRST_RATE;
+
+  /** The slowdown, smoothed, and what it would be without copying; 1 or more. */
+  private double felt = 1;
+
+  private double resting = 1;
+  private boolean isHeldDown;
+
+  /** True from the start of a rest until its measurement is evaluated. */
+  private boolean isResting;
+
+  private long restEndsNanos;
+
+  /** The number of the last rest that was kept. */
+  private long lastRest = -1;
+
+  private double credit;
+  private long lastNanos;
+  private long adaptedNanos;
+  private double measured;
+  private long countedSince;
+  private long counted;
+
+  /**
+   * @param clock agrees with those of the other servers to a second or so
+   */
+  CopyRateControl(Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
+    this(foreground, nanoTime, clock, false);
+  }
+
+  private CopyRateControl(
+      Foreground foreground, LongSupplier nanoTime, InstantSource clock, boolean isOfRepairs) {
+    this.isOfRepairs = isOfRepairs;
+    this.foreground = foreground;
+    this.nanoTime = nanoTime;
+    this.clock = clock;
+    this.lastNanos = nanoTime.getAsLong() - IDLE_NANOS;
+    this.adaptedNanos = nanoTime.getAsLong();
+    this.countedSince = adaptedNanos;
+    this.restEndsNanos = adaptedNanos;
+    limit(0);
+  }
+
+  /** A pace for restoring missing copies. It backs off less, and always starts at full speed. */
+  static CopyRateControl ofRepairs(Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
+    return new CopyRateControl(foreground, nanoTime, clock, true);
+  }
+
+  /** Sets the limit, in bytes each second; 0 for none. */
+  void limit(double bytesPerSecond) {
+    limit = bytesPerSecond <= 0 ? MOST_RATE : bytesPerSecond;
+  }
+
+  /** The rate that is aimed at. */
+  double rate() {
+    return Math.min(limit, allowed);
+  }
+
+  /** Bytes each second, lately. */
+  double measured() {
+    return measured;
+  }
+
+  /**
+   * Counts bytes that are about to be copied.
+   *
+   * @return the delay before copying, in nanoseconds
+   */
+  long due(int bytes) {
+    long now = nanoTime.getAsLong();
+    if (isOfRepairs && now - lastNanos >= IDLE_NANOS) {
+      beganNanos = now;
+      allowed = Math.max(allowed, FIRST_RATE);
+    }
+    if (isResting || now - lastNanos >= IDLE_NANOS) {
+      lookAtRest(now);
+    } else {
+      adapt(now);
+    }
+    double rate = rate();
+    // Little is saved up, so that copying comes in single pieces rather than in bursts.
+    credit = Math.min(rate / 500, credit + (now - lastNanos) / 1e9 * rate);
+    lastNanos = now;
+    credit -= bytes;
+    counted += bytes;
+    boolean mayRest = !isOfRepairs || now - beganNanos >= REPAIRS_WITHOUT_REST_NANOS;
+    long rest = mayRest && (isHeldDown || resting > SLOW) ? beginRest() : 0;
+    if (rest > 0) {
+      restEndsNanos = now + TimeUnit.MILLISECONDS.toNanos(rest);
+      return restEndsNanos - now;
+    }
+    return credit >= 0 ? 0 : Math.min(LONGEST_PAUSE_NANOS, (long) (-credit / rate * 1e9));
+  }
+
+  /** As {@link #due}, for concurrent copies: a rest started by one applies to all. */
+  long dueOfSeveral(int bytes) {
+    long restLeft = restEndsNanos - nanoTime.getAsLong();
+    return restLeft > 0 ? restLeft : due(bytes);
+  }
+
+  /**
+   * Begins to keep a rest if it is time for one.
+   *
+   * @return how many milliseconds are left of it
+   */
+  private long beginRest() {
+    long millis = clock.millis();
+    long into = millis % REST_INTERVAL_MILLIS;
+    long number = millis / REST_INTERVAL_MILLIS;
+    if (number == lastRest || into >= REST_MILLIS) {
+      return 0;
+    }
+    lastRest = number;
+    isResting = into <= LATEST_MILLIS;
+    return REST_MILLIS - into;
+  }
+
+  /** Nothing was copied recently, so the current client latency is the baseline. */
+  private void lookAtRest(long now) {
+    resting = Math.max(1, foreground.slowdown());
+    felt = resting;
+    isResting = false;
+    isHeldDown = false;
+    adaptedNanos = now;
+    counted = 0;
+    countedSince = now;
+  }
+
+  private void adapt(long now) {
+    if (now - adaptedNanos < TimeUnit.SECONDS.toNanos(1)) {
+      return;
+    }
+    measured = counted / ((now - countedSince) / 1e9);
+    counted = 0;
+    countedSince = now;
+    adaptedNanos = now;
+    felt += (foreground.slowdown() - felt) * NEWS;
+    // With copying it can't be less than without.
+    resting = Math.max(1, Math.min(resting, felt));
+    if (felt > SLOW * resting) {
+      allowed = Math.max(isOfRepairs ? LEAST_RATE_OF_REPAIRS : LEAST_RATE, rate() * 2 / 3);
+      isHeldDown = true;
+    } else if (allowed <= limit) {
+      // What isn't used up says nothing about how much more could be.
+      allowed = Math.min(MOST_RATE, allowed * 1.1);
+    }
+  }
+}

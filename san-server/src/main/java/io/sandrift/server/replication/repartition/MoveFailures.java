@@ -1,0 +1,79 @@
+package io.sandrift.server.replication.repartition;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.repartition.Move;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Failed moves and their retry times. The backoff grows with each attempt. Used by one thread. */
+final class MoveFailures {
+
+  private static final long FIRST_PAUSE_MILLIS = 250;
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+
+  private record Place(VolumeId volume, int partition) {}
+
+  /**
+   * What is wrong with a move.
+   *
+   * @param attempts that it was tried in vain
+   * @param what the whole sentence, of which {@code reason} is the end
+   */
+  record Trouble(int attempts, long notBeforeNanos, String what, String reason) {}
+
+  private final LongSupplier nanoTime;
+  private final Map<Place, Trouble> troubles = new HashMap<>();
+
+  MoveFailures(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  /** What was wrong the last time; null if nothing was. */
+  @Nullable Trouble with(Move move) {
+    return troubles.get(place(move));
+  }
+
+  /** What was wrong the last time, if it is too early to try again. */
+  @Nullable Trouble holdingUp(Move move) {
+    Trouble trouble = with(move);
+    return trouble != null && nanoTime.getAsLong() - trouble.notBeforeNanos() < 0 ? trouble : null;
+  }
+
+  Trouble failed(Move move, String reason) {
+    Trouble before = with(move);
+    int attempts = before == null ? 1 : before.attempts() + 1;
+    long pause =
+        Math.min(LONGEST_PAUSE.toMillis(), FIRST_PAUSE_MILLIS << Math.min(attempts - 1, 10));
+    String what =
+        "partition "
+            + move.partition()
+            + " of volume '"
+            + move.volume()
+            + "' can't move from "
+            + move.from()
+            + " to "
+            + move.to()
+            + " yet: "
+            + reason;
+    long notBefore = nanoTime.getAsLong() + Duration.ofMillis(pause).toNanos();
+    Trouble trouble = new Trouble(attempts, notBefore, what, reason);
+    troubles.put(place(move), trouble);
+    return trouble;
+  }
+
+  /** The move was made, or its plan has failed. */
+  void forget(Move move) {
+    troubles.remove(place(move));
+  }
+
+  void forgetAll() {
+    troubles.clear();
+  }
+
+  private static Place place(Move move) {
+    return new Place(move.volumeId(), move.partition());
+  }
+}

@@ -1,0 +1,296 @@
+package io.sandrift.server.replication.repartition;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.repartition.ClusterStanding;
+import io.sandrift.volume.repartition.PartitionStanding;
+import io.sandrift.volume.repartition.ServerStanding;
+import io.sandrift.volume.repartition.VolumeStanding;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the input for planning: queries every server for its partitions' size and traffic, and
+ * answers such queries. Thread-safe; {@link #take} blocks.
+ */
+final class PlanInputs implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PlanInputs.class);
+
+  private static final String TOPIC = "repartition.standing";
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final ServerId self;
+  private final HostedLineages volumes;
+  private final PeerCalls calls;
+  private final StoreRoom room;
+  private final Supplier<List<Member>> members;
+  private final Supplier<SystemLoad> load;
+  private final Predicate<ServerId> isDraining;
+  private final Duration interval;
+  private final PartitionRates rates = new PartitionRates();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread worker = new Thread(task, "repartition-survey");
+            worker.setDaemon(true);
+            return worker;
+          });
+
+  /**
+   * What one server says.
+   *
+   * @param usedBytes by volume and partition
+   * @param rates likewise
+   */
+  private record Answer(
+      long capacityBytes,
+      long freeBytes,
+      Map<VolumeId, Map<Integer, Long>> usedBytes,
+      Map<VolumeId, Map<Integer, PartitionRate>> rates) {}
+
+  /**
+   * @param interval between two looks at what passes through this server's partitions
+   */
+  PlanInputs(
+      ServerId self,
+      HostedLineages volumes,
+      PeerCalls calls,
+      StoreRoom room,
+      Supplier<List<Member>> members,
+      Supplier<SystemLoad> load,
+      Predicate<ServerId> isDraining,
+      Duration interval) {
+    this.self = self;
+    this.volumes = volumes;
+    this.calls = calls;
+    this.room = room;
+    this.members = members;
+    this.load = load;
+    this.isDraining = isDraining;
+    this.interval = interval;
+  }
+
+  void start() {
+    calls.serve(TOPIC, (from, request) -> answer());
+    thread.scheduleWithFixedDelay(
+        () -> rates.measure(volumes.allHosted(), System.nanoTime()),
+        0,
+        interval.toMillis(),
+        TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+
+  /**
+   * The cluster's standing, as far as servers answer; one that is registered and doesn't counts as
+   * one that isn't alive.
+   *
+   * @param catalog the volumes that there are
+   */
+  ClusterStanding take(List<Volume> catalog) {
+    Map<ServerId, Answer> answers = ask();
+    List<ServerStanding> servers = new ArrayList<>();
+    SystemLoad view = load.get();
+    for (Member member : members.get()) {
+      Answer answer = answers.get(member.id());
+      if (answer != null) {
+        ServerLoad known = view.find(member.id());
+        servers.add(
+            new ServerStanding(
+                member.id(),
+                member.weight(),
+                answer.capacityBytes,
+                answer.freeBytes,
+                known == null ? 0 : Math.max(0, known.pressure().value()),
+                isDraining.test(member.id()),
+                member.zone()));
+      }
+    }
+    List<VolumeStanding> standings = new ArrayList<>();
+    for (Volume volume : catalog) {
+      PartitionMap map = volumes.mapOf(volume.id()).orElse(null);
+      if (map == null) {
+        continue;
+      }
+      List<PartitionStanding> partitions = new ArrayList<>();
+      for (int p = 0; p < map.size(); p++) {
+        ServerId owner = speaker(map.entry(p), answers.keySet());
+        Answer answer = answers.get(owner);
+        long used = 0;
+        double operations = 0;
+        if (answer != null) {
+          used = answer.usedBytes.getOrDefault(volume.id(), Map.of()).getOrDefault(p, 0L);
+          PartitionRate rate = answer.rates.getOrDefault(volume.id(), Map.of()).get(p);
+          operations = rate == null ? 0 : rate.operationsPerSecond();
+        }
+        partitions.add(
+            PartitionStanding.of(map.entry(p), volume.live().replicas(), used, operations));
+      }
+      standings.add(new VolumeStanding(volume.name(), volume.id(), partitions));
+    }
+    return new ClusterStanding(servers, standings);
+  }
+
+  /** The traffic of each partition of a volume, by number; unreported partitions are omitted. */
+  Map<Integer, PartitionRate> rates(VolumeId volume) {
+    Map<Integer, PartitionRate> all = new TreeMap<>();
+    ask().values().forEach(answer -> all.putAll(answer.rates.getOrDefault(volume, Map.of())));
+    return all;
+  }
+
+  private Map<ServerId, Answer> ask() {
+    Map<ServerId, CompletableFuture<byte[]>> asked = new HashMap<>();
+    for (Member member : members.get()) {
+      asked.put(member.id(), calls.call(member.id(), TOPIC, new byte[0], ANSWER_LIMIT));
+    }
+    Map<ServerId, Answer> answers = new HashMap<>();
+    asked.forEach(
+        (server, answer) -> {
+          try {
+            answers.put(
+                server, decode(answer.get(ANSWER_LIMIT.toMillis() + 1000, TimeUnit.MILLISECONDS)));
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            LOG.warn("server {} doesn't say what it holds: {}", server, cause.getMessage());
+          } catch (TimeoutException | IOException e) {
+            LOG.warn("server {} doesn't say what it holds: {}", server, String.valueOf(e));
+          }
+        });
+    return answers;
+  }
+
+  // ---- This server's own answer.
+
+  private CompletableFuture<byte[]> answer() {
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    try {
+      thread.execute(
+          () -> {
+            try {
+              answer.complete(JSON.writeValueAsBytes(encode()));
+            } catch (IOException | RuntimeException e) {
+              answer.completeExceptionally(
+                  new PeerException(
+                      PeerException.Reason.REFUSED, "server " + self + " can't say: " + e));
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      answer.completeExceptionally(
+          new PeerException(PeerException.Reason.REFUSED, "server " + self + " is stopping"));
+    }
+    return answer;
+  }
+
+  private ObjectNode encode() throws IOException {
+    ObjectNode node =
+        JSON.createObjectNode()
+            .put("capacityBytes", room.capacityBytes())
+            .put("freeBytes", Math.max(0, room.freeBytes()));
+    ArrayNode all = node.putArray("volumes");
+    for (HostedLineage volume : volumes.allHosted()) {
+      ArrayNode partitions =
+          all.addObject().put("id", volume.volume().id().toString()).putArray("partitions");
+      long[] used = volume.extents().bytesByPartition(volume.layout());
+      for (int p = 0; p < used.length; p++) {
+        if (volume.owned().owns(p)) {
+          PartitionRate rate = rates.of(volume.volume().id(), p);
+          partitions
+              .addArray()
+              .add(p)
+              .add(used[p])
+              .add(rate.operationsPerSecond())
+              .add(rate.bytesPerSecond());
+        }
+      }
+    }
+    Set<ServerId> present = members.get().stream().map(Member::id).collect(Collectors.toSet());
+    for (VolumeId id : volumes.known().ids()) {
+      if (volumes.hosted(id).isEmpty()) {
+        volumes.known().find(id).ifPresent(closed -> encode(closed, present, all));
+      }
+    }
+    return node;
+  }
+
+  /** The server that reports on a partition. A closed volume may name a primary that is gone. */
+  private static ServerId speaker(PartitionEntry entry, Set<ServerId> present) {
+    return entry.inSync().stream().filter(present::contains).findFirst().orElse(entry.primary());
+  }
+
+  /** Leaves out empty partitions and all rates, which are read as 0. */
+  private void encode(KnownLineage closed, Set<ServerId> present, ArrayNode all) {
+    ExtentUsage extents = closed.extents().filter(some -> some.unitLimit() > 0).orElse(null);
+    if (extents == null) {
+      return;
+    }
+    ArrayNode partitions = all.addObject().put("id", closed.id().toString()).putArray("partitions");
+    long[] used = extents.bytesByPartition(closed.layout());
+    PartitionMap map = closed.map().unpack();
+    for (int p = 0; p < used.length; p++) {
+      if (used[p] > 0 && speaker(map.entry(p), present).equals(self)) {
+        partitions.addArray().add(p).add(used[p]);
+      }
+    }
+  }
+
+  private static Answer decode(byte[] bytes) throws IOException {
+    JsonNode node = JSON.readTree(bytes);
+    Map<VolumeId, Map<Integer, Long>> used = new HashMap<>();
+    Map<VolumeId, Map<Integer, PartitionRate>> rates = new HashMap<>();
+    for (JsonNode volume : node.path("volumes")) {
+      VolumeId id = VolumeId.parse(volume.path("id").asText());
+      for (JsonNode partition : volume.path("partitions")) {
+        int number = partition.path(0).asInt();
+        used.computeIfAbsent(id, key -> new HashMap<>()).put(number, partition.path(1).asLong());
+        rates
+            .computeIfAbsent(id, key -> new HashMap<>())
+            .put(
+                number,
+                new PartitionRate(partition.path(2).asDouble(), partition.path(3).asDouble()));
+      }
+    }
+    return new Answer(
+        node.path("capacityBytes").asLong(), node.path("freeBytes").asLong(), used, rates);
+  }
+}

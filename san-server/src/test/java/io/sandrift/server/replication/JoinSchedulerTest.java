@@ -1,0 +1,73 @@
+package io.sandrift.server.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.PartitionId;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class JoinSchedulerTest {
+  private static final VolumeId VOLUME = VolumeId.random();
+  private final EmbeddedChannel time = new EmbeddedChannel();
+  private final JoinScheduler turns = new JoinScheduler(new ReplicaLoop(time.eventLoop(), Optional::empty));
+  private final List<Integer> begun = new ArrayList<>();
+  private final List<Consumer<Content>> ends = new ArrayList<>();
+
+  @Test
+  void fewestCopiesGoFirst() {
+    add(0, 2);
+    add(1, 1);
+    add(2, 1);
+    time.runPendingTasks();
+    assertThat(begun).containsExactly(1, 2, 0);
+  }
+
+  @Test
+  void noMoreThanTheWindowIsUnderWay() {
+    IntStream.range(0, 100).forEach(p -> add(p, 1));
+    time.runPendingTasks();
+    ends.get(0).accept(null);
+    time.runPendingTasks();
+    assertThat(begun).hasSize(JoinScheduler.WINDOW + 1);
+  }
+
+  @Test
+  void aPausedJoinHoldsNoOtherUp() {
+    time.freezeTime();
+    turns.paceBy((volume, partition, to, bytes) -> bytes);
+    add(0, 1);
+    time.runPendingTasks();
+    ends.get(0).accept(new CopiedPart(0, Unpooled.EMPTY_BUFFER, null, 512));
+    add(0, 1);
+    add(1, 1);
+    time.runPendingTasks();
+    assertThat(begun).containsExactly(0, 1);
+
+    time.advanceTimeBy(512, TimeUnit.NANOSECONDS);
+    time.runPendingTasks();
+    assertThat(begun).containsExactly(0, 1, 0);
+  }
+
+  private void add(int partition, int inSync) {
+    turns.add(
+        new PartitionId(VOLUME, partition),
+        new ServerId("b"),
+        inSync,
+        ended -> {
+          begun.add(partition);
+          ends.add(ended);
+        });
+  }
+}

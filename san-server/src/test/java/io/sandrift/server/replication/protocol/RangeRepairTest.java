@@ -1,0 +1,73 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Rot is mended from other copies, and nobody leaves the set for it. */
+@Tag("S12")
+class RangeRepairTest {
+  private final Scene scene = new Scene(3, SafetyRule.Book.ALL);
+  private final SimulatedServer a = scene.a;
+  private final SimulatedServer b = scene.b;
+  private final SimulatedServer c = scene.world.servers().get(2);
+  private final PartitionEntry entry = scene.entry();
+
+  @Test
+  void theLastGoodCopyMendsTheOthers() {
+    scene.write(a);
+    rot(a, b);
+
+    assertThat(mend()).isCompletedWithValue(RequestOutcome.DONE);
+
+    assertThat(List.of(a, b)).allMatch(server -> scene.disk(server).rotten.isEmpty());
+    assertThat(scene.entry()).isEqualTo(entry);
+  }
+
+  @Test
+  void whatNoCopyHasFailsWithoutATakeover() {
+    rot(a, b, c);
+
+    assertThat(mend()).isCompletedWithValue(RequestOutcome.FAILED);
+    assertThat(scene.entry()).isEqualTo(entry);
+  }
+
+  @Test
+  void nothingCountsAsLostWhileAMemberCouldNotTell() {
+    rot(a, b);
+    scene.disk(c).failsReads = true;
+
+    assertThat(mend()).isCompletedWithValue(RequestOutcome.BUSY);
+  }
+
+  @Test
+  void aWriteThatMayYetVanishMendsNothing() {
+    rot(a);
+    scene.writeAtAllBut(c);
+
+    assertThat(mend()).isNotDone();
+    assertThat(scene.disk(a).value(0)).isZero();
+  }
+
+  @Test
+  void compareAndWriteComparesWithWhatWasMended() {
+    rot(a);
+
+    assertThat(scene.compareAndWrite(a, entry.epoch())).isCompletedWithValue(RequestOutcome.DONE);
+  }
+
+  private void rot(SimulatedServer... servers) {
+    List.of(servers).forEach(server -> scene.disk(server).rotten.set(0));
+  }
+
+  private CompletableFuture<RequestOutcome> mend() {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    scene.leading(a).mend(SimulatedCopy.range(0, 1), 0, outcome::complete);
+    scene.pass(100);
+    return outcome;
+  }
+}

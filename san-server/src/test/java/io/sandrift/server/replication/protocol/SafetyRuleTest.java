@@ -1,0 +1,217 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Each rule has a schedule that loses or shows wrong data without it, and doesn't with it: a seed
+ * of the simulation, or a scene where chance would take too long.
+ *
+ * <p>A change of the code changes what a seed does. Then the following seeds are searched, as many
+ * as {@code -Dsandrift.search} says, and the one to record here is printed.
+ */
+@Tag("S12")
+class SafetyRuleTest {
+
+  private static final int SEARCH = Integer.getInteger("sandrift.search", 3000);
+
+  private interface Schedule {
+    Optional<String> violation(SafetyRule.Book rules);
+  }
+
+  @ParameterizedTest
+  @EnumSource(SafetyRule.class)
+  void dataGoWrongWithoutTheRuleAndNotWithIt(SafetyRule rule) {
+    Schedule schedule = against(rule);
+    assertThat(schedule.violation(SafetyRule.Book.without(rule))).as("without %s", rule).isPresent();
+    assertThat(schedule.violation(SafetyRule.Book.ALL)).as("with %s", rule).isEmpty();
+  }
+
+  private static Schedule against(SafetyRule rule) {
+    return switch (rule) {
+      case READS_NEED_THE_LEASE -> seed(rule, 50);
+      case CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS ->
+          scene(Scene::withoutLeases, SafetyRuleTest::aReplacedPrimaryWakesUp);
+      case OVERLAPPING_WRITES_WAIT -> seed(rule, 11);
+      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 0);
+      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 241);
+      case OLDER_REIGNS_ARE_REFUSED -> seed(rule, 39);
+      case COPIES_ARE_QUIET_FIRST -> seed(rule, 260);
+      case THE_PRIMARY_WRITES_LAST -> seed(rule, 22);
+      case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 0);
+      case JOINS_END_WITH_A_FLUSH -> seed(rule, 0);
+      case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 22);
+      case MEMBERS_ARE_WHOLE -> seed(rule, 0);
+      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 94);
+      case ONLY_MEMBERS_LEAD -> seed(rule, 6);
+      case UNSURE_COPIES_WAIT -> seed(rule, 208);
+      case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
+      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 39);
+      case FLUSHES_ARE_CONFIRMED -> seed(rule, 248);
+      case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
+          scene(2, SafetyRuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
+      case READS_END_WITH_THEIR_REIGN -> scene(2, SafetyRuleTest::aStaleReadOutlastsItsPrimary);
+      case A_NEW_PROCESS_PROMISES -> scene(2, SafetyRuleTest::aSecondaryRestartsWithinItsLease);
+      case LEASES_NAME_WHAT_WAS_LEFT -> scene(2, SafetyRuleTest::aReplacedPrimaryRenewsItsLease);
+      case A_RESTART_IS_A_TAKEOVER -> scene(2, SafetyRuleTest::aPrimaryRestartsInTheMiddleOfAWrite);
+      case REQUESTS_BELONG_TO_A_REIGN -> scene(2, SafetyRuleTest::anOldAttemptArrivesWhenTheLeadIsBack);
+      case MARKS_OF_BOTH_SIDES_COUNT -> scene(3, SafetyRuleTest::theOnlyCopyWithAWriteReturns);
+      case UNFINISHED_WRITES_ARE_SETTLED ->
+          scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
+      case LATE_RELEASES_ARE_VOID -> scene(2, SafetyRuleTest::aReleaseArrivesWhenItsSenderLeadsAgain);
+      case ONLY_WHOLE_COPIES_SETTLE -> scene(4, SafetyRuleTest::twoPrimariesDieBeforeAWriteIsEverywhere);
+    };
+  }
+
+  private static Schedule seed(SafetyRule rule, long recorded) {
+    for (long next = recorded; next <= recorded + SEARCH; next++) {
+      long seed = next;
+      if (ReplicaSimulation.violation(seed, SafetyRule.Book.without(rule)).isPresent()) {
+        if (seed != recorded) {
+          System.out.println("Record seed " + seed + " for " + rule);
+        }
+        return rules -> ReplicaSimulation.violation(seed, rules);
+      }
+    }
+    throw new AssertionError(
+        "no seed needs " + rule + "; raise -Dsandrift.search, or write a scene");
+  }
+
+  private static Schedule scene(int servers, Consumer<Scene> script) {
+    return scene(rules -> new Scene(servers, rules), script);
+  }
+
+  private static Schedule scene(Function<SafetyRule.Book, Scene> stage, Consumer<Scene> script) {
+    return rules -> {
+      Scene scene = stage.apply(rules);
+      try {
+        script.accept(scene);
+        scene.pass(1000);
+        return Optional.empty();
+      } catch (Check.Violation violation) {
+        return Optional.of(violation.getMessage());
+      }
+    };
+  }
+
+  private static void aReplacedPrimaryWakesUp(Scene scene) {
+    scene.a.pause();
+    scene.awaitLead(scene.b);
+    scene.write(scene.b);
+    scene.isolate(scene.a);
+    scene.read(scene.a);
+    scene.a.resume();
+  }
+
+  private static void aWriteEndsAfterTheSuccessorHasLostIt(Scene scene) {
+    scene.disk(scene.a).isStuck = true;
+    scene.write(scene.a);
+    scene.isolate(scene.a);
+    scene.awaitLead(scene.b);
+    scene.cutPower(scene.b);
+    scene.b.start();
+    scene.awaitLead(scene.b);
+    scene.disk(scene.a).unstick();
+  }
+
+  private static void aStaleReadOutlastsItsPrimary(Scene scene) {
+    scene.disk(scene.a).isStuck = true;
+    scene.isolate(scene.a);
+    scene.awaitLead(scene.b);
+    scene.write(scene.b);
+    scene.read(scene.a);
+    scene.tellEntry(scene.a);
+    scene.disk(scene.a).unstick();
+  }
+
+  private static void aSecondaryRestartsWithinItsLease(Scene scene) {
+    scene.isolate(scene.a);
+    scene.b.kill();
+    scene.b.start();
+    scene.awaitLead(scene.b);
+    scene.write(scene.b);
+    scene.read(scene.a);
+  }
+
+  private static void aReplacedPrimaryRenewsItsLease(Scene scene) {
+    scene.world.swallows = (to, message) -> message instanceof Message.OfPartition;
+    scene.a.isCutFromZooKeeper = true;
+    scene.a.pause();
+    scene.awaitLead(scene.b);
+    scene.write(scene.b);
+    scene.a.resume();
+    scene.read(scene.a);
+  }
+
+  private static void aPrimaryRestartsInTheMiddleOfAWrite(Scene scene) {
+    scene.disk(scene.a).isStuck = true;
+    scene.write(scene.a);
+    scene.a.kill();
+    scene.giveUpWrite();
+    scene.disk(scene.a).unstick();
+    scene.a.start();
+    scene.pass(3000);
+    scene.read(scene.world.server(scene.entry().primary()));
+  }
+
+  private static void anOldAttemptArrivesWhenTheLeadIsBack(Scene scene) {
+    long epoch = scene.entry().epoch();
+    scene.leading(scene.a).handOver(scene.b.id);
+    scene.awaitAllInSync();
+    scene.write(scene.b);
+    scene.write(scene.b);
+    scene.leading(scene.b).handOver(scene.a.id);
+    scene.awaitAllInSync();
+    scene.send(scene.a, epoch, 1, outcome -> {});
+  }
+
+  private static void aReleaseArrivesWhenItsSenderLeadsAgain(Scene scene) {
+    List<Message> held = new ArrayList<>();
+    scene.world.swallows =
+        (to, message) -> message instanceof Message.OfPartition && held.add(message);
+    scene.leading(scene.a).handOver(scene.b.id);
+    scene.awaitLead(scene.a);
+    scene.write(scene.a);
+    scene.tellEntry(scene.b);
+    scene.b.replicas().handle(scene.a.id, held.get(0), answer -> {});
+  }
+
+  private static void theOnlyCopyWithAWriteReturns(Scene scene) {
+    SimulatedServer c = scene.world.servers().get(2);
+    scene.writeAtAllBut(c);
+    scene.a.kill();
+    scene.b.kill();
+    scene.giveUpWrite();
+    scene.awaitLead(c);
+    scene.read(c);
+    scene.b.start();
+    scene.await(() -> scene.entry().inSync().contains(scene.b.id));
+  }
+
+  private static void aPrimaryDiesBeforeAWriteIsEverywhere(Scene scene) {
+    scene.writeAtAllBut(scene.world.servers().get(2));
+    scene.a.kill();
+    scene.awaitLead(scene.b);
+    scene.read(scene.b);
+  }
+
+  private static void twoPrimariesDieBeforeAWriteIsEverywhere(Scene scene) {
+    SimulatedServer c = scene.world.servers().get(2);
+    scene.writeAtAllBut(scene.world.servers().get(3));
+    scene.a.kill();
+    scene.world.swallows = (to, message) -> message instanceof Message.Write;
+    scene.awaitLead(scene.b);
+    scene.pass(20);
+    scene.b.kill();
+    scene.awaitLead(c);
+    scene.read(c);
+  }
+}

@@ -1,0 +1,93 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.volume.partition.PartitionEntry;
+
+/** Has a replica of one partition run in one process for as long as the entry places one there. */
+final class SimulatedLifecycle {
+
+  private final SimulatedServer server;
+  private final PartitionId partition;
+  private final SimulatedCopy copy;
+  private PartitionEntry entry;
+  private Replica replica;
+  private boolean isErasing;
+  private boolean isClosed;
+
+  SimulatedLifecycle(SimulatedServer server, PartitionId partition, PartitionEntry entry) {
+    this.server = server;
+    this.partition = partition;
+    this.copy = server.copy(partition);
+    this.entry = entry;
+  }
+
+  /** Null if there is none here. */
+  Replica replica() {
+    return replica;
+  }
+
+  void follow(PartitionEntry heard) {
+    if (heard.epoch() > entry.epoch()) {
+      entry = heard;
+    }
+    if (isErasing || isClosed) {
+      return;
+    }
+    boolean isPlaced = entry.replicas().contains(server.id);
+    if (replica != null) {
+      replica.learn(entry);
+      if (!isPlaced && entry.epoch() >= replica.entry().epoch()) {
+        drop();
+      }
+    } else if (isPlaced) {
+      replica = server.replicas().add(partition, copy, entry);
+    } else if (!copy.record().isNone()) {
+      erase();
+    }
+  }
+
+  /**
+   * Closes the replica, in the middle of anything but a failed sync, and opens it again after that
+   * time.
+   */
+  void reopenAfter(World world, long time) {
+    Replica closed = replica;
+    if (closed == null || (closed.copy().hasFailed() && closed.readiness() == CloseReadiness.BUSY)) {
+      return;
+    }
+    long run = server.run();
+    replica = null;
+    isClosed = true;
+    copy.takeBack();
+    world.say(() -> server.id + " closes " + partition.number());
+    server
+        .replicas()
+        .remove(closed, () -> world.after(time, () -> server.run(run, () -> open(world))));
+  }
+
+  private void open(World world) {
+    isClosed = false;
+    follow(world.entry(partition));
+    if (replica != null) {
+      replica.resume();
+    }
+  }
+
+  private void drop() {
+    Replica dropped = replica;
+    replica = null;
+    isErasing = true;
+    copy.takeBack();
+    server.replicas().remove(dropped, this::erase);
+  }
+
+  private void erase() {
+    isErasing = true;
+    copy.save(
+        ReplicaRecord.NONE,
+        () -> {
+          copy.freeSome();
+          isErasing = false;
+          follow(entry);
+        });
+  }
+}

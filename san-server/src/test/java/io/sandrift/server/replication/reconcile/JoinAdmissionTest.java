@@ -1,0 +1,50 @@
+package io.sandrift.server.replication.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class JoinAdmissionTest {
+
+  private static final long GIB = 1L << 30;
+  private static final Transfer REPAIR = Transfer.of(GIB, true, 0);
+  private static final Transfer MOVE = Transfer.of(GIB, false, 0);
+
+  private final JoinAdmission admission = new JoinAdmission();
+  private long room = 100 * GIB;
+  private long now;
+
+  @Test
+  void twoComeInAtATimeFromAllPrimariesTogether() {
+    admitted("a", REPAIR);
+    assertThat(admitted("b", REPAIR, REPAIR, MOVE)).isOne();
+  }
+
+  @Test
+  void repairsDoNotWaitForPlans() {
+    admitted("a", MOVE, MOVE);
+    assertThat(admitted("b", REPAIR)).isOne();
+  }
+
+  @Test
+  void roomIsNotPromisedTwice() {
+    room = GIB * 3 / 2;
+    assertThat(admitted("a", REPAIR) + admitted("b", REPAIR)).isOne();
+  }
+
+  @Test
+  void whatASilentPrimaryHeldLapses() {
+    admitted("a", REPAIR, REPAIR);
+    now += JoinAdmission.LAPSE_NANOS;
+    assertThat(admitted("b", REPAIR, REPAIR)).isEqualTo(2);
+  }
+
+  private int admitted(String primary, Transfer... wished) {
+    var request = new AdmissionMessages.Request(List.of(), List.of(wished));
+    return admission.admit(new ServerId(primary), request, room, now).admitted().cardinality();
+  }
+}
