@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees this server's extents of lineages whose volumes were all deleted, and only on the catalog's
  * word that they were: one that doesn't list a volume may be the wrong one. On {@link
- * VolumeFollower}'s thread.
+ * CatalogFollower}'s thread.
  */
 final class DeletedVolumes {
 

@@ -34,11 +34,11 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   private final VolumeOpener opener;
   private final ExtentStore store;
-  private final Presentation presentation;
+  private final LunPresenter presentation;
   private final OnlineVolumes online;
-  private final LineageLife lineages;
-  private final VolumeLife life;
-  private final VolumeFollower follower;
+  private final LineageLifecycle lineages;
+  private final VolumeLifecycle life;
+  private final CatalogFollower follower;
 
   /** The openings that wait for their turn, by lineage id or disk. All who ask share one. */
   private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
@@ -100,7 +100,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       ExtentStore store,
       VolumeCatalog catalog,
       Function<Consumer<Lineage>, AutoCloseable> watchOfLineages,
-      Presentation presentation,
+      LunPresenter presentation,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
       Duration lookEvery,
@@ -110,10 +110,10 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.presentation = presentation;
     this.online = online;
     DeletedVolumes deleted = new DeletedVolumes(store, catalog, opener::freed);
-    this.lineages = new LineageLife(opener, catalog, online, deleted, keptOpen);
-    this.life = new VolumeLife(opener, lineages, presentation, online, onOnline, this::openDisk);
+    this.lineages = new LineageLifecycle(opener, catalog, online, deleted, keptOpen);
+    this.life = new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
-        new VolumeFollower(catalog, watchOfLineages, life, lineages, online, deleted, lookEvery);
+        new CatalogFollower(catalog, watchOfLineages, life, lineages, online, deleted, lookEvery);
   }
 
   /**
@@ -139,7 +139,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   /** Opens a lineage at this server if it is closed, and keeps it open for the given time. */
-  public CompletableFuture<ClosableVolume> open(VolumeId id, Duration time) {
+  public CompletableFuture<ClosableLineage> open(VolumeId id, Duration time) {
     if (online.hasFailedToOpen(id)) {
       // The follower tries again at its own pace.
       return CompletableFuture.failedFuture(
@@ -156,7 +156,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
             });
   }
 
-  private CompletableFuture<?> openDisk(OnlineDisk disk) {
+  private CompletableFuture<?> openDisk(PublishedLun disk) {
     return once(disk, disk.volume().lineage(), () -> life.use(disk).lineage());
   }
 
@@ -175,7 +175,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online
         .find(lineage)
         .or(() -> online.known().find(lineage).flatMap(known -> online.find(known.volume().name())))
-        .filter(disk -> disk.opened().filter(OpenDisk::use).isEmpty())
+        .filter(disk -> disk.opened().filter(OpenLun::use).isEmpty())
         .map(disk -> openDisk(disk).thenCompose(opened -> online.flush(lineage)))
         .orElseGet(() -> online.flush(lineage));
   }
@@ -229,7 +229,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   @Override
   public int sessions(Volume volume) {
-    return online.find(volume.id()).flatMap(OnlineDisk::opened).map(OpenDisk::sessions).orElse(0);
+    return online.find(volume.id()).flatMap(PublishedLun::opened).map(OpenLun::sessions).orElse(0);
   }
 
   @Override
@@ -237,14 +237,14 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return store.allocatedBytes(volume.lineage());
   }
 
-  private Served served(OnlineDisk disk) {
-    Optional<OpenDisk> open = disk.opened();
+  private Served served(PublishedLun disk) {
+    Optional<OpenLun> open = disk.opened();
     return new Served(
         true,
         presentation.urls(disk.disk()),
         store.allocatedBytes(disk.volume().lineage()),
-        open.map(OpenDisk::sessions).orElse(0),
-        open.map(OpenDisk::localShare).orElse(1.0));
+        open.map(OpenLun::sessions).orElse(0),
+        open.map(OpenLun::localShare).orElse(1.0));
   }
 
   @Override

@@ -29,21 +29,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lineages that are open at this server, and the volumes and snapshots of all lineages that
- * initiators can mount. Changed by {@link VolumeFollower}, asked on any thread.
+ * initiators can mount. Changed by {@link CatalogFollower}, asked on any thread.
  */
 public final class OnlineVolumes implements HostedLineages {
 
   /** Guarded by this, like the others. */
   private final Map<VolumeId, OpenLineage> lineages = new HashMap<>();
 
-  private final Map<VolumeId, OnlineDisk> volumes = new HashMap<>();
+  private final Map<VolumeId, PublishedLun> volumes = new HashMap<>();
 
-  private final Map<VolumeName, OnlineDisk> named = new HashMap<>();
+  private final Map<VolumeName, PublishedLun> named = new HashMap<>();
 
   /** The published snapshots, by their volumes' ids. */
-  private final Map<VolumeId, List<OnlineDisk>> snapshots = new HashMap<>();
+  private final Map<VolumeId, List<PublishedLun>> snapshots = new HashMap<>();
 
-  private final Set<OnlineDisk> openDisks = new HashSet<>();
+  private final Set<PublishedLun> openDisks = new HashSet<>();
   private final Set<VolumeId> unusable = new HashSet<>();
   private final KnownLineages known;
   private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
@@ -59,7 +59,7 @@ public final class OnlineVolumes implements HostedLineages {
   }
 
   public OnlineVolumes(CatalogMirror mirror, ExtentStore store) {
-    this.known = new MirroredVolumes(mirror, store);
+    this.known = new MirroredLineages(mirror, store);
   }
 
   @Override
@@ -77,11 +77,11 @@ public final class OnlineVolumes implements HostedLineages {
     opener = byId;
   }
 
-  public Optional<ClosableVolume> closable(VolumeId id) {
-    return lineage(id).map(ClosableVolume.class::cast);
+  public Optional<ClosableLineage> closable(VolumeId id) {
+    return lineage(id).map(ClosableLineage.class::cast);
   }
 
-  public synchronized List<ClosableVolume> allClosable() {
+  public synchronized List<ClosableLineage> allClosable() {
     return List.copyOf(lineages.values());
   }
 
@@ -122,7 +122,7 @@ public final class OnlineVolumes implements HostedLineages {
     openDisks().stream()
         .filter(disk -> !disk.disk().isSnapshot() && disk.volume().lineage().equals(lineage))
         .flatMap(disk -> disk.opened().stream())
-        .filter(OpenDisk::use)
+        .filter(OpenLun::use)
         .findAny()
         .ifPresentOrElse(
             open -> open.device().flush(flushed::complete),
@@ -130,20 +130,20 @@ public final class OnlineVolumes implements HostedLineages {
     return flushed;
   }
 
-  private synchronized List<OnlineDisk> disks() {
-    List<OnlineDisk> all = new ArrayList<>(volumes.values());
+  private synchronized List<PublishedLun> disks() {
+    List<PublishedLun> all = new ArrayList<>(volumes.values());
     snapshots.values().forEach(all::addAll);
     return all;
   }
 
-  synchronized List<OnlineDisk> openDisks() {
+  synchronized List<PublishedLun> openDisks() {
     return List.copyOf(openDisks);
   }
 
   /**
    * @param opened null when it is closed
    */
-  synchronized void setOpen(OnlineDisk disk, @Nullable OpenDisk opened) {
+  synchronized void setOpen(PublishedLun disk, @Nullable OpenLun opened) {
     disk.setOpen(opened);
     if (opened == null) {
       openDisks.remove(disk);
@@ -156,26 +156,26 @@ public final class OnlineVolumes implements HostedLineages {
     return Optional.ofNullable(lineages.get(id));
   }
 
-  synchronized Optional<OnlineDisk> find(VolumeId id) {
+  synchronized Optional<PublishedLun> find(VolumeId id) {
     return Optional.ofNullable(volumes.get(id));
   }
 
-  synchronized Optional<OnlineDisk> find(VolumeName name) {
+  synchronized Optional<PublishedLun> find(VolumeName name) {
     return Optional.ofNullable(named.get(name));
   }
 
-  synchronized Optional<OnlineDisk> find(SnapshotName name) {
+  synchronized Optional<PublishedLun> find(SnapshotName name) {
     return find(name.volume()).stream()
         .flatMap(volume -> snapshotsOf(volume.volume().id()).stream())
         .filter(snapshot -> snapshot.disk().name().equals(name.toString()))
         .findAny();
   }
 
-  synchronized List<OnlineDisk> snapshotsOf(VolumeId volume) {
+  synchronized List<PublishedLun> snapshotsOf(VolumeId volume) {
     return List.copyOf(snapshots.getOrDefault(volume, List.of()));
   }
 
-  synchronized boolean contains(OnlineDisk disk) {
+  synchronized boolean contains(PublishedLun disk) {
     VolumeId id = disk.volume().id();
     return disk.equals(volumes.get(id)) || snapshotsOf(id).contains(disk);
   }
@@ -209,7 +209,7 @@ public final class OnlineVolumes implements HostedLineages {
 
   /** All volumes, clones too. */
   public synchronized List<Volume> all() {
-    return volumes.values().stream().map(OnlineDisk::volume).toList();
+    return volumes.values().stream().map(PublishedLun::volume).toList();
   }
 
   synchronized void put(OpenLineage lineage) {
@@ -218,7 +218,7 @@ public final class OnlineVolumes implements HostedLineages {
   }
 
   /** It is online from now on, or has changed. */
-  synchronized void put(OnlineDisk disk) {
+  synchronized void put(PublishedLun disk) {
     Volume volume = disk.volume();
     if (!disk.disk().isSnapshot()) {
       named.put(volume.name(), disk);
@@ -236,7 +236,7 @@ public final class OnlineVolumes implements HostedLineages {
     unopened.remove(id);
   }
 
-  synchronized void remove(OnlineDisk disk) {
+  synchronized void remove(PublishedLun disk) {
     Volume volume = disk.volume();
     named.remove(volume.name(), disk);
     volumes.remove(volume.id(), disk);
@@ -254,7 +254,7 @@ public final class OnlineVolumes implements HostedLineages {
   boolean awaitOnline(Volume volume, Duration timeout) {
     return await(
         () -> {
-          OnlineDisk found = volumes.get(volume.id());
+          PublishedLun found = volumes.get(volume.id());
           return found != null && found.volume().version() >= volume.version();
         },
         timeout);

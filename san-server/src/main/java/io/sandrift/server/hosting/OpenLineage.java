@@ -30,9 +30,9 @@ import java.util.function.LongSupplier;
 
 /**
  * A lineage at this server: its share of the partitions, its map, and the way to all of its bytes
- * for each nexus. Opened, changed and closed on {@link VolumeFollower}'s thread; asked on any.
+ * for each nexus. Opened, changed and closed on {@link CatalogFollower}'s thread; asked on any.
  */
-final class OpenLineage implements ClosableVolume, AutoCloseable {
+final class OpenLineage implements ClosableLineage, AutoCloseable {
 
   /** How long a login waits for the owners to fence what an earlier one left behind. */
   private static final Duration FENCING_LIMIT = Duration.ofSeconds(1);

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 
-/** Opens lineages and their disks at this server, on {@link VolumeFollower}'s thread. */
+/** Opens lineages and their disks at this server, on {@link CatalogFollower}'s thread. */
 public final class VolumeOpener {
 
   private final ServerId self;
@@ -156,8 +156,8 @@ public final class VolumeOpener {
   }
 
   /** Opens a volume or a snapshot. Blocks on ZooKeeper. */
-  OpenDisk open(OpenLineage lineage, OnlineDisk disk) {
-    return OpenDisk.of(lineage, disk, loop);
+  OpenLun open(OpenLineage lineage, PublishedLun disk) {
+    return OpenLun.of(lineage, disk, loop);
   }
 
   /**

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * Presents volumes and published snapshots as iSCSI targets: one target for each, whose LUN 0 is a
  * SCSI disk.
  */
-public final class VolumeTargets implements Presentation {
+public final class VolumeTargets implements LunPresenter {
 
   /** For commands that take long, such as EXTENDED COPY. */
   private static final int WORK_THREADS = 4;
@@ -57,7 +57,7 @@ public final class VolumeTargets implements Presentation {
    */
   static final Duration UNIT_LIMIT = Duration.ofSeconds(5);
 
-  private record Presented(OnlineDisk online, Function<OnlineDisk, CompletableFuture<?>> opener) {
+  private record Presented(PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
 
     CompletableFuture<?> open() {
       return opener.apply(online);
@@ -69,7 +69,7 @@ public final class VolumeTargets implements Presentation {
    *
    * @param known see {@link #UNIT_LIMIT}
    */
-  private record Unit(OpenDisk open, DiskDeviceServer disk, CompletableFuture<Void> known) {}
+  private record Unit(OpenLun open, DiskDeviceServer disk, CompletableFuture<Void> known) {}
 
   private final TargetServer server;
   private final PresentedTargets targets;
@@ -131,7 +131,7 @@ public final class VolumeTargets implements Presentation {
   }
 
   @Override
-  public void present(OnlineDisk online, Function<OnlineDisk, CompletableFuture<?>> opener) {
+  public void present(PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
     Presented target = new Presented(online, opener);
     presented.put(online.disk().targetName(), target);
     publish(
@@ -163,19 +163,19 @@ public final class VolumeTargets implements Presentation {
                                         new CatalogException("the volume was closed meanwhile"))));
   }
 
-  private Optional<Unit> unit(Disk disk) {
+  private Optional<Unit> unit(LunSpec disk) {
     return Optional.ofNullable(openUnits.get(disk.id()));
   }
 
   @Override
-  public void closed(Disk disk) {
+  public void closed(LunSpec disk) {
     openUnits.remove(disk.id());
     units.close(disk.id());
   }
 
   @Override
-  public void opened(OpenDisk opened) {
-    Disk disk = opened.disk();
+  public void opened(OpenLun opened) {
+    LunSpec disk = opened.disk();
     DiskDeviceServer device =
         new DiskDeviceServer(
             DiskIdentity.of(disk.id().value(), disk.targetName()),
@@ -187,7 +187,7 @@ public final class VolumeTargets implements Presentation {
     openUnits.put(disk.id(), new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT)));
   }
 
-  private void publish(Disk disk, NexusOpener opening) {
+  private void publish(LunSpec disk, NexusOpener opening) {
     targets.publish(
         new Target(
             disk.targetName(),
@@ -198,7 +198,7 @@ public final class VolumeTargets implements Presentation {
             disk.volume().live().multipath()));
   }
 
-  private NexusOpener opening(OpenDisk opened, DiskDeviceServer disk) {
+  private NexusOpener opening(OpenLun opened, DiskDeviceServer disk) {
     return (nexus, trace, loop, onFenced) -> {
       String inLineage = opened.disk().nexuses().name(nexus.name());
       return lost.wasLost(opened.volume().lineage(), inLineage)
@@ -218,7 +218,7 @@ public final class VolumeTargets implements Presentation {
    * @param wasLost whether the nexus's last login was lost with its server, and with it the unit
    *     attentions that it was owed there
    */
-  private static Set<AdditionalSense> attentions(OpenDisk disk, boolean wasLost) {
+  private static Set<AdditionalSense> attentions(OpenLun disk, boolean wasLost) {
     Set<AdditionalSense> attentions = EnumSet.noneOf(AdditionalSense.class);
     if (wasLost) {
       attentions.add(AdditionalSense.I_T_NEXUS_LOSS_OCCURRED);
@@ -232,9 +232,9 @@ public final class VolumeTargets implements Presentation {
   /**
    * They wait side by side, for the same silent server; the nexus is released if the fence fails.
    */
-  private static CompletableFuture<OpenDisk.NexusDevice> afterBoth(
+  private static CompletableFuture<OpenLun.NexusDevice> afterBoth(
       CompletableFuture<Void> fenced,
-      CompletableFuture<OpenDisk.NexusDevice> opening,
+      CompletableFuture<OpenLun.NexusDevice> opening,
       EventLoop loop) {
     return opening.thenCompose(
         its ->
@@ -249,7 +249,7 @@ public final class VolumeTargets implements Presentation {
   }
 
   @Override
-  public void changed(Disk before, Disk now) {
+  public void changed(LunSpec before, LunSpec now) {
     String target = now.targetName();
     if (now.volume().live().multipath() != before.volume().live().multipath()) {
       publish(now, Objects.requireNonNull(targets.find(target), target).opening());
@@ -260,12 +260,12 @@ public final class VolumeTargets implements Presentation {
   }
 
   @Override
-  public void rolledBack(OpenDisk open) {
+  public void rolledBack(OpenLun open) {
     unit(open.disk()).orElseThrow().disk().copyBy(open.device());
   }
 
   @Override
-  public CompletableFuture<Void> withdraw(Disk disk) {
+  public CompletableFuture<Void> withdraw(LunSpec disk) {
     String target = disk.targetName();
     targets.withdraw(target);
     presented.remove(target);
@@ -276,7 +276,7 @@ public final class VolumeTargets implements Presentation {
   }
 
   @Override
-  public List<String> urls(Disk disk) {
+  public List<String> urls(LunSpec disk) {
     return portals.get().stream()
         .map(portal -> "iscsi://" + portal + "/" + disk.targetName() + "/0")
         .toList();
@@ -284,7 +284,7 @@ public final class VolumeTargets implements Presentation {
 
   /** The lineage behind a target, if the target is open. */
   public Optional<HostedLineage> find(String target) {
-    return online(target).flatMap(OnlineDisk::opened).map(OpenDisk::lineage);
+    return online(target).flatMap(PublishedLun::opened).map(OpenLun::lineage);
   }
 
   /** The id of the lineage behind a target, if it is presented. */
@@ -292,7 +292,7 @@ public final class VolumeTargets implements Presentation {
     return online(target).map(disk -> disk.volume().lineage());
   }
 
-  private Optional<OnlineDisk> online(String target) {
+  private Optional<PublishedLun> online(String target) {
     return Optional.ofNullable(presented.get(target)).map(Presented::online);
   }
 
@@ -308,7 +308,7 @@ public final class VolumeTargets implements Presentation {
    */
   public Map<ServerId, Long> operations(String target, String nexus, ServerId self) {
     Route route =
-        online(target).flatMap(OnlineDisk::opened).flatMap(open -> open.route(nexus)).orElse(null);
+        online(target).flatMap(PublishedLun::opened).flatMap(open -> open.route(nexus)).orElse(null);
     if (route == null) {
       return Map.of();
     }

@@ -3,14 +3,14 @@
  * initiators, and closed.
  *
  * <pre>
- *  catalog, lineages ──▶ VolumeFollower ──▶ LineageLife ──▶ OpenLineage: store, map, replicas
+ *  catalog, lineages ──▶ CatalogFollower ──▶ LineageLifecycle ──▶ OpenLineage: store, map, replicas
  *                        (thread "volumes")                     ▲ one for many
- *                              └──────────▶ VolumeLife ───▶ OpenDisk ──▶ VolumeTargets
+ *                              └──────────▶ VolumeLifecycle ───▶ OpenLun ──▶ VolumeTargets
  *
  *  OnlineVolumes has both, for all others to ask
  * </pre>
  *
- * <p>Every volume is online: it has a target, and an OnlineDisk of a few hundred bytes. In a large
+ * <p>Every volume is online: it has a target, and an PublishedLun of a few hundred bytes. In a large
  * catalog its lineage and its disk are open only while they are needed. Logins and other servers'
  * requests open them; {@code idle} opens them for background work, and closes them.
  *

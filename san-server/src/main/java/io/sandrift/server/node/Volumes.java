@@ -12,7 +12,7 @@ import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.idle.IdleVolumes;
-import io.sandrift.server.hosting.isolation.RollCall;
+import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.snapshot.RewindGuard;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -129,7 +129,7 @@ record Volumes(
                 replication::isDiskOut,
                 clock));
     parts.add(replication).start();
-    RollCall rollCall = new RollCall(ground.self(), cluster.peers().calls(), System::nanoTime);
+    UnresponsiveServers rollCall = new UnresponsiveServers(ground.self(), cluster.peers().calls(), System::nanoTime);
     VolumeOpener opener =
         new VolumeOpener(
             ground.self(),
@@ -238,7 +238,7 @@ record Volumes(
    * takes no writes or is being emptied, while there are others.
    */
   private static Map<ServerId, Double> weights(
-      NodeSettings settings, ServerId self, Cluster cluster, NodeLoad load, RollCall rollCall) {
+      NodeSettings settings, ServerId self, Cluster cluster, NodeLoad load, UnresponsiveServers rollCall) {
     Map<ServerId, Double> weights = new HashMap<>();
     cluster.membership().members().forEach(member -> weights.put(member.id(), member.weight()));
     weights.put(self, settings.get(ServerSettings.SERVER_WEIGHT));

@@ -11,9 +11,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /** Presents volumes to the test: as with targets, one of each name. */
-final class FakePresentation implements Presentation {
+final class FakePresentation implements LunPresenter {
 
-  private final Map<String, OpenDisk> volumes = new ConcurrentHashMap<>();
+  private final Map<String, OpenLun> volumes = new ConcurrentHashMap<>();
 
   /** What initiators were told of changes. */
   final List<Volume> told = new CopyOnWriteArrayList<>();
@@ -29,7 +29,7 @@ final class FakePresentation implements Presentation {
   }
 
   /** Null unless {@code db}, or {@code db:monday}, is presented. */
-  OpenDisk disk(String name) {
+  OpenLun disk(String name) {
     return volumes.get(name);
   }
 
@@ -39,27 +39,27 @@ final class FakePresentation implements Presentation {
   }
 
   @Override
-  public void present(OnlineDisk disk, Function<OnlineDisk, CompletableFuture<?>> opener) {}
+  public void present(PublishedLun disk, Function<PublishedLun, CompletableFuture<?>> opener) {}
 
   @Override
-  public void closed(Disk disk) {
+  public void closed(LunSpec disk) {
     volumes.remove(disk.name());
   }
 
   @Override
-  public void opened(OpenDisk opened) {
+  public void opened(OpenLun opened) {
     require(opened.volume());
     volumes.put(opened.disk().name(), opened);
   }
 
   @Override
-  public void changed(Disk before, Disk now) {
+  public void changed(LunSpec before, LunSpec now) {
     require(now.volume());
     told.add(now.volume());
   }
 
   @Override
-  public void rolledBack(OpenDisk disk) {}
+  public void rolledBack(OpenLun disk) {}
 
   private void require(Volume volume) {
     if (isClassMissing) {
@@ -69,13 +69,13 @@ final class FakePresentation implements Presentation {
   }
 
   @Override
-  public CompletableFuture<Void> withdraw(Disk disk) {
+  public CompletableFuture<Void> withdraw(LunSpec disk) {
     volumes.remove(disk.name());
     return CompletableFuture.completedFuture(null);
   }
 
   @Override
-  public List<String> urls(Disk disk) {
+  public List<String> urls(LunSpec disk) {
     return List.of("iscsi://127.0.0.1:3260/" + disk.targetName() + "/0");
   }
 }

@@ -48,7 +48,7 @@ public final class StorageServer implements AutoCloseable {
   private final VolumeOpener opener;
   private final Semaphore pauses = new Semaphore(0);
   private OpenLineage volume;
-  private OpenDisk disk;
+  private OpenLun disk;
   private boolean isDown;
 
   /**
@@ -110,7 +110,7 @@ public final class StorageServer implements AutoCloseable {
 
   public void open(Volume opened) throws Exception {
     volume = opener.open(opened);
-    disk = opener.open(volume, new OnlineDisk(new Disk(opened, null)));
+    disk = opener.open(volume, new PublishedLun(new LunSpec(opened, null)));
   }
 
   OpenLineage volume() {

@@ -13,7 +13,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.volumes.Families;
 import io.sandrift.server.hosting.ServedVolumes;
-import io.sandrift.server.hosting.snapshot.Changes;
+import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Point;
@@ -130,7 +130,7 @@ public final class SnapshotsResource implements AdminResource {
     return since.map(Snapshot::name).orElse(null);
   }
 
-  private static void answer(Exchange exchange, Changes changes) {
+  private static void answer(Exchange exchange, ChangedRanges changes) {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode ranges = answer.putArray("ranges");
     for (var range : changes.ranges()) {

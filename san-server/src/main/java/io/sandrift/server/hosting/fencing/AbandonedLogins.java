@@ -57,7 +57,7 @@ public final class AbandonedLogins {
    * @param membersChange ZooKeeper's number of the last change of members before it
    * @param places where the target can have logins as long as the members stay the same
    */
-  private record Reading(long membersChange, Set<LoginPlace> places) {}
+  private record Reading(long membersChange, Set<LoginRecord> places) {}
 
   /** A target with many logins. */
   private static final class Crowd {
@@ -131,7 +131,7 @@ public final class AbandonedLogins {
 
   private CompletableFuture<Void> endInCrowd(
       HostedLineage volume, NexusScope scope, Crowd crowd, CuratorEvent members) {
-    Map<LoginPlace, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
+    Map<LoginRecord, CompletableFuture<Boolean>> areLost = new ConcurrentHashMap<>();
     if (members.getStat() == null) {
       return readAndEnd(volume, scope, areLost);
     }
@@ -146,10 +146,10 @@ public final class AbandonedLogins {
               return readAndEnd(volume, scope, areLost)
                   .thenRun(
                       () -> {
-                        Set<LoginPlace> places = new HashSet<>(places(areLost, false));
+                        Set<LoginRecord> places = new HashSet<>(places(areLost, false));
                         members
                             .getChildren()
-                            .forEach(id -> places.add(new LoginPlace(new ServerId(id), false)));
+                            .forEach(id -> places.add(new LoginRecord(new ServerId(id), false)));
                         crowd.reading = new Reading(membersChange, places);
                       });
             });
@@ -159,7 +159,7 @@ public final class AbandonedLogins {
   private CompletableFuture<Boolean> holds(
       @Nullable Reading reading,
       long membersChange,
-      Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+      Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     if (reading == null || reading.membersChange() != membersChange) {
       return completedFuture(false);
     }
@@ -174,7 +174,7 @@ public final class AbandonedLogins {
    * @param areLost the answers so far, so that each server is asked once
    */
   private CompletableFuture<Void> readAndEnd(
-      HostedLineage volume, NexusScope scope, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+      HostedLineage volume, NexusScope scope, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope::contains)
         .thenCompose(
             logins ->
@@ -186,14 +186,14 @@ public final class AbandonedLogins {
   }
 
   private CompletableFuture<Boolean> isLost(
-      LoginPlace place, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+      LoginRecord place, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     return areLost.computeIfAbsent(
         place, asked -> lost.isLost(asked).exceptionally(silent -> true));
   }
 
   /** Those that are lost, or those that aren't; all answers are in. */
-  private static List<LoginPlace> places(
-      Map<LoginPlace, CompletableFuture<Boolean>> areLost, boolean isLost) {
+  private static List<LoginRecord> places(
+      Map<LoginRecord, CompletableFuture<Boolean>> areLost, boolean isLost) {
     return areLost.entrySet().stream()
         .filter(answer -> answer.getValue().join() == isLost)
         .map(Map.Entry::getKey)
@@ -201,9 +201,9 @@ public final class AbandonedLogins {
   }
 
   private CompletableFuture<Void> revokeIfSilent(
-      ChildData login, Map<LoginPlace, CompletableFuture<Boolean>> areLost) {
+      ChildData login, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
 
-    LoginPlace place = LoginPlace.decode(login.getData());
+    LoginRecord place = LoginRecord.decode(login.getData());
     if (NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
       return completedFuture(null);
     }
@@ -220,7 +220,7 @@ public final class AbandonedLogins {
   }
 
   /** An unresponsive server loses leadership, and its successor reads the logins. */
-  private CompletableFuture<Void> shutOut(HostedLineage volume, List<LoginPlace> ended) {
+  private CompletableFuture<Void> shutOut(HostedLineage volume, List<LoginRecord> ended) {
     if (ended.isEmpty()) {
       return completedFuture(null);
     }
@@ -228,7 +228,7 @@ public final class AbandonedLogins {
     List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
     for (ServerId server : volume.map().servers()) {
       CompletableFuture<byte[]> answer = peers.call(server, TOPIC, lineage, ANSWER_LIMIT);
-      boolean wasSilentJustNow = ended.contains(new LoginPlace(server, false));
+      boolean wasSilentJustNow = ended.contains(new LoginRecord(server, false));
       if (!wasSilentJustNow) {
         awaited.add(answer);
       }

@@ -92,7 +92,7 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
                       marked.completeExceptionally(KeeperException.create(code, login.getPath()));
                 }
               })
-          .forPath(login.getPath(), LoginPlace.decode(login.getData()).encodeAsLost());
+          .forPath(login.getPath(), LoginRecord.decode(login.getData()).encodeAsLost());
     } catch (Exception e) {
       marked.completeExceptionally(e);
     }

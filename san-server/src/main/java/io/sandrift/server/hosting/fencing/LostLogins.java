@@ -80,12 +80,12 @@ public final class LostLogins {
             found ->
                 found.getStat() == null
                     ? completedFuture(false)
-                    : isLost(LoginPlace.decode(found.getData())))
+                    : isLost(LoginRecord.decode(found.getData())))
         .orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(unknown -> true);
   }
 
-  CompletableFuture<Boolean> isLost(LoginPlace last) {
+  CompletableFuture<Boolean> isLost(LoginRecord last) {
     if (last.isLost() || last.server().equals(self)) {
       return completedFuture(last.isLost());
     }
@@ -149,7 +149,7 @@ public final class LostLogins {
 
   /** A server's own nexus to the volume is kept too, as nothing would log it in again. */
   private static boolean stays(ChildData login, Set<ServerId> spared) {
-    LoginPlace place = LoginPlace.decode(login.getData());
+    LoginRecord place = LoginRecord.decode(login.getData());
     return place.isLost()
         || spared.contains(place.server())
         || NexusEpochZnodes.isOwnWay(login.getPath(), place.server());

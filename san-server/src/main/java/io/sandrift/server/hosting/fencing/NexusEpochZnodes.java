@@ -53,7 +53,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   private volatile boolean wasLastThere;
 
   /**
-   * @param server this server's name, see {@link LoginPlace}
+   * @param server this server's name, see {@link LoginRecord}
    */
   public NexusEpochZnodes(CuratorFramework zookeeper, String server) {
     this.zookeeper = zookeeper;
@@ -153,7 +153,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   private CompletableFuture<Void> forgetOurs(ChildData login, Instant now) {
-    LoginPlace place = LoginPlace.decode(login.getData());
+    LoginRecord place = LoginRecord.decode(login.getData());
     if (Arrays.equals(place.server().value().getBytes(StandardCharsets.UTF_8), server)) {
       if (!place.isLost()) {
         return LoginZnodes.markLost(zookeeper, login);

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.idle;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.server.hosting.ClosableVolume;
+import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.Mesh;
@@ -82,15 +82,15 @@ public final class IdleVolumes implements AutoCloseable {
           new DefaultThreadFactory("idle-volumes", true),
           new ThreadPoolExecutor.DiscardPolicy());
   private final Mesh opening;
-  private final Closing closing;
-  private final Backlog backlog;
+  private final LineageClosing closing;
+  private final WorkBacklog backlog;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isRoundDue = new AtomicBoolean();
   private volatile ReconcileInputs outlook = ReconcileInputs.NONE;
   private volatile int waiting;
 
   // Owned by the thread.
-  private final Map<ClosableVolume, Watch> watches = new HashMap<>();
+  private final Map<ClosableLineage, Watch> watches = new HashMap<>();
   private final Map<VolumeId, CompletableFuture<?>> openedForWork = new HashMap<>();
   private final Map<VolumeId, CompletableFuture<?>> beingClosed = new HashMap<>();
 
@@ -114,8 +114,8 @@ public final class IdleVolumes implements AutoCloseable {
     this.hasDiskFailed = hasDiskFailed;
     this.closeAfter = closeAfter;
     this.opening = new Mesh(calls, Runnable::run);
-    this.closing = new Closing(hosting, volumes, new Mesh(calls, thread), this::isIdle);
-    this.backlog = new Backlog(self, volumes, new LocalCopies(self, ledger));
+    this.closing = new LineageClosing(hosting, volumes, new Mesh(calls, thread), this::isIdle);
+    this.backlog = new WorkBacklog(self, volumes, new LocalCopies(self, ledger));
   }
 
   /** Answers other servers from now on. Background work begins with the first outlook. */
@@ -203,7 +203,7 @@ public final class IdleVolumes implements AutoCloseable {
 
   /** Until it is closed again, unless it stays open for another reason. */
   private boolean takesATurn(VolumeId id) {
-    ClosableVolume volume = volumes.closable(id).orElse(null);
+    ClosableLineage volume = volumes.closable(id).orElse(null);
     return volume != null
         && !hosting.keepsAllOpen()
         && !volume.owned().hasNexuses()
@@ -241,8 +241,8 @@ public final class IdleVolumes implements AutoCloseable {
 
   private void closeUnused() {
     beingClosed.values().removeIf(CompletableFuture::isDone);
-    Set<ClosableVolume> open = Set.copyOf(volumes.allClosable());
-    for (ClosableVolume known : List.copyOf(watches.keySet())) {
+    Set<ClosableLineage> open = Set.copyOf(volumes.allClosable());
+    for (ClosableLineage known : List.copyOf(watches.keySet())) {
       if (!open.contains(known)) {
         watches.remove(known);
         changed.add(known.volume().id());
@@ -255,7 +255,7 @@ public final class IdleVolumes implements AutoCloseable {
     }
   }
 
-  private void closeIfUnused(ClosableVolume volume) {
+  private void closeIfUnused(ClosableLineage volume) {
     Watch watch = watch(volume);
     long now = System.nanoTime();
     VolumeId id = volume.volume().id();
@@ -279,13 +279,13 @@ public final class IdleVolumes implements AutoCloseable {
     }
   }
 
-  private boolean isIdle(ClosableVolume volume) {
+  private boolean isIdle(ClosableLineage volume) {
     return !hosting.keepsAllOpen()
         && !volume.isInUse()
         && (hasPassed(watch(volume).changedAt, STUCK) || !backlog.needsWork(volume.volume().id()));
   }
 
-  private Watch watch(ClosableVolume volume) {
+  private Watch watch(ClosableLineage volume) {
     Watch watch = watches.computeIfAbsent(volume, first -> new Watch());
     if (watch.mapVersion != volume.map().version()) {
       watch.mapVersion = volume.map().version();

@@ -33,7 +33,7 @@ public final class IsolationWatch implements AutoCloseable {
   private static final String HUNG = "this server's disk doesn't answer";
 
   private final Isolation rule;
-  private final Probes probes;
+  private final PeerProbes probes;
   private final Supplier<Set<ServerId>> servers;
   private final OnlineVolumes volumes;
   private final TargetServer targets;
@@ -60,7 +60,7 @@ public final class IsolationWatch implements AutoCloseable {
       OnlineVolumes volumes,
       TargetServer targets) {
     this.rule = new Isolation(self);
-    this.probes = new Probes(self, peers, zookeeper);
+    this.probes = new PeerProbes(self, peers, zookeeper);
     this.servers = servers;
     this.volumes = volumes;
     this.targets = targets;

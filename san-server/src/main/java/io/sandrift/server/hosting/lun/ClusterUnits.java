@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * partitions, that a reservation under it excludes. Changes (PERSISTENT RESERVE OUT, RESERVE,
  * RELEASE, MODE SELECT, resets) are not made at all by a server that is cut off.
  *
- * <p>What power loss is. A unit has power while any server runs ({@link ClusterPower}). The first
+ * <p>What power loss is. A unit has power while any server runs ({@link ClusterUptime}). The first
  * to open it after all were down forgets registrations without APTPL, RESERVE and mode parameters.
  *
  * <p>{@link #open}, {@link #close(VolumeId)} and {@link #awaitKnown} may be called from any thread;
@@ -67,8 +67,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private final UnitRegister register;
   private final ClusterMembers members;
   private final MembershipLease lease;
-  private final Spreading spreading;
-  private final ClusterPower power;
+  private final UnitBroadcast spreading;
+  private final ClusterUptime power;
   private final Duration renewal;
   private final Duration changeLimit;
   private final LongSupplier nanoClock;
@@ -126,8 +126,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     this.members = members;
     this.nanoClock = nanoClock;
     this.lease = new MembershipLease(sessionTimeout, nanoClock);
-    this.spreading = new Spreading(self, peers, members, thread, nanoClock);
-    this.power = new ClusterPower(self, peers, members);
+    this.spreading = new UnitBroadcast(self, peers, members, thread, nanoClock);
+    this.power = new ClusterUptime(self, peers, members);
     power.serve();
     this.renewal = sessionTimeout.dividedBy(8);
     this.changeLimit = sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);

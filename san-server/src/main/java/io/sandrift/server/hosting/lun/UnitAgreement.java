@@ -58,8 +58,8 @@ final class UnitAgreement {
   private final VolumeId volume;
   private final UnitName name;
   private final UnitRegister register;
-  private final Spreading spreading;
-  private final ClusterPower power;
+  private final UnitBroadcast spreading;
+  private final ClusterUptime power;
   private final MembershipLease lease;
   private final ScheduledExecutorService thread;
   private final LongSupplier nanoClock;
@@ -86,8 +86,8 @@ final class UnitAgreement {
       SharedUnit unit,
       LoginFence fence,
       UnitRegister register,
-      Spreading spreading,
-      ClusterPower power,
+      UnitBroadcast spreading,
+      ClusterUptime power,
       MembershipLease lease,
       ScheduledExecutorService thread,
       LongSupplier nanoClock,
@@ -337,7 +337,7 @@ final class UnitAgreement {
 
   /** Notified servers have ended their tasks; the tasks of all others are fenced at the gates. */
   private CompletableFuture<Void> fenceUntold(
-      UnitState state, Spreading.Told told, long changedAt, long until) {
+      UnitState state, UnitBroadcast.Told told, long changedAt, long until) {
     if (!state.abortsTasks()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * One attempt to have all primaries of some lineages count new points from the same moment on.
- * Blocks; throws {@link Setback}.
+ * Blocks; throws {@link RetryableSnapshotException}.
  *
  * <pre>
  * LEARN     each reads the points
@@ -56,7 +56,7 @@ final class Cut {
     for (Lineage lineage : written) {
       Primaries its = primaries.get(lineage.id());
       if (its == null) {
-        throw new Setback("a volume was replaced meanwhile");
+        throw new RetryableSnapshotException("a volume was replaced meanwhile");
       }
       for (ServerId server : its.servers()) {
         numbers
@@ -64,7 +64,7 @@ final class Cut {
             .put(lineage.id().value(), lineage.number());
       }
     }
-    require(ask(Holds.LEARN, Holds.Numbers::new), "can't read the change in ZooKeeper");
+    require(ask(WriteHolds.LEARN, WriteHolds.Numbers::new), "can't read the change in ZooKeeper");
   }
 
   /**
@@ -73,27 +73,27 @@ final class Cut {
    * @param limit how long writes may be held
    */
   void make(Duration limit) {
-    var held = ask(Holds.HOLD, its -> new Holds.Hold(its, limit.toMillis()));
+    var held = ask(WriteHolds.HOLD, its -> new WriteHolds.Hold(its, limit.toMillis()));
     Map<ServerId, CompletableFuture<Boolean>> released;
     try {
       require(held, "has just taken partitions over");
     } finally {
-      released = ask(Holds.RELEASE, Holds.Numbers::new);
+      released = ask(WriteHolds.RELEASE, WriteHolds.Numbers::new);
     }
     require(released, "didn't hear within " + limit.toMillis() + " ms that all writes had ended");
     Map<VolumeId, PartitionMap> maps = all(primaries.keySet(), lineages::freshMap);
     primaries.forEach(
         (id, its) -> {
           if (!its.stayedUntil(Objects.requireNonNull(maps.get(id)))) {
-            throw new Setback("partitions are changing their servers");
+            throw new RetryableSnapshotException("partitions are changing their servers");
           }
         });
     for (IoStatus flushed : all(primaries.keySet(), lineages::flush).values()) {
       if (flushed != IoStatus.OK) {
-        throw new Setback("the flush has ended with " + flushed);
+        throw new RetryableSnapshotException("the flush has ended with " + flushed);
       }
     }
-    require(ask(Holds.CONFIRM, Holds.Numbers::new), "was started again meanwhile");
+    require(ask(WriteHolds.CONFIRM, WriteHolds.Numbers::new), "was started again meanwhile");
   }
 
   private Map<ServerId, CompletableFuture<Boolean>> ask(
@@ -109,8 +109,8 @@ final class Cut {
   private static void require(Map<ServerId, CompletableFuture<Boolean>> answers, String otherwise) {
     answers.forEach(
         (server, answer) -> {
-          if (!Setback.await(answer)) {
-            throw new Setback(server + " " + otherwise);
+          if (!RetryableSnapshotException.await(answer)) {
+            throw new RetryableSnapshotException(server + " " + otherwise);
           }
         });
   }
@@ -121,7 +121,7 @@ final class Cut {
     Map<VolumeId, CompletableFuture<T>> begun =
         ids.stream().collect(Collectors.toMap(id -> id, work));
     Map<VolumeId, T> results = new HashMap<>();
-    begun.forEach((id, future) -> results.put(id, Setback.await(future)));
+    begun.forEach((id, future) -> results.put(id, RetryableSnapshotException.await(future)));
     return results;
   }
 }

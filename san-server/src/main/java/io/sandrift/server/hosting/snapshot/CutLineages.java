@@ -46,7 +46,7 @@ record CutLineages(
     return flushes.apply(lineage);
   }
 
-  private static Setback notOpen() {
-    return new Setback("a server hasn't opened the volume");
+  private static RetryableSnapshotException notOpen() {
+    return new RetryableSnapshotException("a server hasn't opened the volume");
   }
 }

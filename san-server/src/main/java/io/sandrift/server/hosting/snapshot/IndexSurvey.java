@@ -67,10 +67,10 @@ final class IndexSurvey {
     return new Usage(lineages.extents(id).usage(views(share), units(share)));
   }
 
-  private Changes changes(AskChanges ask) {
+  private ChangedRanges changes(AskChanges ask) {
     Map<Long, View> views = views(ask.share());
     requireBoth(ask, views);
-    Changes page =
+    ChangedRanges page =
         page(
             ask,
             ask.since() == null ? null : views.get(ask.since()),
@@ -80,13 +80,13 @@ final class IndexSurvey {
     return page;
   }
 
-  private Changes page(AskChanges ask, @Nullable View since, View to) {
+  private ChangedRanges page(AskChanges ask, @Nullable View since, View to) {
     VolumeId id = new VolumeId(ask.share().lineage());
     LineageStore extents = lineages.extents(id);
     int unitBytes = lineages.get(id).layout().unitBytes();
     LongPredicate units = units(ask.share());
     long deadline = System.nanoTime() + PAGE_TIME.toNanos();
-    List<Changes.Range> ranges = new ArrayList<>();
+    List<ChangedRanges.Range> ranges = new ArrayList<>();
     for (long unit = ask.offset() / unitBytes; unit < extents.unitLimit(); ) {
       long end = unit + STEP_BYTES / unitBytes;
       extents.changes(
@@ -95,14 +95,14 @@ final class IndexSurvey {
           unit,
           end,
           units,
-          (offset, length, isZero) -> ranges.add(new Changes.Range(offset, length, isZero)));
+          (offset, length, isZero) -> ranges.add(new ChangedRanges.Range(offset, length, isZero)));
       if (ranges.size() >= Math.min(ask.enough(), PAGE_RANGES)
           || System.nanoTime() - deadline > 0) {
-        return new Changes(ranges, end * unitBytes);
+        return new ChangedRanges(ranges, end * unitBytes);
       }
       unit = end;
     }
-    return new Changes(ranges, -1);
+    return new ChangedRanges(ranges, -1);
   }
 
   private static void requireBoth(AskChanges ask, Map<Long, View> views) {
@@ -118,7 +118,7 @@ final class IndexSurvey {
     }
     SnapshotGate gate = owned.lineageGate();
     if (gate.lineage().version() < share.version()) {
-      Setback.await(gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
+      RetryableSnapshotException.await(gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
     }
     return gate.lineage().views();
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 interface OpenLineages {
 
   /**
-   * @throws Setback if it isn't open here
+   * @throws RetryableSnapshotException if it isn't open here
    */
   SnapshotGate gate(VolumeId lineage);
 

@@ -79,8 +79,8 @@ public final class Snapshots implements AutoCloseable {
   private final CutLineages hosted;
   private final PeerCalls calls;
   private final Mesh mesh;
-  private final Surveys surveys;
-  private final Orphans orphans;
+  private final IndexSurveyCalls surveys;
+  private final OrphanedSnapshots orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cuts", true));
@@ -106,8 +106,8 @@ public final class Snapshots implements AutoCloseable {
     this.hosted = new CutLineages(volumes, store, flush);
     this.calls = calls.since(PROTOCOL);
     this.mesh = new Mesh(this.calls, Runnable::run);
-    this.surveys = new Surveys(hosted, mesh);
-    this.orphans = new Orphans(zookeeper, lineages, volumes, beingCut::contains);
+    this.surveys = new IndexSurveyCalls(hosted, mesh);
+    this.orphans = new OrphanedSnapshots(zookeeper, lineages, volumes, beingCut::contains);
   }
 
   private static ScheduledExecutorService threads(String name, int count) {
@@ -119,9 +119,9 @@ public final class Snapshots implements AutoCloseable {
 
   /** Answers other servers, and frees what was deleted, from now on. */
   public void start() {
-    new Holds(hosted, timer).serve(mesh);
+    new WriteHolds(hosted, timer).serve(mesh);
     new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
-    Collector collector = new Collector(hosted, guard, () -> !collecting.isShutdown());
+    CollectionScheduler collector = new CollectionScheduler(hosted, guard, () -> !collecting.isShutdown());
     hosted.volumes().known().watch(collector::changed);
     for (Rounds rounds :
         List.of(
@@ -167,7 +167,7 @@ public final class Snapshots implements AutoCloseable {
   private List<Point> cut(List<SnapshotName> names, List<Volume> volumes, String schedule) {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
-    return Setback.overcome(
+    return RetryableSnapshotException.overcome(
         PATIENCE, "no snapshot was taken", () -> takeOnce(names, schedule, ids, cuts));
   }
 
@@ -178,11 +178,11 @@ public final class Snapshots implements AutoCloseable {
     beingCut.addAll(ids);
     try {
       cut.announce(taking.lineages());
-      cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : Holds.LONGEST);
+      cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : WriteHolds.LONGEST);
       List<Lineage> finished = unlessBusy(() -> lineages.finish(taking));
       LOG.info("Snapshots {} are taken", names);
       return names.stream().map(name -> pointAmong(finished, name)).toList();
-    } catch (Setback setback) {
+    } catch (RetryableSnapshotException setback) {
       LOG.debug("A cut for {} has failed: {}", names, setback.getMessage());
       lineages.abandon(taking);
       throw setback;
@@ -230,7 +230,7 @@ public final class Snapshots implements AutoCloseable {
     Lineage restored;
     try {
       restored =
-          Setback.overcome(
+          RetryableSnapshotException.overcome(
               PATIENCE,
               "the volume wasn't rolled back",
               () -> unlessBusy(() -> lineages.rollback(name)));
@@ -240,7 +240,7 @@ public final class Snapshots implements AutoCloseable {
     }
     LOG.info(
         "Volume '{}' is rolled back to {}; {} has the state before", volume.name(), name, kept);
-    return Setback.overcome(
+    return RetryableSnapshotException.overcome(
         PATIENCE,
         "the volume is rolled back, but don't mount it before all its servers answer",
         () -> {
@@ -263,8 +263,8 @@ public final class Snapshots implements AutoCloseable {
    *
    * @param since null for all that {@code to} holds
    */
-  public Changes changes(@Nullable SnapshotName since, SnapshotName to, long offset) {
-    return Setback.overcome(
+  public ChangedRanges changes(@Nullable SnapshotName since, SnapshotName to, long offset) {
+    return RetryableSnapshotException.overcome(
         PATIENCE,
         "the changes can't be listed",
         () -> {
@@ -281,8 +281,8 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /** As {@link #changes}, up to a volume as it is now. Writes under way may be missed. */
-  public Changes changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
-    return Setback.overcome(
+  public ChangedRanges changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
+    return RetryableSnapshotException.overcome(
         PATIENCE,
         "the changes can't be listed",
         () -> {
@@ -298,7 +298,7 @@ public final class Snapshots implements AutoCloseable {
 
   /** The space of all in a volume's lineage, by {@linkplain Lineage#views view}, for one copy. */
   public Map<Long, ViewUsage> usage(Volume volume) {
-    return Setback.overcome(
+    return RetryableSnapshotException.overcome(
         PATIENCE_WITH_SIZES, "sizes aren't known", () -> surveys.usage(lineage(volume)));
   }
 
@@ -338,7 +338,7 @@ public final class Snapshots implements AutoCloseable {
       return change.get();
     } catch (LineageException e) {
       throw e.reason() == LineageException.Reason.BUSY
-          ? new Setback(String.valueOf(e.getMessage()), e)
+          ? new RetryableSnapshotException(String.valueOf(e.getMessage()), e)
           : e;
     }
   }

@@ -71,7 +71,7 @@ class CutTest {
 
   @Test
   void writesAreInTheSnapshotUntilTheHoldThoughThePointIsKnown() {
-    before.put(Holds.HOLD, () -> servers.get(A).write().end(IoStatus.OK));
+    before.put(WriteHolds.HOLD, () -> servers.get(A).write().end(IoStatus.OK));
     cut();
     servers.get(A).write();
     assertThat(servers.get(A).layers).containsExactly(0L, 1L);
@@ -81,7 +81,7 @@ class CutTest {
   void aWriteDuringTheHoldWaitsAndIsNotInTheSnapshot() {
     Server a = servers.get(A);
     before.put(
-        Holds.RELEASE,
+        WriteHolds.RELEASE,
         () -> {
           a.write();
           assertThat(a.layers).isEmpty();
@@ -104,7 +104,7 @@ class CutTest {
   @Test
   void aServerLetsGoByItselfAndTheCutFails() {
     before.put(
-        Holds.RELEASE,
+        WriteHolds.RELEASE,
         () -> {
           clock.advanceTimeBy(101, TimeUnit.MILLISECONDS);
           clock.runScheduledPendingTasks();
@@ -114,7 +114,7 @@ class CutTest {
 
   @Test
   void aServerThatCountsThePointAlreadyFailsTheCutAndTheOtherIsReleased() {
-    before.put(Holds.HOLD, () -> servers.get(B).gate.refreshForTakeover());
+    before.put(WriteHolds.HOLD, () -> servers.get(B).gate.refreshForTakeover());
     assertFails("b has just taken partitions over");
     servers.get(A).write();
     assertThat(servers.get(A).layers).hasSize(1);
@@ -122,13 +122,13 @@ class CutTest {
 
   @Test
   void aTakeoverFailsTheCut() {
-    before.put(Holds.HOLD, () -> map = map(2, A));
+    before.put(WriteHolds.HOLD, () -> map = map(2, A));
     assertFails("changing their servers");
   }
 
   @Test
   void aLeadThatMayHaveLeftAndReturnedFailsTheCut() {
-    before.put(Holds.HOLD, () -> map = map(3, B));
+    before.put(WriteHolds.HOLD, () -> map = map(3, B));
     assertFails("changing their servers");
   }
 
@@ -140,12 +140,12 @@ class CutTest {
 
   @Test
   void aRestartBeforeTheFlushHasEndedFailsTheCut() {
-    before.put(Holds.CONFIRM, () -> servers.put(B, new Server(B)));
+    before.put(WriteHolds.CONFIRM, () -> servers.put(B, new Server(B)));
     assertFails("b was started again");
   }
 
   private void assertFails(String cause) {
-    assertThatThrownBy(this::cut).isInstanceOf(Setback.class).hasMessageContaining(cause);
+    assertThatThrownBy(this::cut).isInstanceOf(RetryableSnapshotException.class).hasMessageContaining(cause);
   }
 
   private void cut() {
@@ -177,7 +177,7 @@ class CutTest {
                   id, new StripeLayout(1 << 16, 2), write -> layers.add(write.view().from()), map)
               .lineageGate();
       gate.begin(stored, () -> CompletableFuture.completedFuture(stored));
-      new Holds(this, clock.eventLoop()).serve(new Mesh(this, Runnable::run));
+      new WriteHolds(this, clock.eventLoop()).serve(new Mesh(this, Runnable::run));
     }
 
     BlockRequest write() {

@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What happens to a lineage at this server: it is opened and closed, and freed when the last of its
- * volumes is deleted. On {@link VolumeFollower}'s thread; blocks on ZooKeeper.
+ * volumes is deleted. On {@link CatalogFollower}'s thread; blocks on ZooKeeper.
  */
-final class LineageLife {
+final class LineageLifecycle {
 
-  private static final Logger log = LoggerFactory.getLogger(LineageLife.class);
+  private static final Logger log = LoggerFactory.getLogger(LineageLifecycle.class);
 
   /** Minimum open time, so that the caller can start using the lineage. */
   private static final Duration LEAST_OPEN = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ final class LineageLife {
    */
   private final Map<VolumeId, Volume> deserted = new HashMap<>();
 
-  LineageLife(
+  LineageLifecycle(
       VolumeOpener opener,
       VolumeCatalog catalog,
       OnlineVolumes online,

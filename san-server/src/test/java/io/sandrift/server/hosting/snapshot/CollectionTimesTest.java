@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S12")
-class PassTimesTest {
+class CollectionTimesTest {
   private static final VolumeId ID = VolumeId.random();
-  private static final long SOON = PassTimes.FOLLOW_UP.toNanos();
-  private final PassTimes times = new PassTimes();
+  private static final long SOON = CollectionTimes.FOLLOW_UP.toNanos();
+  private final CollectionTimes times = new CollectionTimes();
 
   @Test
   void aStartBringsAPass() {

@@ -8,7 +8,7 @@ import java.time.Duration;
  * When one lineage's store is due for a pass that frees what nobody sees. Pure; times are
  * nanoseconds.
  */
-final class PassTimes {
+final class CollectionTimes {
 
   /** Other servers may still send writes and copies that are older than a change. */
   static final Duration FOLLOW_UP = Duration.ofSeconds(30);

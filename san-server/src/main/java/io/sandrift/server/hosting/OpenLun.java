@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A volume or a published snapshot that is open at this server, and the logins to it. Each login
  * keeps the view that it began with, so a rollback ends it. Opened, changed and closed on {@link
- * VolumeFollower}'s thread; asked on any.
+ * CatalogFollower}'s thread; asked on any.
  */
-final class OpenDisk implements AutoCloseable {
+final class OpenLun implements AutoCloseable {
 
   /**
    * What one nexus uses.
@@ -34,7 +34,7 @@ final class OpenDisk implements AutoCloseable {
   private final EventLoop loop;
   private final StripedDevice unrouted;
   private final Map<String, Login> logins = new ConcurrentHashMap<>();
-  private final OnlineDisk online;
+  private final PublishedLun online;
 
   /** This server's own way, which EXTENDED COPY takes. */
   private volatile OpenLineage.Way own;
@@ -46,8 +46,8 @@ final class OpenDisk implements AutoCloseable {
   private long ownOperations;
   private boolean isRetired;
 
-  private OpenDisk(OpenLineage lineage, OnlineDisk online, OpenLineage.Way own, EventLoop loop) {
-    Disk disk = online.disk();
+  private OpenLun(OpenLineage lineage, PublishedLun online, OpenLineage.Way own, EventLoop loop) {
+    LunSpec disk = online.disk();
     StripedDevice bytes = StripedDevice.unrouted(lineage.layout(), disk.sizeBytes());
     this.lineage = lineage;
     this.online = online;
@@ -62,8 +62,8 @@ final class OpenDisk implements AutoCloseable {
    * @param loop for this server's own way
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume is deleted
    */
-  static OpenDisk of(OpenLineage lineage, OnlineDisk online, EventLoop loop) {
-    Disk disk = online.disk();
+  static OpenLun of(OpenLineage lineage, PublishedLun online, EventLoop loop) {
+    LunSpec disk = online.disk();
     if (disk.viewNumber(lineage.lineage()).isEmpty()) {
       // The catalog may tell of a clone before its lineage does.
       lineage.catchUp();
@@ -72,10 +72,10 @@ final class OpenDisk implements AutoCloseable {
         disk.viewNumber(lineage.lineage())
             .orElseThrow(
                 () -> new CatalogException("volume '" + disk.name() + "' doesn't exist any more"));
-    return new OpenDisk(lineage, online, lineage.openOwn(disk.nexuses(), view, loop), loop);
+    return new OpenLun(lineage, online, lineage.openOwn(disk.nexuses(), view, loop), loop);
   }
 
-  Disk disk() {
+  LunSpec disk() {
     return online.disk();
   }
 

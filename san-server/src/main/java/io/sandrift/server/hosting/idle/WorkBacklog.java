@@ -15,7 +15,7 @@ import java.util.Set;
  * The volumes that need work at this server, in the order of their turns. A volume is looked at
  * only when something has changed. Used by one thread.
  */
-final class Backlog {
+final class WorkBacklog {
 
   private final ServerId self;
   private final OnlineVolumes volumes;
@@ -26,7 +26,7 @@ final class Backlog {
   private PlacementNeeds placement = new PlacementNeeds(outlook);
   private boolean hasDiskFailed;
 
-  Backlog(ServerId self, OnlineVolumes volumes, LocalCopies copies) {
+  WorkBacklog(ServerId self, OnlineVolumes volumes, LocalCopies copies) {
     this.self = self;
     this.volumes = volumes;
     this.copies = copies;

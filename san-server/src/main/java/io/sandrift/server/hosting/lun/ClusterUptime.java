@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * the time from the others at startup, so it survives a rolling restart. Times are ZooKeeper
  * transaction ids. Thread-safe.
  */
-final class ClusterPower {
+final class ClusterUptime {
 
   private static final String TOPIC = "unit.power";
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -24,7 +24,7 @@ final class ClusterPower {
   private final AtomicLong since = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean haveAllAnswered;
 
-  ClusterPower(ServerId self, PeerCalls peers, ClusterMembers members) {
+  ClusterUptime(ServerId self, PeerCalls peers, ClusterMembers members) {
     this.self = self;
     this.peers = peers;
     this.members = members;
@@ -77,7 +77,7 @@ final class ClusterPower {
         .thenApply(answer -> ByteBuffer.wrap(answer).getLong())
         .exceptionallyCompose(
             failure ->
-                Spreading.isUnknownTopic(failure)
+                UnitBroadcast.isUnknownTopic(failure)
                     ? CompletableFuture.completedFuture(0L)
                     : CompletableFuture.failedFuture(failure));
   }

@@ -13,15 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the {@link IndexSurvey} of each primary of a lineage. Blocks; throws {@link Setback}. */
-final class Surveys {
+/** Asks the {@link IndexSurvey} of each primary of a lineage. Blocks; throws {@link RetryableSnapshotException}. */
+final class IndexSurveyCalls {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
 
   private final OpenLineages lineages;
   private final Mesh mesh;
 
-  Surveys(OpenLineages lineages, Mesh mesh) {
+  IndexSurveyCalls(OpenLineages lineages, Mesh mesh) {
     this.lineages = lineages;
     this.mesh = mesh;
   }
@@ -29,22 +29,22 @@ final class Surveys {
   /**
    * @param to the number of a point, or of a volume's branch
    */
-  Changes changes(Lineage lineage, @Nullable Point since, long to, long sizeBytes, long offset) {
+  ChangedRanges changes(Lineage lineage, @Nullable Point since, long to, long sizeBytes, long offset) {
     Primaries primaries = primaries(lineage);
     int enough = 1 + IndexSurvey.PAGE_RANGES / primaries.servers().size();
     Long sinceNumber = since == null ? null : since.number();
-    List<Changes> pages =
+    List<ChangedRanges> pages =
         ask(
             lineage,
             primaries,
             IndexSurvey.CHANGES,
             share -> new IndexSurvey.AskChanges(share, sinceNumber, to, offset, enough),
-            Changes.class);
+            ChangedRanges.class);
     // A backup relies on the answer, and who has lost a partition may have freed it.
     if (!primaries.stayedUntil(primaries(lineage).map())) {
-      throw new Setback("partitions are changing their servers");
+      throw new RetryableSnapshotException("partitions are changing their servers");
     }
-    return Changes.merge(pages, offset, sizeBytes);
+    return ChangedRanges.merge(pages, offset, sizeBytes);
   }
 
   Map<Long, ViewUsage> usage(Lineage lineage) {
@@ -56,7 +56,7 @@ final class Surveys {
             IndexSurvey.USAGE,
             share -> share,
             IndexSurvey.Usage.class)) {
-      part.byView().forEach((view, usage) -> sum.merge(view, usage, Surveys::add));
+      part.byView().forEach((view, usage) -> sum.merge(view, usage, IndexSurveyCalls::add));
     }
     return sum;
   }
@@ -66,7 +66,7 @@ final class Surveys {
   }
 
   private Primaries primaries(Lineage lineage) {
-    return new Primaries(Setback.await(lineages.freshMap(lineage.id())));
+    return new Primaries(RetryableSnapshotException.await(lineages.freshMap(lineage.id())));
   }
 
   private <A> List<A> ask(
@@ -84,6 +84,6 @@ final class Surveys {
                   new IndexSurvey.Share(lineage.id().value(), lineage.version(), partitions);
               asked.add(mesh.ask(server, topic, question.apply(share), answer, ANSWER_LIMIT));
             });
-    return asked.stream().map(Setback::await).toList();
+    return asked.stream().map(RetryableSnapshotException::await).toList();
   }
 }

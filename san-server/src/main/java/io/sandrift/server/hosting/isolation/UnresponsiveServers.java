@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * Finds the servers that don't answer. ZooKeeper lists a dead one for 10 s more, and a partition
  * that is placed there is lost from the start. Safe for all threads that may wait.
  */
-public final class RollCall {
+public final class UnresponsiveServers {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
@@ -32,7 +32,7 @@ public final class RollCall {
   private final LongSupplier nanoTime;
   private final Map<ServerId, Heard> heard = new HashMap<>();
 
-  public RollCall(ServerId self, PeerCalls peers, LongSupplier nanoTime) {
+  public UnresponsiveServers(ServerId self, PeerCalls peers, LongSupplier nanoTime) {
     this.self = self;
     this.peers = peers;
     this.nanoTime = nanoTime;
@@ -68,7 +68,7 @@ public final class RollCall {
   /** A server that is starting, or older, may not know the question. That is an answer too. */
   private CompletableFuture<Boolean> answers(ServerId server) {
     return peers
-        .call(server, Probes.PING, new byte[0], ANSWER_LIMIT)
+        .call(server, PeerProbes.PING, new byte[0], ANSWER_LIMIT)
         .handle((answer, failure) -> failure == null || !isSilence(failure));
   }
 

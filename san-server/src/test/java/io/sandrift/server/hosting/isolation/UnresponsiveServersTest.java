@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("S12")
-class RollCallTest implements PeerCalls {
+class UnresponsiveServersTest implements PeerCalls {
 
   private static final ServerId SELF = new ServerId("a");
   private static final ServerId B = new ServerId("b");
@@ -30,7 +30,7 @@ class RollCallTest implements PeerCalls {
   private final Map<ServerId, Reason> failures = new HashMap<>();
   private final List<ServerId> asked = new ArrayList<>();
   private long now;
-  private final RollCall rollCall = new RollCall(SELF, this, () -> now);
+  private final UnresponsiveServers rollCall = new UnresponsiveServers(SELF, this, () -> now);
 
   @ParameterizedTest
   @CsvSource({"UNREACHABLE, true", "NO_ANSWER, true", "UNKNOWN_TOPIC, false"})
@@ -67,7 +67,7 @@ class RollCallTest implements PeerCalls {
   void aDeathAfterAnAnswerIsNoticed() {
     rollCall.silent(ALL);
     failures.put(C, Reason.UNREACHABLE);
-    now += RollCall.ANSWER_HOLDS.toNanos();
+    now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
 
     assertThat(rollCall.silent(ALL)).containsExactly(C);
   }
@@ -76,7 +76,7 @@ class RollCallTest implements PeerCalls {
   void aSilentServerIsNotWaitedForAgainAtOnce() {
     failures.put(C, Reason.NO_ANSWER);
     rollCall.silent(ALL);
-    now += RollCall.ANSWER_HOLDS.toNanos();
+    now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
 
     assertThat(rollCall.silent(ALL)).containsExactly(C);
     assertThat(Collections.frequency(asked, C)).isOne();
@@ -87,7 +87,7 @@ class RollCallTest implements PeerCalls {
     failures.put(C, Reason.UNREACHABLE);
     rollCall.silent(ALL);
     failures.clear();
-    now += RollCall.ANSWER_HOLDS.toNanos();
+    now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
 
     assertThat(rollCall.silent(ALL)).isEmpty();
   }

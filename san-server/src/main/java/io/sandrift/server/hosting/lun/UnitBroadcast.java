@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  *   <li>it began after the state was written: it reads the state itself before it is sure of it.
  * </ul>
  */
-final class Spreading {
+final class UnitBroadcast {
 
   /** How long one attempt may take: others may have to wait for I/O that they end. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
@@ -50,7 +50,7 @@ final class Spreading {
   private final ScheduledExecutorService thread;
   private final LongSupplier nanoClock;
 
-  Spreading(
+  UnitBroadcast(
       ServerId self,
       PeerCalls peers,
       ClusterMembers members,

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * Removes points that nobody is taking any more; each would keep its lineage from further
  * snapshots. One round at a time.
  */
-final class Orphans {
+final class OrphanedSnapshots {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Orphans.class);
+  private static final Logger LOG = LoggerFactory.getLogger(OrphanedSnapshots.class);
 
   private final CuratorFramework zookeeper;
   private final Lineages lineages;
@@ -28,7 +28,7 @@ final class Orphans {
   private final Predicate<VolumeId> isBeingCutHere;
   private Set<Point> seenBefore = Set.of();
 
-  Orphans(
+  OrphanedSnapshots(
       CuratorFramework zookeeper,
       Lineages lineages,
       HostedLineages volumes,

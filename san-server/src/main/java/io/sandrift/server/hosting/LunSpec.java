@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshot null for the volume itself
  */
-record Disk(Volume volume, @Nullable Point snapshot) {
+record LunSpec(Volume volume, @Nullable Point snapshot) {
 
   /** What hosts know it by: the same at all servers, and never another disk's. */
   VolumeId id() {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A volume or a published snapshot that initiators can log in to, whether it is open or not.
- * Changed on {@link VolumeFollower}'s thread; asked on any.
+ * Changed on {@link CatalogFollower}'s thread; asked on any.
  */
-final class OnlineDisk {
+final class PublishedLun {
 
   /**
    * For how long logins are told of a rollback. Those that it has ended come back at any server,
@@ -20,19 +20,19 @@ final class OnlineDisk {
 
   private static final long NO_VIEW = -1;
 
-  private volatile Disk disk;
-  private volatile @Nullable OpenDisk open;
+  private volatile LunSpec disk;
+  private volatile @Nullable OpenLun open;
 
   /** Guarded by this, like the next. */
   private long viewNumber = NO_VIEW;
 
   private long rollbackToldUntilNanos = System.nanoTime();
 
-  OnlineDisk(Disk disk) {
+  PublishedLun(LunSpec disk) {
     this.disk = disk;
   }
 
-  Disk disk() {
+  LunSpec disk() {
     return disk;
   }
 
@@ -41,15 +41,15 @@ final class OnlineDisk {
     return disk.volume();
   }
 
-  void become(Disk changed) {
+  void become(LunSpec changed) {
     disk = changed;
   }
 
-  Optional<OpenDisk> opened() {
+  Optional<OpenLun> opened() {
     return Optional.ofNullable(open);
   }
 
-  void setOpen(@Nullable OpenDisk opened) {
+  void setOpen(@Nullable OpenLun opened) {
     open = opened;
   }
 

@@ -38,17 +38,17 @@ import org.slf4j.LoggerFactory;
  * <p>A volume that isn't online is one that hosts don't find, so nothing rests on one attempt, or
  * on one notification: {@link #look} finds what is missing.
  */
-final class VolumeFollower implements VolumeListener, AutoCloseable {
+final class CatalogFollower implements VolumeListener, AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(VolumeFollower.class);
+  private static final Logger log = LoggerFactory.getLogger(CatalogFollower.class);
 
   /** After how long a volume is tried again when ZooKeeper didn't answer. */
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
   private final VolumeCatalog catalog;
   private final Function<Consumer<Lineage>, AutoCloseable> watchOfLineages;
-  private final VolumeLife life;
-  private final LineageLife hosted;
+  private final VolumeLifecycle life;
+  private final LineageLifecycle hosted;
   private final OnlineVolumes online;
   private final DeletedVolumes deleted;
   private final Duration lookEvery;
@@ -77,11 +77,11 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
   /** The last catalog listing that matched the local state. */
   private long agreedWith = -1;
 
-  VolumeFollower(
+  CatalogFollower(
       VolumeCatalog catalog,
       Function<Consumer<Lineage>, AutoCloseable> watchOfLineages,
-      VolumeLife life,
-      LineageLife hosted,
+      VolumeLifecycle life,
+      LineageLifecycle hosted,
       OnlineVolumes online,
       DeletedVolumes deleted,
       Duration lookEvery) {
@@ -335,7 +335,7 @@ final class VolumeFollower implements VolumeListener, AutoCloseable {
       Optional<Volume> namesake =
           online
               .find(volume.name())
-              .map(OnlineDisk::volume)
+              .map(PublishedLun::volume)
               .filter(other -> !isSame(other, volume));
       if (namesake.isPresent()) {
         if (catalog.find(volume.name()).filter(now -> isSame(now, volume)).isEmpty()) {

@@ -21,29 +21,29 @@ import org.slf4j.event.Level;
 
 /**
  * What happens to a volume at this server: it comes online, is opened and closed, changes while it
- * is in use, has snapshots published, is rolled back, and goes. On {@link VolumeFollower}'s thread.
+ * is in use, has snapshots published, is rolled back, and goes. On {@link CatalogFollower}'s thread.
  */
-final class VolumeLife {
+final class VolumeLifecycle {
 
-  private static final Logger log = LoggerFactory.getLogger(VolumeLife.class);
+  private static final Logger log = LoggerFactory.getLogger(VolumeLifecycle.class);
 
   /** How long the I/O of a withdrawn disk's sessions may take to end. */
   private static final Duration WITHDRAWAL_LIMIT = Duration.ofSeconds(10);
 
   private final VolumeOpener opener;
-  private final LineageLife lineages;
-  private final Presentation presentation;
+  private final LineageLifecycle lineages;
+  private final LunPresenter presentation;
   private final OnlineVolumes online;
   private final Consumer<Volume> onOnline;
-  private final Function<OnlineDisk, CompletableFuture<?>> onDemand;
+  private final Function<PublishedLun, CompletableFuture<?>> onDemand;
 
-  VolumeLife(
+  VolumeLifecycle(
       VolumeOpener opener,
-      LineageLife lineages,
-      Presentation presentation,
+      LineageLifecycle lineages,
+      LunPresenter presentation,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
-      Function<OnlineDisk, CompletableFuture<?>> onDemand) {
+      Function<PublishedLun, CompletableFuture<?>> onDemand) {
     this.opener = opener;
     this.lineages = lineages;
     this.presentation = presentation;
@@ -55,13 +55,13 @@ final class VolumeLife {
   /** Applies a volume's catalog and lineage state at this server. Blocks on ZooKeeper. */
   void bringUpToDate(Volume volume) throws StoreException {
     Lineage lineage = lineages.enter(volume);
-    OnlineDisk disk = online.find(volume.id()).orElse(null);
+    PublishedLun disk = online.find(volume.id()).orElse(null);
     if (disk == null) {
       disk = bringOnline(volume);
     }
     change(disk, volume);
     disk.follow(lineage);
-    OpenDisk open = disk.opened().orElse(null);
+    OpenLun open = disk.opened().orElse(null);
     if (open != null && open.followRollback()) {
       presentation.rolledBack(open);
       log.info("Volume '{}' was rolled back", volume.name());
@@ -69,8 +69,8 @@ final class VolumeLife {
     followSnapshots(lineage, disk.volume());
   }
 
-  private OnlineDisk bringOnline(Volume volume) throws StoreException {
-    OnlineDisk disk = present(new Disk(volume, null));
+  private PublishedLun bringOnline(Volume volume) throws StoreException {
+    PublishedLun disk = present(new LunSpec(volume, null));
     log.atLevel(lineages.keepsAllOpen() ? Level.INFO : Level.DEBUG)
         .log("Volume '{}' ({}) is online", volume.name(), new ByteSize(volume.sizeBytes()));
     onOnline.accept(volume);
@@ -80,7 +80,7 @@ final class VolumeLife {
   private void followSnapshots(Lineage lineage, Volume volume) throws StoreException {
     Set<Point> missing = new HashSet<>(lineage.snapshotsOf(volume.id()));
     missing.removeIf(point -> !point.isPublished());
-    for (OnlineDisk snapshot : online.snapshotsOf(volume.id())) {
+    for (PublishedLun snapshot : online.snapshotsOf(volume.id())) {
       if (missing.remove(snapshot.disk().snapshot())) {
         change(snapshot, volume);
       } else {
@@ -88,14 +88,14 @@ final class VolumeLife {
       }
     }
     for (Point point : missing) {
-      Disk disk = new Disk(volume, point);
+      LunSpec disk = new LunSpec(volume, point);
       present(disk);
       log.info("Snapshot '{}' is published", disk.name());
     }
   }
 
-  private OnlineDisk present(Disk disk) throws StoreException {
-    OnlineDisk presented = new OnlineDisk(disk);
+  private PublishedLun present(LunSpec disk) throws StoreException {
+    PublishedLun presented = new PublishedLun(disk);
     if (lineages.keepsAllOpen()) {
       open(presented);
     }
@@ -105,16 +105,16 @@ final class VolumeLife {
   }
 
   /** A disk that somebody asks for, which is opened if it has to be. */
-  OpenDisk use(OnlineDisk disk) throws StoreException {
+  OpenLun use(PublishedLun disk) throws StoreException {
     if (!online.contains(disk)) {
       throw new CatalogException("'" + disk.disk().name() + "' doesn't exist any more");
     }
-    OpenDisk open = disk.opened().filter(OpenDisk::use).orElse(null);
+    OpenLun open = disk.opened().filter(OpenLun::use).orElse(null);
     return open == null ? open(disk) : open;
   }
 
-  private OpenDisk open(OnlineDisk disk) throws StoreException {
-    OpenDisk opened = opener.open(lineages.wake(disk.volume().lineage()), disk);
+  private OpenLun open(PublishedLun disk) throws StoreException {
+    OpenLun opened = opener.open(lineages.wake(disk.volume().lineage()), disk);
     try {
       presentation.opened(opened);
     } catch (Throwable e) {
@@ -127,7 +127,7 @@ final class VolumeLife {
 
   /** Closes the disks that nobody has used for so long. */
   void closeUnused(Duration time) {
-    for (OnlineDisk disk : online.openDisks()) {
+    for (PublishedLun disk : online.openDisks()) {
       if (disk.opened().orElseThrow().retireIfUnusedFor(time)) {
         presentation.closed(disk.disk());
         close(disk);
@@ -135,17 +135,17 @@ final class VolumeLife {
     }
   }
 
-  private void close(OnlineDisk disk) {
-    disk.opened().ifPresent(OpenDisk::close);
+  private void close(PublishedLun disk) {
+    disk.opened().ifPresent(OpenLun::close);
     online.setOpen(disk, null);
   }
 
-  private void change(OnlineDisk disk, Volume volume) {
-    Disk before = disk.disk();
+  private void change(PublishedLun disk, Volume volume) {
+    LunSpec before = disk.disk();
     if (volume.version() <= before.volume().version()) {
       return;
     }
-    Disk now = new Disk(volume, before.snapshot());
+    LunSpec now = new LunSpec(volume, before.snapshot());
     disk.opened().ifPresent(open -> open.grow(now.sizeBytes()));
     presentation.changed(before, now);
     disk.become(now);
@@ -158,19 +158,19 @@ final class VolumeLife {
   /** It was deleted: neither it nor its snapshots are served any more. */
   void end(Volume volume) {
     online.snapshotsOf(volume.id()).forEach(this::unpublish);
-    Optional<OnlineDisk> disk = online.find(volume.id());
+    Optional<PublishedLun> disk = online.find(volume.id());
     disk.ifPresent(this::withdraw);
     lineages.leave(volume);
     disk.ifPresent(online::remove);
   }
 
-  private void unpublish(OnlineDisk snapshot) {
+  private void unpublish(PublishedLun snapshot) {
     withdraw(snapshot);
     online.remove(snapshot);
     log.info("Snapshot '{}' is published no longer", snapshot.disk().name());
   }
 
-  private void withdraw(OnlineDisk disk) {
+  private void withdraw(PublishedLun disk) {
     try {
       presentation
           .withdraw(disk.disk())

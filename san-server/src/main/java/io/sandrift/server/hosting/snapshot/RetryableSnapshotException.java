@@ -10,16 +10,16 @@ import java.util.function.Supplier;
 /**
  * What another attempt may not meet: a server that doesn't answer, a partition that changes hands.
  */
-final class Setback extends RuntimeException {
+final class RetryableSnapshotException extends RuntimeException {
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
-  Setback(String what) {
+  RetryableSnapshotException(String what) {
     super(what);
   }
 
-  Setback(String what, Throwable cause) {
+  RetryableSnapshotException(String what, Throwable cause) {
     super(what, cause);
   }
 
@@ -28,7 +28,7 @@ final class Setback extends RuntimeException {
     try {
       return future.get();
     } catch (ExecutionException e) {
-      throw new Setback(
+      throw new RetryableSnapshotException(
           String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
     } catch (InterruptedException e) {
       throw stopped(e);
@@ -47,7 +47,7 @@ final class Setback extends RuntimeException {
         pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {
       try {
         return attempt.get();
-      } catch (Setback setback) {
+      } catch (RetryableSnapshotException setback) {
         if (System.nanoTime() - deadline > 0) {
           throw new CatalogException(
               failure + ": " + setback.getMessage() + "; see 'sandrift cluster status'", setback);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** A primary's part in cuts; see {@link Cut}. Never blocks. */
-final class Holds {
+final class WriteHolds {
 
   /** Has a server know lineages, at least up to those numbers. */
   static final String LEARN = "lineage.learn";
@@ -39,14 +39,14 @@ final class Holds {
   private final OpenLineages lineages;
   private final ScheduledExecutorService timer;
 
-  Holds(OpenLineages lineages, ScheduledExecutorService timer) {
+  WriteHolds(OpenLineages lineages, ScheduledExecutorService timer) {
     this.lineages = lineages;
     this.timer = timer;
   }
 
   /** Answers from now on, each time with whether it was done. */
   void serve(Mesh mesh) {
-    mesh.serve(LEARN, Numbers.class, (from, asked) -> each(asked.numbers(), Holds::learn));
+    mesh.serve(LEARN, Numbers.class, (from, asked) -> each(asked.numbers(), WriteHolds::learn));
     mesh.serve(
         HOLD,
         Hold.class,

@@ -4,7 +4,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.replication.LineageReplicas;
 
 /** An open lineage, as seen by the code that decides whether to close it. Thread-safe. */
-public interface ClosableVolume extends HostedLineage {
+public interface ClosableLineage extends HostedLineage {
 
   /** Whether a nexus is open at it, or it was asked for lately. */
   boolean isInUse();

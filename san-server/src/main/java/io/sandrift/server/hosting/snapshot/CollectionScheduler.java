@@ -19,17 +19,17 @@ import org.slf4j.LoggerFactory;
 /**
  * The background pass: frees what no volume and no snapshot shows any more. One round at a time.
  */
-final class Collector {
+final class CollectionScheduler {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionScheduler.class);
 
   private final CutLineages lineages;
   private final Consumer<Lineage> guard;
   private final BooleanSupplier goOn;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
-  private Map<VolumeId, PassTimes> times = Map.of();
+  private Map<VolumeId, CollectionTimes> times = Map.of();
 
-  Collector(CutLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
+  CollectionScheduler(CutLineages lineages, Consumer<Lineage> guard, BooleanSupplier goOn) {
     this.guard = guard;
     this.lineages = lineages;
     this.goOn = goOn;
@@ -46,9 +46,9 @@ final class Collector {
     ids.forEach(changed::remove);
     ids.addAll(times.keySet());
     lineages.volumes().allHosted().forEach(volume -> ids.add(volume.volume().id()));
-    Map<VolumeId, PassTimes> kept = new HashMap<>();
+    Map<VolumeId, CollectionTimes> kept = new HashMap<>();
     for (VolumeId id : ids) {
-      PassTimes its = Objects.requireNonNullElseGet(times.get(id), PassTimes::new);
+      CollectionTimes its = Objects.requireNonNullElseGet(times.get(id), CollectionTimes::new);
       if (goOn.getAsBoolean() && look(id, its)) {
         kept.put(id, its);
       }
@@ -58,7 +58,7 @@ final class Collector {
   }
 
   /** Returns whether the next round has to look again. A closed lineage needs no routine passes. */
-  private boolean look(VolumeId id, PassTimes its) {
+  private boolean look(VolumeId id, CollectionTimes its) {
     HostedLineage open = lineages.volumes().hosted(id).orElse(null);
     if (open != null) {
       Lineage lineage = open.owned().lineageGate().lineage();
@@ -69,7 +69,7 @@ final class Collector {
     }
 
     KnownLineage closed = lineages.volumes().known().find(id).orElse(null);
-    if (closed == null || closed.extents().isEmpty() || PassTimes.ended(closed.lineage()) == 0) {
+    if (closed == null || closed.extents().isEmpty() || CollectionTimes.ended(closed.lineage()) == 0) {
       return false;
     }
     if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param ranges ascending
  * @param next the offset at which the next page begins; -1 if this is the last
  */
-public record Changes(List<Range> ranges, long next) {
+public record ChangedRanges(List<Range> ranges, long next) {
 
   /**
    * @param isZero whether it is known to read as zeros now
@@ -22,15 +22,15 @@ public record Changes(List<Range> ranges, long next) {
   @JsonPropertyOrder({"offset", "length", "isZero"})
   public record Range(long offset, long length, boolean isZero) {}
 
-  public Changes {
+  public ChangedRanges {
     ranges = List.copyOf(ranges);
   }
 
   /** Joins what several servers have found from {@code offset} on, as far as all have looked. */
-  static Changes merge(Collection<Changes> pages, long offset, long sizeBytes) {
+  static ChangedRanges merge(Collection<ChangedRanges> pages, long offset, long sizeBytes) {
     long end =
         pages.stream()
-            .mapToLong(Changes::next)
+            .mapToLong(ChangedRanges::next)
             .filter(next -> next >= 0)
             .reduce(sizeBytes, Math::min);
     List<Range> merged = new ArrayList<>();
@@ -44,7 +44,7 @@ public record Changes(List<Range> ranges, long next) {
                     Math.max(offset, range.offset),
                     Math.min(end, range.offset + range.length),
                     range.isZero));
-    return new Changes(merged, end < sizeBytes ? end : -1);
+    return new ChangedRanges(merged, end < sizeBytes ? end : -1);
   }
 
   private static void append(List<Range> ranges, long from, long to, boolean isZero) {

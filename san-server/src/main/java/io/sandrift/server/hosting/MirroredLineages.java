@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The lineages as the copy of the catalog and the store have them. Keeps nothing itself. */
-record MirroredVolumes(CatalogMirror mirror, ExtentStore store) implements KnownLineages {
+record MirroredLineages(CatalogMirror mirror, ExtentStore store) implements KnownLineages {
 
   @Override
   public Optional<KnownLineage> find(VolumeId id) {

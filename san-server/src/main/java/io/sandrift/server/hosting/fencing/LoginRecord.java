@@ -10,13 +10,13 @@ import io.sandrift.load.membership.ServerId;
  * @param server where the nexus logged in last
  * @param isLost whether that login was ended without the process that served it
  */
-record LoginPlace(ServerId server, boolean isLost) {
+record LoginRecord(ServerId server, boolean isLost) {
 
   private static final String LOST = " lost";
 
-  static LoginPlace decode(byte[] bytes) {
+  static LoginRecord decode(byte[] bytes) {
     String text = new String(bytes, UTF_8);
-    return new LoginPlace(new ServerId(text.replace(LOST, "")), text.endsWith(LOST));
+    return new LoginRecord(new ServerId(text.replace(LOST, "")), text.endsWith(LOST));
   }
 
   /** What the znode holds once the login is lost. To write it takes the nexus's next epoch. */

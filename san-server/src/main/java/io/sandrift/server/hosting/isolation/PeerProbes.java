@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * all of them and ZooKeeper. Leases wouldn't tell: they also end when the disk hangs, or when the
  * few servers die that share partitions with this one. Safe for all threads; never blocks.
  */
-final class Probes {
+final class PeerProbes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
   static final String PING = "isolation.ping";
   private static final byte[] NOTHING = {};
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
@@ -32,7 +32,7 @@ final class Probes {
   private final AtomicReference<@Nullable ServerId> answered = new AtomicReference<>();
   private final AtomicBoolean hasZooKeeperAnswered = new AtomicBoolean();
 
-  Probes(ServerId self, PeerCalls peers, CuratorFramework zookeeper) {
+  PeerProbes(ServerId self, PeerCalls peers, CuratorFramework zookeeper) {
     this.self = self;
     this.peers = peers;
     this.zookeeper = zookeeper;

@@ -2,44 +2,44 @@ package io.sandrift.server.hosting.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sandrift.server.hosting.snapshot.Changes.Range;
+import io.sandrift.server.hosting.snapshot.ChangedRanges.Range;
 import io.sandrift.server.net.peer.Mesh;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S12")
-class ChangesTest {
+class ChangedRangesTest {
   @Test
   void neighboursOfTheSameKindAreJoinedAcrossServers() {
-    List<Changes> pages =
+    List<ChangedRanges> pages =
         List.of(
             page(-1, new Range(10, 10, false)),
             page(-1, new Range(0, 10, false), new Range(20, 5, true)));
-    assertThat(Changes.merge(pages, 0, 100))
+    assertThat(ChangedRanges.merge(pages, 0, 100))
         .isEqualTo(page(-1, new Range(0, 20, false), new Range(20, 5, true)));
   }
 
   @Test
   void aPageEndsWhereTheFirstServerHasStoppedLooking() {
-    List<Changes> pages =
+    List<ChangedRanges> pages =
         List.of(page(40), page(-1, new Range(30, 20, false), new Range(60, 5, false)));
-    assertThat(Changes.merge(pages, 0, 100)).isEqualTo(page(40, new Range(30, 10, false)));
+    assertThat(ChangedRanges.merge(pages, 0, 100)).isEqualTo(page(40, new Range(30, 10, false)));
   }
 
   @Test
   void rangesAreCutAtTheOffsetAndAtTheSize() {
-    assertThat(Changes.merge(List.of(page(200, new Range(0, 150, false))), 10, 100))
+    assertThat(ChangedRanges.merge(List.of(page(200, new Range(0, 150, false))), 10, 100))
         .isEqualTo(page(-1, new Range(10, 90, false)));
   }
 
   @Test
   void aPageArrivesAsItWasSent() {
-    Changes page = page(7, new Range(1, 2, true), new Range(3, 4, false));
-    assertThat(Mesh.read(Mesh.bytes(page), Changes.class)).isEqualTo(page);
+    ChangedRanges page = page(7, new Range(1, 2, true), new Range(3, 4, false));
+    assertThat(Mesh.read(Mesh.bytes(page), ChangedRanges.class)).isEqualTo(page);
   }
 
-  private static Changes page(long next, Range... ranges) {
-    return new Changes(List.of(ranges), next);
+  private static ChangedRanges page(long next, Range... ranges) {
+    return new ChangedRanges(List.of(ranges), next);
   }
 }

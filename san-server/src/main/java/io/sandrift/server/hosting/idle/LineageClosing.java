@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.idle;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.hosting.ClosableVolume;
+import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.Mesh;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * others. A server of an earlier version doesn't answer, so its volumes stay open. On the mesh's
  * thread.
  */
-final class Closing {
+final class LineageClosing {
 
   private static final String TOPIC = "volume.close";
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
@@ -53,9 +53,9 @@ final class Closing {
   private final Hosting hosting;
   private final OnlineVolumes volumes;
   private final Mesh mesh;
-  private final Predicate<ClosableVolume> isIdle;
+  private final Predicate<ClosableLineage> isIdle;
 
-  Closing(Hosting hosting, OnlineVolumes volumes, Mesh mesh, Predicate<ClosableVolume> isIdle) {
+  LineageClosing(Hosting hosting, OnlineVolumes volumes, Mesh mesh, Predicate<ClosableLineage> isIdle) {
     this.hosting = hosting;
     this.volumes = volumes;
     this.mesh = mesh;
@@ -100,7 +100,7 @@ final class Closing {
                     : answers.values().stream().reduce(CloseReadiness.READY, CloseReadiness::worse));
   }
 
-  private CompletableFuture<CloseReadiness> carryOut(Order order, ClosableVolume volume) {
+  private CompletableFuture<CloseReadiness> carryOut(Order order, ClosableLineage volume) {
     return switch (order.step()) {
       case ASK -> readiness(order, volume);
       case CLEAR -> each(volume, Replica::clearMarks);
@@ -121,13 +121,13 @@ final class Closing {
     };
   }
 
-  private CompletableFuture<CloseReadiness> readiness(Order order, ClosableVolume volume) {
+  private CompletableFuture<CloseReadiness> readiness(Order order, ClosableLineage volume) {
     return volume.map().version() == order.mapVersion() && isIdle.test(volume)
         ? volume.replicas().readiness()
         : completedFuture(CloseReadiness.BUSY);
   }
 
-  private static CompletableFuture<CloseReadiness> each(ClosableVolume volume, Consumer<Replica> step) {
+  private static CompletableFuture<CloseReadiness> each(ClosableLineage volume, Consumer<Replica> step) {
     return volume.replicas().forEachReplica(step).thenApply(done -> CloseReadiness.READY);
   }
 }
