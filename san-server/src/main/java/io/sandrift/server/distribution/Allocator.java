@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Allocator {
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final Function<String, ServicePolicy> policies;
   private final Clock clock;
   private final Guarantees guarantees = new Guarantees();
@@ -42,7 +42,7 @@ final class Allocator {
   /**
    * @param policies the policy that holds for a type of service now
    */
-  Allocator(Surroundings surroundings, Function<String, ServicePolicy> policies, Clock clock) {
+  Allocator(DistributionEnvironment surroundings, Function<String, ServicePolicy> policies, Clock clock) {
     this.surroundings = surroundings;
     this.policies = policies;
     this.clock = clock;
@@ -101,7 +101,7 @@ final class Allocator {
    * @param refused servers that won't take it
    */
   AllocationRequest request(
-      Wire.Who who, String volume, String service, ServerId reached, Set<ServerId> refused) {
+      DistributionMessages.Who who, String volume, String service, ServerId reached, Set<ServerId> refused) {
     SystemLoad load = surroundings.load();
     Set<ServerId> siblings = new HashSet<>();
     double expected = 0;

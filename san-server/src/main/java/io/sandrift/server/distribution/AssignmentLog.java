@@ -18,7 +18,7 @@ final class AssignmentLog {
   private final ArrayDeque<Assignment> entries = new ArrayDeque<>();
 
   /** Decisions for sessions that haven't started yet, by session. */
-  private final Map<String, Assignment> expected = Bounded.map();
+  private final Map<String, Assignment> expected = BoundedMaps.map();
 
   /**
    * @param limit how many are kept, 1 or more

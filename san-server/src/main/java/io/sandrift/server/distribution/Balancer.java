@@ -27,20 +27,20 @@ final class Balancer {
   private static final Duration WINDOW = Duration.ofSeconds(1);
 
   private final Allocator allocator;
-  private final Mastership mastership;
-  private final Surroundings surroundings;
+  private final MasterElection mastership;
+  private final DistributionEnvironment surroundings;
   private final ScheduledExecutorService thread;
-  private final BiFunction<Wire.Order, ServerId, CompletableFuture<Void>> move;
+  private final BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move;
 
   /**
    * @param move has the server that serves the session move it
    */
   Balancer(
       Allocator allocator,
-      Mastership mastership,
-      Surroundings surroundings,
+      MasterElection mastership,
+      DistributionEnvironment surroundings,
       ScheduledExecutorService thread,
-      BiFunction<Wire.Order, ServerId, CompletableFuture<Void>> move) {
+      BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move) {
     this.allocator = allocator;
     this.mastership = mastership;
     this.surroundings = surroundings;
@@ -79,8 +79,8 @@ final class Balancer {
   }
 
   private void carryOut(String service, SessionMove each) {
-    Wire.Order order =
-        new Wire.Order(
+    DistributionMessages.Order order =
+        new DistributionMessages.Order(
             each.session(),
             each.to().value(),
             allocator.policy(service).name(),

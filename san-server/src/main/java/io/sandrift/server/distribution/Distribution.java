@@ -80,7 +80,7 @@ public final class Distribution
   /** The portal that a client has connected to, as it knows it. */
   private record Reached(TargetAddress portal, boolean isGroup) {}
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final PresentedTargets targets;
   private final DistributionLimits limits;
   private final Clock clock;
@@ -88,22 +88,22 @@ public final class Distribution
   private final GuardedThread tasks = new GuardedThread(thread);
   private final ScheduledExecutorService waiting = daemon("distribution-zk");
   private final Mesh mesh;
-  private final PolicyBoard policies;
+  private final PolicyTable policies;
   private final DrainFlags drains;
-  private final Mastership mastership;
+  private final MasterElection mastership;
   private final Intakes intakes;
   private final Allocator allocator;
   private final AssignmentLog log;
-  private final Designations designations;
-  private final CarriedClients carried;
+  private final DesignationLog designations;
+  private final RelayedClients carried;
   private final ServedSessions served;
-  private final Whereabouts whereabouts;
-  private final Links links;
+  private final SessionLocator whereabouts;
+  private final ClientLinks links;
   private final SlaveRole slave;
   private final Handover handover;
-  private final Moves moves;
+  private final SessionMover moves;
   private final Balancer balancer;
-  private final Draining draining;
+  private final Drainer draining;
   private final SessionDirectory directory;
   private final SessionLists lists;
   private volatile boolean isLeaving;
@@ -113,7 +113,7 @@ public final class Distribution
    * @param targets what this server presents
    */
   public Distribution(
-      Surroundings surroundings,
+      DistributionEnvironment surroundings,
       PresentedTargets targets,
       CuratorFramework zookeeper,
       PeerCalls peers,
@@ -124,19 +124,19 @@ public final class Distribution
     this.limits = limits;
     this.clock = clock;
     this.mesh = new Mesh(peers, thread);
-    this.carried = new CarriedClients(surroundings, mesh, clock);
+    this.carried = new RelayedClients(surroundings, mesh, clock);
     this.log = new AssignmentLog(limits.logEntries());
-    this.designations = new Designations(zookeeper, waiting);
-    this.policies = new PolicyBoard(zookeeper, this::policyChanged);
+    this.designations = new DesignationLog(zookeeper, waiting);
+    this.policies = new PolicyTable(zookeeper, this::policyChanged);
     this.drains = new DrainFlags(zookeeper);
-    this.mastership = new Mastership(zookeeper, surroundings.self(), waiting, this::elected);
+    this.mastership = new MasterElection(zookeeper, surroundings.self(), waiting, this::elected);
     this.allocator = new Allocator(surroundings, policies::of, clock);
     this.intakes =
         new Intakes(surroundings, allocator, zookeeper, mesh, thread, waiting, designations, clock);
     this.served = new ServedSessions(surroundings.self());
-    this.whereabouts = new Whereabouts(mesh, served::contains, clock);
-    this.links = new Links(surroundings, tasks, limits, clock);
-    Selection selection = new Selection(surroundings, allocator, mesh, thread, limits, clock);
+    this.whereabouts = new SessionLocator(mesh, served::contains, clock);
+    this.links = new ClientLinks(surroundings, tasks, limits, clock);
+    ServerSelector selection = new ServerSelector(surroundings, allocator, mesh, thread, limits, clock);
     this.slave =
         new SlaveRole(
             surroundings,
@@ -151,10 +151,10 @@ public final class Distribution
     MasterRole master =
         new MasterRole(surroundings, mastership, allocator, selection, thread, clock);
     this.handover = new Handover(surroundings, mesh, thread, limits, log, clock);
-    this.moves = new Moves(surroundings, served, allocator, handover, mesh);
+    this.moves = new SessionMover(surroundings, served, allocator, handover, mesh);
     this.balancer = new Balancer(allocator, mastership, surroundings, thread, moves::order);
     this.draining =
-        new Draining(
+        new Drainer(
             surroundings.self(),
             drains,
             served,
@@ -167,23 +167,23 @@ public final class Distribution
             clock);
     this.directory = new SessionDirectory(surroundings, mesh);
     this.lists = new SessionLists(surroundings::members, mesh);
-    mesh.serve(Wire.RESERVE, Wire.Reservation.class, (from, asked) -> now(() -> reserve(asked)));
-    mesh.serve(Wire.MOVING, Wire.Moving.class, (from, news) -> now(() -> moving(news)));
-    mesh.serve(Wire.ARRIVED, Wire.Arrived.class, (from, news) -> now(() -> arrived(news)));
-    mesh.serve(Wire.LEFT, Wire.Which.class, (from, which) -> left(which.session()));
-    mesh.serve(Wire.MOVE, Wire.Order.class, (from, order) -> moves.carryOut(order));
+    mesh.serve(DistributionMessages.RESERVE, DistributionMessages.Reservation.class, (from, asked) -> now(() -> reserve(asked)));
+    mesh.serve(DistributionMessages.MOVING, DistributionMessages.Moving.class, (from, news) -> now(() -> moving(news)));
+    mesh.serve(DistributionMessages.ARRIVED, DistributionMessages.Arrived.class, (from, news) -> now(() -> arrived(news)));
+    mesh.serve(DistributionMessages.LEFT, DistributionMessages.Which.class, (from, which) -> left(which.session()));
+    mesh.serve(DistributionMessages.MOVE, DistributionMessages.Order.class, (from, order) -> moves.carryOut(order));
     mesh.serve(
-        Wire.LOG_IN_AGAIN,
-        Wire.Which.class,
+        DistributionMessages.LOG_IN_AGAIN,
+        DistributionMessages.Which.class,
         (from, which) -> now(() -> moves.logInAgain(which.session())));
-    mesh.serve(Wire.END, Wire.End.class, (from, which) -> end(which));
+    mesh.serve(DistributionMessages.END, DistributionMessages.End.class, (from, which) -> end(which));
     lists.serve(id -> now(() -> own(id)));
     mesh.serve(
-        Wire.ASSIGNMENTS,
-        Wire.Which.class,
+        DistributionMessages.ASSIGNMENTS,
+        DistributionMessages.Which.class,
         (from, which) ->
-            now(() -> new Wire.Assignments(log.newest(which.session(), which.most()))));
-    mesh.serve(Wire.SELECT, Wire.Select.class, (from, asked) -> master.select(asked));
+            now(() -> new DistributionMessages.Assignments(log.newest(which.session(), which.most()))));
+    mesh.serve(DistributionMessages.SELECT, DistributionMessages.Select.class, (from, asked) -> master.select(asked));
   }
 
   /** Takes part from now on. ZooKeeper need not answer yet. */
@@ -251,8 +251,8 @@ public final class Distribution
   }
 
   private CompletableFuture<LoginRoute> route(LoginQuery query, Target target, Reached reached) {
-    Wire.Who who =
-        new Wire.Who(
+    DistributionMessages.Who who =
+        new DistributionMessages.Who(
             SessionIdentity.idOf(
                 query.initiatorName().value(),
                 query.isid(),
@@ -318,9 +318,9 @@ public final class Distribution
   public CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
     return mesh.askAll(
             others(),
-            Wire.SESSIONS,
-            new Wire.Which(identity.id(), 1),
-            Wire.Sessions.class,
+            DistributionMessages.SESSIONS,
+            new DistributionMessages.Which(identity.id(), 1),
+            DistributionMessages.Sessions.class,
             NEWS_LIMIT)
         .thenApply(
             answers ->
@@ -334,7 +334,7 @@ public final class Distribution
         .exceptionally(failure -> false);
   }
 
-  private CompletableFuture<LoginRoute> route(Wire.Who who, Target target, Reached reached) {
+  private CompletableFuture<LoginRoute> route(DistributionMessages.Who who, Target target, Reached reached) {
     String id = who.session();
     ServerId self = surroundings.self();
     ServerId to = whereabouts.isExpected(id) ? self : whereabouts.destination(id);
@@ -361,14 +361,14 @@ public final class Distribution
   private CompletableFuture<Boolean> answers(ServerId server, String session) {
     return mesh.ask(
             server,
-            Wire.SESSIONS,
-            new Wire.Which(session, 1),
-            Wire.Sessions.class,
+            DistributionMessages.SESSIONS,
+            new DistributionMessages.Which(session, 1),
+            DistributionMessages.Sessions.class,
             limits.reservation())
         .handle((answer, failure) -> failure == null);
   }
 
-  private CompletableFuture<LoginRoute> decide(Wire.Who who, Target target, Reached reached) {
+  private CompletableFuture<LoginRoute> decide(DistributionMessages.Who who, Target target, Reached reached) {
     whereabouts.giveUp(who.session());
     return slave
         .decide(who, target)
@@ -376,7 +376,7 @@ public final class Distribution
   }
 
   private LoginRoute route(
-      Wire.Who who, Target target, Reached reached, Optional<Decision> decision) {
+      DistributionMessages.Who who, Target target, Reached reached, Optional<LoginDecision> decision) {
     ServerId self = surroundings.self();
     if (decision.isEmpty()) {
       ServerLoad own = surroundings.load().find(self);
@@ -389,16 +389,16 @@ public final class Distribution
           assignment(
               who, target, self, "local", "no server was selected; " + self + " was reached"));
     }
-    Decision made = decision.get();
+    LoginDecision made = decision.get();
     return made.server().equals(self)
         ? here(who, made.assignment())
         : link(who, target, made.server(), reached);
   }
 
-  private LoginRoute here(Wire.Who who, Assignment why) {
+  private LoginRoute here(DistributionMessages.Who who, Assignment why) {
     // Its own reservation keeps the decision until the session begins.
     whereabouts.expect(
-        new Wire.Reservation(who, 0, 0, 0, why), clock.instant().plus(limits.arrival()));
+        new DistributionMessages.Reservation(who, 0, 0, 0, why), clock.instant().plus(limits.arrival()));
     return new LoginRoute.Here(who.session(), who.tracing());
   }
 
@@ -406,7 +406,7 @@ public final class Distribution
     return surroundings.load().alive().size() > 1;
   }
 
-  private LoginRoute link(Wire.Who who, Target target, ServerId to, Reached reached) {
+  private LoginRoute link(DistributionMessages.Who who, Target target, ServerId to, Reached reached) {
     if (reached.isGroup()) {
       return redirect(to, reached.portal(), who.tracing());
     }
@@ -423,7 +423,7 @@ public final class Distribution
   }
 
   private Assignment assignment(
-      Wire.Who who, Target target, ServerId to, String policy, String reason) {
+      DistributionMessages.Who who, Target target, ServerId to, String policy, String reason) {
     return new Assignment(
         clock.millis(),
         Assignment.Kind.ALLOCATION,
@@ -444,7 +444,7 @@ public final class Distribution
     tasks.execute(() -> intakes.policyChanged(service));
   }
 
-  private void elected(Optional<Mastership.Master> before, Mastership.Master now) {
+  private void elected(Optional<MasterElection.Master> before, MasterElection.Master now) {
     designations.add(
         new Assignment(
             clock.millis(),
@@ -466,13 +466,13 @@ public final class Distribution
 
   // ---- What others ask and tell.
 
-  private Wire.Done reserve(Wire.Reservation asked) {
+  private DistributionMessages.Done reserve(DistributionMessages.Reservation asked) {
     if (asked.masterEpoch() != 0 && !mastership.accept(asked.masterEpoch())) {
-      return new Wire.Done(
+      return new DistributionMessages.Done(
           false, "the master of epoch " + asked.masterEpoch() + " is the master no longer");
     }
     if (isDraining(surroundings.self())) {
-      return new Wire.Done(
+      return new DistributionMessages.Done(
           false, surroundings.self() + (isLeaving ? " is being stopped" : " is being drained"));
     }
     Target target = targets.find(asked.who().target());
@@ -481,7 +481,7 @@ public final class Distribution
             ? asked.who().target() + " is not presented here yet"
             : targets.refusal(target);
     if (refusal != null) {
-      return new Wire.Done(false, refusal);
+      return new DistributionMessages.Done(false, refusal);
     }
     Instant expires = clock.instant().plusMillis(asked.validMillis());
     whereabouts.expect(asked, expires);
@@ -492,51 +492,51 @@ public final class Distribution
         .tracing()
         .on(LOG.atInfo())
         .log("session {} is expected here: {}", asked.who().session(), asked.decision().reason());
-    return Wire.Done.OK;
+    return DistributionMessages.Done.OK;
   }
 
-  private Wire.Done moving(Wire.Moving news) {
+  private DistributionMessages.Done moving(DistributionMessages.Moving news) {
     whereabouts.moving(news);
-    return Wire.Done.OK;
+    return DistributionMessages.Done.OK;
   }
 
-  private CompletableFuture<Wire.Done> left(String session) {
+  private CompletableFuture<DistributionMessages.Done> left(String session) {
     ServedSessions.Served found = served.find(session);
     if (found == null) {
-      return CompletableFuture.completedFuture(Wire.Done.OK);
+      return CompletableFuture.completedFuture(DistributionMessages.Done.OK);
     }
     return found
         .session()
         .whenEnded()
-        .thenApply(ended -> Wire.Done.OK)
+        .thenApply(ended -> DistributionMessages.Done.OK)
         .completeOnTimeout(
-            new Wire.Done(false, ""), LEAVING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            new DistributionMessages.Done(false, ""), LEAVING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private CompletableFuture<Wire.Done> end(Wire.End which) {
+  private CompletableFuture<DistributionMessages.Done> end(DistributionMessages.End which) {
     ServedSessions.Served found = served.find(which.session());
     return found == null
-        ? CompletableFuture.completedFuture(Wire.Done.OK)
-        : found.session().dropWithNotice(which.reason()).thenApply(ended -> Wire.Done.OK);
+        ? CompletableFuture.completedFuture(DistributionMessages.Done.OK)
+        : found.session().dropWithNotice(which.reason()).thenApply(ended -> DistributionMessages.Done.OK);
   }
 
-  private Wire.Done arrived(Wire.Arrived news) {
+  private DistributionMessages.Done arrived(DistributionMessages.Arrived news) {
     String session = news.who().session();
     ServerId server = new ServerId(news.server());
-    Wire.Moving move = whereabouts.arrived(session, server);
+    DistributionMessages.Moving move = whereabouts.arrived(session, server);
     if (move != null) {
       remember(move, server);
     }
     links.arrived(session);
     log.began(session);
     handover.arrived(session, server);
-    return Wire.Done.OK;
+    return DistributionMessages.Done.OK;
   }
 
   /**
    * The next master must also leave the session in place, regardless of what requested the move.
    */
-  private void remember(Wire.Moving move, ServerId arrivedAt) {
+  private void remember(DistributionMessages.Moving move, ServerId arrivedAt) {
     Target target = targets.find(move.who().target());
     ServerId from = new ServerId(move.from());
     if (target != null && move.to().equals(arrivedAt.value()) && !from.equals(arrivedAt)) {
@@ -565,9 +565,9 @@ public final class Distribution
           @Nullable Assignment why = whereabouts.take(identity.id());
           served.add(new ServedSessions.Served(session, target, why));
           lists.changed();
-          Wire.Arrived news =
-              new Wire.Arrived(
-                  new Wire.Who(
+          DistributionMessages.Arrived news =
+              new DistributionMessages.Arrived(
+                  new DistributionMessages.Who(
                       identity.id(),
                       identity.initiatorName(),
                       identity.isid().toString(),
@@ -575,7 +575,7 @@ public final class Distribution
                       why == null ? "" : why.trace()),
                   surroundings.self().value());
           arrived(news);
-          mesh.askAll(others(), Wire.ARRIVED, news, Wire.Done.class, NEWS_LIMIT);
+          mesh.askAll(others(), DistributionMessages.ARRIVED, news, DistributionMessages.Done.class, NEWS_LIMIT);
         });
   }
 
@@ -626,9 +626,9 @@ public final class Distribution
                 session ->
                     mesh.ask(
                             new ServerId(session.server()),
-                            Wire.END,
-                            new Wire.End(session.id(), reason),
-                            Wire.Done.class,
+                            DistributionMessages.END,
+                            new DistributionMessages.End(session.id(), reason),
+                            DistributionMessages.Done.class,
                             ENDING_LIMIT)
                         .handle((done, failure) -> failure == null && done.ok()))
             .toList();
@@ -653,7 +653,7 @@ public final class Distribution
    */
   public CompletableFuture<List<Assignment>> assignments(String session, int most) {
     List<Assignment> ofServers = session.isEmpty() ? designations(most) : List.of();
-    return directory.assignments(new Wire.Which(session, most), ofServers);
+    return directory.assignments(new DistributionMessages.Which(session, most), ofServers);
   }
 
   /** Who became intake or master lately, the newest first. */
@@ -672,8 +672,8 @@ public final class Distribution
    * @param trace what the log lines about it are to have in common
    */
   public CompletableFuture<Void> transfer(String session, ServerId to, String reason, Trace trace) {
-    Wire.Order order =
-        new Wire.Order(session, to.value(), "request", reason, Map.of(), trace.toString());
+    DistributionMessages.Order order =
+        new DistributionMessages.Order(session, to.value(), "request", reason, Map.of(), trace.toString());
     return session(session)
         .thenComposeAsync(
             found ->

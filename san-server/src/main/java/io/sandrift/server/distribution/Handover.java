@@ -49,28 +49,28 @@ final class Handover {
   /** Delay before a failed move is retried automatically. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final Mesh mesh;
   private final ScheduledExecutorService thread;
   private final DistributionLimits limits;
   private final AssignmentLog log;
   private final Clock clock;
   private final Map<String, Move> moves = new HashMap<>();
-  private final Map<String, Instant> failures = Bounded.map();
+  private final Map<String, Instant> failures = BoundedMaps.map();
 
   /** Initiators that didn't come back from a requested logout, and since when. */
-  private final Map<String, Instant> unheard = Bounded.map();
+  private final Map<String, Instant> unheard = BoundedMaps.map();
 
   private record Move(
       Session session,
       ServerId to,
       String volume,
       String service,
-      Wire.Order order,
-      CompletableFuture<Wire.Moved> outcome) {}
+      DistributionMessages.Order order,
+      CompletableFuture<DistributionMessages.Moved> outcome) {}
 
   Handover(
-      Surroundings surroundings,
+      DistributionEnvironment surroundings,
       Mesh mesh,
       ScheduledExecutorService thread,
       DistributionLimits limits,
@@ -117,8 +117,8 @@ final class Handover {
    * @param expected the pressure that it will add there
    * @return completes when it has arrived, or with why it hasn't; never fails
    */
-  CompletableFuture<Wire.Moved> begin(
-      Session session, String volume, String service, Wire.Order order, double expected) {
+  CompletableFuture<DistributionMessages.Moved> begin(
+      Session session, String volume, String service, DistributionMessages.Order order, double expected) {
     String id = session.identity().id();
     ServerId to = new ServerId(order.to());
     Move before = moves.get(id);
@@ -139,11 +139,11 @@ final class Handover {
     surroundings.expect(new Expected(id, to, expected, clock.instant().plusMillis(valid)));
     mesh.ask(
             to,
-            Wire.RESERVE,
-            new Wire.Reservation(who(session, order.tracing()), valid, expected, 0, decision),
-            Wire.Done.class,
+            DistributionMessages.RESERVE,
+            new DistributionMessages.Reservation(who(session, order.tracing()), valid, expected, 0, decision),
+            DistributionMessages.Done.class,
             reserveLimit())
-        .exceptionally(failure -> new Wire.Done(false, String.valueOf(failure.getMessage())))
+        .exceptionally(failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
         .thenAcceptAsync(
             place -> {
               if (place.ok()) {
@@ -157,13 +157,13 @@ final class Handover {
   }
 
   private void announce(Move move, long valid) {
-    Wire.Moving news =
-        new Wire.Moving(
+    DistributionMessages.Moving news =
+        new DistributionMessages.Moving(
             who(move.session(), move.order().tracing()),
             surroundings.self().value(),
             move.to().value(),
             valid);
-    mesh.askAll(surroundings.members(), Wire.MOVING, news, Wire.Done.class, NEWS_LIMIT)
+    mesh.askAll(surroundings.members(), DistributionMessages.MOVING, news, DistributionMessages.Done.class, NEWS_LIMIT)
         .thenRunAsync(() -> askForLogout(move), thread);
   }
 
@@ -172,7 +172,7 @@ final class Handover {
    * dropped.
    */
   void askForLogout(Session session) {
-    if (Farewell.to(session.identity(), unheard.keySet()) == Farewell.DROP) {
+    if (MoveMethod.to(session.identity(), unheard.keySet()) == MoveMethod.DROP) {
       session.dropWithNotice("it is to log in again");
       return;
     }
@@ -199,7 +199,7 @@ final class Handover {
           }
           end(
               move,
-              Wire.Moved.not(
+              DistributionMessages.Moved.not(
                   TransferException.Reason.FAILED,
                   "session "
                       + session.identity().id()
@@ -222,13 +222,13 @@ final class Handover {
     end(
         move,
         at.equals(move.to())
-            ? Wire.Moved.OK
-            : Wire.Moved.not(
+            ? DistributionMessages.Moved.OK
+            : DistributionMessages.Moved.not(
                 TransferException.Reason.FAILED,
                 "session " + session + " arrived at " + at + " instead"));
   }
 
-  private void end(Move move, Wire.Moved outcome) {
+  private void end(Move move, DistributionMessages.Moved outcome) {
     String id = move.session().identity().id();
     if (!moves.remove(id, move)) {
       return;
@@ -271,9 +271,9 @@ final class Handover {
     return move.order().tracing().on(LOG.atInfo());
   }
 
-  static Wire.Who who(Session session, Trace trace) {
+  static DistributionMessages.Who who(Session session, Trace trace) {
     SessionIdentity identity = session.identity();
-    return new Wire.Who(
+    return new DistributionMessages.Who(
         identity.id(),
         identity.initiatorName(),
         identity.isid().toString(),
@@ -282,11 +282,11 @@ final class Handover {
   }
 
   /** The answer for a session that stays where it is. */
-  static Wire.Moved conflict(String session, String why) {
-    return Wire.Moved.not(TransferException.Reason.CONFLICT, session + " can't be moved: " + why);
+  static DistributionMessages.Moved conflict(String session, String why) {
+    return DistributionMessages.Moved.not(TransferException.Reason.CONFLICT, session + " can't be moved: " + why);
   }
 
-  private static CompletableFuture<Wire.Moved> refused(String session, String why) {
+  private static CompletableFuture<DistributionMessages.Moved> refused(String session, String why) {
     return CompletableFuture.completedFuture(conflict(session, why));
   }
 }

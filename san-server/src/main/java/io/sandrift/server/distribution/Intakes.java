@@ -59,16 +59,16 @@ final class Intakes implements AutoCloseable {
   /** A busy intake takes its time to answer; one that has ended is found out at once. */
   private static final Duration SIGN_OF_LIFE_LIMIT = Duration.ofSeconds(3);
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final Allocator allocator;
   private final Mesh mesh;
   private final GuardedThread thread;
   private final ExecutorService waiting;
-  private final Designations history;
+  private final DesignationLog history;
   private final Clock clock;
-  private final Hearing hearing;
+  private final ListeningClock hearing;
   private final Rounds looks;
-  private final IntakeBoard board;
+  private final IntakeTable board;
   private final IntakeList list = new IntakeList();
   private final Set<String> known = new TreeSet<>();
 
@@ -93,13 +93,13 @@ final class Intakes implements AutoCloseable {
    * @param waiting for requests to ZooKeeper that wait
    */
   Intakes(
-      Surroundings surroundings,
+      DistributionEnvironment surroundings,
       Allocator allocator,
       CuratorFramework zookeeper,
       Mesh mesh,
       ScheduledExecutorService thread,
       ExecutorService waiting,
-      Designations history,
+      DesignationLog history,
       Clock clock) {
     this.surroundings = surroundings;
     this.allocator = allocator;
@@ -108,25 +108,25 @@ final class Intakes implements AutoCloseable {
     this.waiting = waiting;
     this.history = history;
     this.clock = clock;
-    this.hearing = new Hearing(zookeeper, clock);
+    this.hearing = new ListeningClock(zookeeper, clock);
     this.looks = new Rounds(thread, LOOK, this::look);
-    this.board = new IntakeBoard(zookeeper, state -> this.thread.execute(() -> heard(state)));
+    this.board = new IntakeTable(zookeeper, state -> this.thread.execute(() -> heard(state)));
     mesh.serve(
-        Wire.INTAKE,
-        Wire.IntakeNews.class,
+        DistributionMessages.INTAKE,
+        DistributionMessages.IntakeNews.class,
         (from, news) -> {
-          heard(IntakeBoard.state(news));
+          heard(IntakeTable.state(news));
           boolean isOwn = surroundings.self().value().equals(news.intake());
           return CompletableFuture.completedFuture(
-              new Wire.Done(isOwn && isConfirmed(news.service(), news.epoch()), ""));
+              new DistributionMessages.Done(isOwn && isConfirmed(news.service(), news.epoch()), ""));
         });
     mesh.serve(
-        Wire.INTAKE_CONFIRMED,
-        Wire.IntakeNews.class,
+        DistributionMessages.INTAKE_CONFIRMED,
+        DistributionMessages.IntakeNews.class,
         (from, news) -> {
-          heard(IntakeBoard.state(news));
+          heard(IntakeTable.state(news));
           boolean isRight = list.confirm(news.service(), from, news.epoch());
-          return CompletableFuture.completedFuture(new Wire.Done(isRight, ""));
+          return CompletableFuture.completedFuture(new DistributionMessages.Done(isRight, ""));
         });
   }
 
@@ -226,7 +226,7 @@ final class Intakes implements AutoCloseable {
     if (intake == null || !asking.add(state.service())) {
       return;
     }
-    mesh.ask(intake, Wire.INTAKE, IntakeBoard.news(state), Wire.Done.class, NEWS_LIMIT)
+    mesh.ask(intake, DistributionMessages.INTAKE, IntakeTable.news(state), DistributionMessages.Done.class, NEWS_LIMIT)
         .whenComplete(
             (answer, failure) ->
                 thread.execute(
@@ -321,9 +321,9 @@ final class Intakes implements AutoCloseable {
     ServerId intake = Objects.requireNonNull(change.before().intake());
     return mesh.ask(
             intake,
-            Wire.INTAKE,
-            IntakeBoard.news(change.before()),
-            Wire.Done.class,
+            DistributionMessages.INTAKE,
+            IntakeTable.news(change.before()),
+            DistributionMessages.Done.class,
             SIGN_OF_LIFE_LIMIT)
         .handle((answer, failure) -> failure == null)
         .thenComposeAsync(
@@ -407,9 +407,9 @@ final class Intakes implements AutoCloseable {
     heard(after);
     return mesh.askAll(
             surroundings.members(),
-            Wire.INTAKE,
-            IntakeBoard.news(after),
-            Wire.Done.class,
+            DistributionMessages.INTAKE,
+            IntakeTable.news(after),
+            DistributionMessages.Done.class,
             NEWS_LIMIT)
         .thenAccept(answers -> LOG.debug("{} servers know of {}", answers.size(), after));
   }
@@ -435,9 +435,9 @@ final class Intakes implements AutoCloseable {
       list.confirm(state.service(), surroundings.self(), state.epoch());
       mesh.askAll(
           surroundings.members(),
-          Wire.INTAKE_CONFIRMED,
-          IntakeBoard.news(state),
-          Wire.Done.class,
+          DistributionMessages.INTAKE_CONFIRMED,
+          IntakeTable.news(state),
+          DistributionMessages.Done.class,
           NEWS_LIMIT);
     }
     IntakePolicy policy = allocator.intake(state.service());

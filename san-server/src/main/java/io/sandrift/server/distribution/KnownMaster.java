@@ -6,7 +6,7 @@ import java.util.Optional;
 interface KnownMaster {
 
   /** The latest master that is known; it may be dead. */
-  Optional<Mastership.Master> current();
+  Optional<MasterElection.Master> current();
 
   /** Whether a decision of this epoch still counts; a higher one makes lower ones void. */
   boolean accept(long epoch);

@@ -27,18 +27,18 @@ final class MasterRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);
 
-  private final Surroundings surroundings;
-  private final Mastership mastership;
+  private final DistributionEnvironment surroundings;
+  private final MasterElection mastership;
   private final Allocator allocator;
-  private final Selection selection;
+  private final ServerSelector selection;
   private final Executor thread;
   private final Clock clock;
 
   MasterRole(
-      Surroundings surroundings,
-      Mastership mastership,
+      DistributionEnvironment surroundings,
+      MasterElection mastership,
       Allocator allocator,
-      Selection selection,
+      ServerSelector selection,
       Executor thread,
       Clock clock) {
     this.surroundings = surroundings;
@@ -50,7 +50,7 @@ final class MasterRole {
   }
 
   /** Fails with {@link PeerException} when this server isn't the master. */
-  CompletableFuture<Wire.Selected> select(Wire.Select asked) {
+  CompletableFuture<DistributionMessages.Selected> select(DistributionMessages.Select asked) {
     long epoch = mastership.ownEpoch();
     if (epoch == 0) {
       return CompletableFuture.failedFuture(
@@ -60,29 +60,29 @@ final class MasterRole {
     return select(asked, epoch, new HashSet<>());
   }
 
-  private CompletableFuture<Wire.Selected> select(
-      Wire.Select asked, long epoch, Set<ServerId> refused) {
+  private CompletableFuture<DistributionMessages.Selected> select(
+      DistributionMessages.Select asked, long epoch, Set<ServerId> refused) {
     ServerId reached = new ServerId(asked.reached());
     AllocationRequest request =
         allocator.request(asked.who(), asked.volume(), asked.service(), reached, refused);
     ServerLoad own = fresher(reached, asked.sample());
-    Optional<Decision> decision =
+    Optional<LoginDecision> decision =
         selection.select(own == null ? request : request.with(own), asked.who(), asked.reached());
     if (decision.isEmpty()) {
-      return CompletableFuture.completedFuture(new Wire.Selected("", epoch, false, null));
+      return CompletableFuture.completedFuture(new DistributionMessages.Selected("", epoch, false, null));
     }
-    Decision made = decision.get();
+    LoginDecision made = decision.get();
     return selection
         .reserve(asked.who(), made, epoch)
         .thenComposeAsync(
             place -> {
               if (place.ok()) {
                 return CompletableFuture.completedFuture(
-                    new Wire.Selected(made.server().value(), epoch, true, made.assignment()));
+                    new DistributionMessages.Selected(made.server().value(), epoch, true, made.assignment()));
               }
               refused.add(made.server());
-              return refused.size() >= Selection.MAX_REFUSALS
-                  ? CompletableFuture.completedFuture(new Wire.Selected("", epoch, false, null))
+              return refused.size() >= ServerSelector.MAX_REFUSALS
+                  ? CompletableFuture.completedFuture(new DistributionMessages.Selected("", epoch, false, null))
                   : select(asked, epoch, refused);
             },
             thread);

@@ -8,8 +8,8 @@ import io.sandrift.server.distribution.policy.PolicySpec;
  * @param spec the policy and its values
  * @param link how clients get to the selected server
  */
-public record ServicePolicy(PolicySpec spec, Link link) {
+public record ServicePolicy(PolicySpec spec, ClientLink link) {
 
   /** The policy of an unconfigured service. */
-  public static final ServicePolicy DEFAULT = new ServicePolicy(PolicySpec.DEFAULT, Link.AUTO);
+  public static final ServicePolicy DEFAULT = new ServicePolicy(PolicySpec.DEFAULT, ClientLink.AUTO);
 }

@@ -13,10 +13,10 @@ final class SessionDirectory {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final Mesh mesh;
 
-  SessionDirectory(Surroundings surroundings, Mesh mesh) {
+  SessionDirectory(DistributionEnvironment surroundings, Mesh mesh) {
     this.surroundings = surroundings;
     this.mesh = mesh;
   }
@@ -26,9 +26,9 @@ final class SessionDirectory {
     List<ServerId> asked = surroundings.members();
     return mesh.askAll(
             asked,
-            Wire.SESSIONS,
-            new Wire.Which(id, Integer.MAX_VALUE),
-            Wire.Sessions.class,
+            DistributionMessages.SESSIONS,
+            new DistributionMessages.Which(id, Integer.MAX_VALUE),
+            DistributionMessages.Sessions.class,
             ANSWER_LIMIT)
         .thenApply(
             answers ->
@@ -48,9 +48,9 @@ final class SessionDirectory {
    *
    * @param further decisions to put in their places among these
    */
-  CompletableFuture<List<Assignment>> assignments(Wire.Which which, List<Assignment> further) {
+  CompletableFuture<List<Assignment>> assignments(DistributionMessages.Which which, List<Assignment> further) {
     return mesh.askAll(
-            surroundings.members(), Wire.ASSIGNMENTS, which, Wire.Assignments.class, ANSWER_LIMIT)
+            surroundings.members(), DistributionMessages.ASSIGNMENTS, which, DistributionMessages.Assignments.class, ANSWER_LIMIT)
         .thenApply(
             answers ->
                 Stream.concat(

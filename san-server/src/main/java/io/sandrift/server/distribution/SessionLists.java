@@ -33,11 +33,11 @@ public final class SessionLists {
   /** An id that no session has. */
   private static final String NOBODY = "-";
 
-  /** Extends {@link Wire.Which}. An older server ignores the query, and sends all sessions. */
+  /** Extends {@link DistributionMessages.Which}. An older server ignores the query, and sends all sessions. */
   record Question(String session, int most, @Nullable SessionQuery query, String after) {}
 
   /**
-   * Extends {@link Wire.Sessions}.
+   * Extends {@link DistributionMessages.Sessions}.
    *
    * @param next see {@link Slice}; null if no query was applied
    * @param changes how many sessions have begun and ended at that server
@@ -60,7 +60,7 @@ public final class SessionLists {
    */
   void serve(Function<String, CompletableFuture<List<SessionInfo>>> own) {
     mesh.serve(
-        Wire.SESSIONS,
+        DistributionMessages.SESSIONS,
         Question.class,
         (from, question) ->
             own.apply(question.session()).thenApply(sessions -> answer(question, sessions)));
@@ -129,14 +129,14 @@ public final class SessionLists {
   /** A number that changes when a session begins or ends anywhere. Looks at no session. */
   public CompletableFuture<Long> stamp() {
     return mesh.askAll(
-            members.get(), Wire.SESSIONS, new Wire.Which(NOBODY, 0), Answer.class, STAMP_LIMIT)
+            members.get(), DistributionMessages.SESSIONS, new DistributionMessages.Which(NOBODY, 0), Answer.class, STAMP_LIMIT)
         .thenApply(answers -> answers.values().stream().mapToLong(Answer::changes).sum());
   }
 
   private CompletableFuture<Answer> fetch(
       ServerId server, SessionQuery query, String after, int most) {
     Question question = new Question("", Math.min(most, PER_ANSWER), query, after);
-    return mesh.ask(server, Wire.SESSIONS, question, Answer.class, ANSWER_LIMIT)
+    return mesh.ask(server, DistributionMessages.SESSIONS, question, Answer.class, ANSWER_LIMIT)
         .thenCompose(
             first -> {
               String next = first.next();

@@ -31,11 +31,11 @@ final class SlaveRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(SlaveRole.class);
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final KnownMaster mastership;
   private final Consumer<String> reviewIntake;
   private final Allocator allocator;
-  private final Selection selection;
+  private final ServerSelector selection;
   private final Mesh mesh;
   private final Executor thread;
   private final DistributionLimits limits;
@@ -46,11 +46,11 @@ final class SlaveRole {
    *     to change first
    */
   SlaveRole(
-      Surroundings surroundings,
+      DistributionEnvironment surroundings,
       KnownMaster mastership,
       Consumer<String> reviewIntake,
       Allocator allocator,
-      Selection selection,
+      ServerSelector selection,
       Mesh mesh,
       Executor thread,
       DistributionLimits limits,
@@ -67,14 +67,14 @@ final class SlaveRole {
   }
 
   /** Where a login belongs; empty when no server keeps a place for it. */
-  CompletableFuture<Optional<Decision>> decide(Wire.Who who, Target target) {
+  CompletableFuture<Optional<LoginDecision>> decide(DistributionMessages.Who who, Target target) {
     return decide(who, target, new HashSet<>());
   }
 
-  private CompletableFuture<Optional<Decision>> decide(
-      Wire.Who who, Target target, Set<ServerId> refused) {
+  private CompletableFuture<Optional<LoginDecision>> decide(
+      DistributionMessages.Who who, Target target, Set<ServerId> refused) {
     boolean asksMaster = allocator.policy(target.service()).isTheMasters();
-    CompletableFuture<Optional<Decision>> decision =
+    CompletableFuture<Optional<LoginDecision>> decision =
         asksMaster && refused.isEmpty()
             ? askMaster(who, target)
             : CompletableFuture.completedFuture(decideHere(who, target, refused));
@@ -82,15 +82,15 @@ final class SlaveRole {
   }
 
   /** Makes sure that there is a place; selects again where there is none. */
-  private CompletableFuture<Optional<Decision>> reserved(
-      Wire.Who who, Target target, Optional<Decision> decision, Set<ServerId> refused) {
+  private CompletableFuture<Optional<LoginDecision>> reserved(
+      DistributionMessages.Who who, Target target, Optional<LoginDecision> decision, Set<ServerId> refused) {
     if (decision.isEmpty()
         || decision.get().isReserved()
         || decision.get().server().equals(surroundings.self())) {
       decision.ifPresent(made -> log.expect(made.assignment()));
       return CompletableFuture.completedFuture(decision);
     }
-    Decision made = decision.get();
+    LoginDecision made = decision.get();
     return selection
         .reserve(who, made, 0)
         .thenComposeAsync(
@@ -103,14 +103,14 @@ final class SlaveRole {
                   .on(LOG.atInfo())
                   .log("{} does not take {}: {}", made.server(), who.session(), place.detail());
               refused.add(made.server());
-              return refused.size() >= Selection.MAX_REFUSALS
-                  ? CompletableFuture.completedFuture(Optional.<Decision>empty())
+              return refused.size() >= ServerSelector.MAX_REFUSALS
+                  ? CompletableFuture.completedFuture(Optional.<LoginDecision>empty())
                   : decide(who, target, refused);
             },
             thread);
   }
 
-  private Optional<Decision> decideHere(Wire.Who who, Target target, Set<ServerId> refused) {
+  private Optional<LoginDecision> decideHere(DistributionMessages.Who who, Target target, Set<ServerId> refused) {
     reviewIntake.accept(target.service());
     return selection.select(
         allocator.request(who, target.alias(), target.service(), surroundings.self(), refused),
@@ -119,8 +119,8 @@ final class SlaveRole {
   }
 
   /** Asks the master, and decides by itself when it doesn't answer in time. */
-  private CompletableFuture<Optional<Decision>> askMaster(Wire.Who who, Target target) {
-    Optional<Mastership.Master> known = mastership.current();
+  private CompletableFuture<Optional<LoginDecision>> askMaster(DistributionMessages.Who who, Target target) {
+    Optional<MasterElection.Master> known = mastership.current();
     if (known.isEmpty() || !surroundings.isAlive(known.get().server())) {
       return CompletableFuture.completedFuture(decideHere(who, target, Set.of()));
     }
@@ -128,13 +128,13 @@ final class SlaveRole {
     String sample =
         surroundings
             .ownSample()
-            .map(own -> SampleJson.encode(own.totals(), Surroundings.MAX_SAMPLE_BYTES))
+            .map(own -> SampleJson.encode(own.totals(), DistributionEnvironment.MAX_SAMPLE_BYTES))
             .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
             .orElse("");
-    Wire.Select question =
-        new Wire.Select(
+    DistributionMessages.Select question =
+        new DistributionMessages.Select(
             who, target.alias(), target.service(), surroundings.self().value(), Set.of(), sample);
-    return mesh.ask(master, Wire.SELECT, question, Wire.Selected.class, limits.masterAnswer())
+    return mesh.ask(master, DistributionMessages.SELECT, question, DistributionMessages.Selected.class, limits.masterAnswer())
         .handleAsync(
             (selected, failure) -> {
               Assignment decision = selected == null ? null : selected.decision();
@@ -161,7 +161,7 @@ final class SlaveRole {
               if (!master.equals(surroundings.self())) {
                 allocator.selectedByMaster(target.service(), server);
               }
-              return Optional.of(new Decision(server, decision, selected.isReserved()));
+              return Optional.of(new LoginDecision(server, decision, selected.isReserved()));
             },
             thread);
   }

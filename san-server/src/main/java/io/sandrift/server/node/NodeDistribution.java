@@ -11,7 +11,7 @@ import io.sandrift.load.service.NodeReport;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
-import io.sandrift.server.distribution.Surroundings;
+import io.sandrift.server.distribution.DistributionEnvironment;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.qos.Qos;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** What client distribution knows of this server and the others. Safe for all threads. */
-final class NodeDistribution implements Surroundings {
+final class NodeDistribution implements DistributionEnvironment {
 
   private static final int KNOCK_MILLIS = 1000;
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * What a server knows beside which some others are registered, and which has no load yet unless the
  * test says so.
  */
-final class Alone implements Surroundings {
+final class Alone implements DistributionEnvironment {
 
   static final ServerId SELF = new ServerId("server-a");
 

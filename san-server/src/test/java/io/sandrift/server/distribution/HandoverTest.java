@@ -51,8 +51,8 @@ class HandoverTest {
   void freeze() {
     thread.freezeTime();
     for (ServerId server : List.of(SELF, B, C)) {
-      peers.answer(server, Wire.RESERVE, Wire.Reservation.class, asked -> Wire.Done.OK);
-      peers.answer(server, Wire.MOVING, Wire.Moving.class, news -> Wire.Done.OK);
+      peers.answer(server, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> DistributionMessages.Done.OK);
+      peers.answer(server, DistributionMessages.MOVING, DistributionMessages.Moving.class, news -> DistributionMessages.Done.OK);
     }
   }
 
@@ -68,20 +68,20 @@ class HandoverTest {
     return session;
   }
 
-  private CompletableFuture<Wire.Moved> move(SessionOfTest session, ServerId to) {
-    CompletableFuture<Wire.Moved> outcome =
+  private CompletableFuture<DistributionMessages.Moved> move(SessionOfTest session, ServerId to) {
+    CompletableFuture<DistributionMessages.Moved> outcome =
         handover.begin(
             session.session,
             "v",
             "gold",
-            new Wire.Order(session.id(), to.value(), "request", "a test", Map.of(), ""),
+            new DistributionMessages.Order(session.id(), to.value(), "request", "a test", Map.of(), ""),
             0.1);
     thread.runPendingTasks();
     return outcome;
   }
 
   /** What came of a move that is over by now. */
-  private static Wire.Moved ended(CompletableFuture<Wire.Moved> outcome) {
+  private static DistributionMessages.Moved ended(CompletableFuture<DistributionMessages.Moved> outcome) {
     assertThat(outcome).isDone();
     return outcome.join();
   }
@@ -96,16 +96,16 @@ class HandoverTest {
   @Tag("S8")
   void aPlaceIsKeptAndAllAreToldBeforeTheSessionIsAskedToLeave() {
     SessionOfTest session = session();
-    CompletableFuture<Wire.Moved> outcome = move(session, B);
-    assertThat(peers.calls.get(0)).isEqualTo(Wire.RESERVE + " " + B);
+    CompletableFuture<DistributionMessages.Moved> outcome = move(session, B);
+    assertThat(peers.calls.get(0)).isEqualTo(DistributionMessages.RESERVE + " " + B);
     assertThat(peers.calls.subList(1, 4))
         .containsExactlyInAnyOrder(
-            Wire.MOVING + " " + SELF, Wire.MOVING + " " + B, Wire.MOVING + " " + C);
+            DistributionMessages.MOVING + " " + SELF, DistributionMessages.MOVING + " " + B, DistributionMessages.MOVING + " " + C);
     assertThat(session.wasTold()).isTrue();
     assertThat(outcome).isNotDone();
     assertThat(handover.destination(session.id())).isEqualTo(B);
     handover.arrived(session.id(), B);
-    assertThat(outcome).isCompletedWithValue(Wire.Moved.OK);
+    assertThat(outcome).isCompletedWithValue(DistributionMessages.Moved.OK);
     assertThat(log.newest(session.id(), 1))
         .extracting(Assignment::kind)
         .containsExactly(Assignment.Kind.MOVE);
@@ -115,9 +115,9 @@ class HandoverTest {
   @Tag("M5")
   void whereNoPlaceIsKeptTheSessionStaysUndisturbed() {
     peers.answer(
-        B, Wire.RESERVE, Wire.Reservation.class, asked -> new Wire.Done(false, "b is full"));
+        B, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> new DistributionMessages.Done(false, "b is full"));
     SessionOfTest session = session();
-    Wire.Moved outcome = ended(move(session, B));
+    DistributionMessages.Moved outcome = ended(move(session, B));
     assertThat(outcome.detail()).contains("can't be moved").contains("b is full");
     assertThat(outcome.reason()).isEqualTo(TransferException.Reason.CONFLICT);
     assertThat(session.wasTold()).isFalse();
@@ -126,7 +126,7 @@ class HandoverTest {
 
   @Test
   void aServerThatIsGoneGetsNobody() {
-    peers.silence(B, Wire.RESERVE);
+    peers.silence(B, DistributionMessages.RESERVE);
     SessionOfTest session = session();
     assertThat(ended(move(session, B)).ok()).isFalse();
     assertThat(session.wasTold()).isFalse();
@@ -135,7 +135,7 @@ class HandoverTest {
   @Test
   void aSessionThatArrivesElsewhereWasNotMoved() {
     SessionOfTest session = session();
-    CompletableFuture<Wire.Moved> outcome = move(session, B);
+    CompletableFuture<DistributionMessages.Moved> outcome = move(session, B);
     handover.arrived(session.id(), C);
     assertThat(ended(outcome).detail()).contains("arrived at server-c instead");
     assertThat(log.newest(session.id(), 1))
@@ -147,7 +147,7 @@ class HandoverTest {
   @Tag("S8")
   void whoDoesNotLogOutInTimeIsDroppedAndHasHisTimeToArrive() {
     SessionOfTest session = session();
-    CompletableFuture<Wire.Moved> outcome = move(session, B);
+    CompletableFuture<DistributionMessages.Moved> outcome = move(session, B);
     session.wasTold();
     pass(LIMITS.logout().minusMillis(1));
     session.wasTold();
@@ -196,7 +196,7 @@ class HandoverTest {
   void whatAServerOfAnotherVersionSaysOfAFailedMoveIsUnderstood(
       String answer, TransferException.Reason reason) {
     TransferException failure =
-        Mesh.read(answer.getBytes(StandardCharsets.UTF_8), Wire.Moved.class).failure();
+        Mesh.read(answer.getBytes(StandardCharsets.UTF_8), DistributionMessages.Moved.class).failure();
     assertThat(failure.reason()).isEqualTo(reason);
     assertThat(failure).hasMessage("d");
   }

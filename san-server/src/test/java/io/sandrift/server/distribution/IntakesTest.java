@@ -75,13 +75,13 @@ class IntakesTest {
             surroundings,
             new Allocator(
                 surroundings,
-                service -> new ServicePolicy(new PolicySpec("intake", values), Link.AUTO),
+                service -> new ServicePolicy(new PolicySpec("intake", values), ClientLink.AUTO),
                 clock),
             zookeeper,
             new Mesh(peers, thread),
             thread,
             waiting,
-            new Designations(zookeeper, waiting),
+            new DesignationLog(zookeeper, waiting),
             clock);
   }
 
@@ -97,13 +97,13 @@ class IntakesTest {
   /** What another server announces. */
   private void announced(ServerId intake, long epoch) throws Exception {
     IntakeState state = new IntakeState("gold", intake, null, epoch, now);
-    byte[] data = Mesh.bytes(IntakeBoard.news(state));
+    byte[] data = Mesh.bytes(IntakeTable.news(state));
     zookeeper
         .create()
         .orSetData()
         .creatingParentsIfNeeded()
-        .forPath(IntakeBoard.INTAKES + "/gold", data);
-    peers.ask(intake, Wire.INTAKE, IntakeBoard.news(state)).get(30, TimeUnit.SECONDS);
+        .forPath(IntakeTable.INTAKES + "/gold", data);
+    peers.ask(intake, DistributionMessages.INTAKE, IntakeTable.news(state)).get(30, TimeUnit.SECONDS);
   }
 
   /** Time passes, in which this server looks again and again, and the rules are asked. */
@@ -129,17 +129,17 @@ class IntakesTest {
     // By identifier server-c comes first, and has its time.
     pass(2);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", SELF, 5));
-    assertThat(peers.calls).contains(Wire.INTAKE + " " + C, Wire.INTAKE_CONFIRMED + " " + B);
+    assertThat(peers.calls).contains(DistributionMessages.INTAKE + " " + C, DistributionMessages.INTAKE_CONFIRMED + " " + B);
   }
 
   @Test
   @Tag("I7")
   void anIntakeThatAnswersIsNeverReplacedHoweverLateItsMessagesAre() throws Exception {
-    peers.answer(B, Wire.INTAKE, Wire.IntakeNews.class, news -> new Wire.Done(false, ""));
+    peers.answer(B, DistributionMessages.INTAKE, DistributionMessages.IntakeNews.class, news -> new DistributionMessages.Done(false, ""));
     announced(B, 4);
     pass(120);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", B, 4));
-    assertThat(peers.calls.stream().filter(call -> call.equals(Wire.INTAKE + " " + B)).count())
+    assertThat(peers.calls.stream().filter(call -> call.equals(DistributionMessages.INTAKE + " " + B)).count())
         .as("asked after each silence, and not all the time")
         .isBetween(5L, 20L);
   }
@@ -161,9 +161,9 @@ class IntakesTest {
     surroundings.isRunning = true;
     announced(B, 4);
     pass(15);
-    peers.answer(B, Wire.INTAKE, Wire.IntakeNews.class, news -> new Wire.Done(false, ""));
+    peers.answer(B, DistributionMessages.INTAKE, DistributionMessages.IntakeNews.class, news -> new DistributionMessages.Done(false, ""));
     pass(1);
-    peers.silence(B, Wire.INTAKE);
+    peers.silence(B, DistributionMessages.INTAKE);
     pass(15);
     assertThat(gold().intake()).isEqualTo(B);
   }
@@ -175,7 +175,7 @@ class IntakesTest {
     surroundings.hearAll(Instant.EPOCH);
     pass(7);
     assertThat(gold().intake()).isEqualTo(B);
-    assertThat(peers.calls).doesNotContain(Wire.INTAKE + " " + B);
+    assertThat(peers.calls).doesNotContain(DistributionMessages.INTAKE + " " + B);
   }
 
   @Test
@@ -187,7 +187,7 @@ class IntakesTest {
         .thenCompose(done -> done)
         .get(30, TimeUnit.SECONDS);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", B, 5));
-    assertThat(peers.calls).contains(Wire.INTAKE + " " + B, Wire.INTAKE + " " + C);
+    assertThat(peers.calls).contains(DistributionMessages.INTAKE + " " + B, DistributionMessages.INTAKE + " " + C);
   }
 
   @Test
@@ -210,8 +210,8 @@ class IntakesTest {
     zookeeper
         .create()
         .creatingParentsIfNeeded()
-        .forPath(IntakeBoard.INTAKES + "/gold", Mesh.bytes(IntakeBoard.news(ahead)));
-    peers.ask(B, Wire.INTAKE, IntakeBoard.news(ahead)).get(30, TimeUnit.SECONDS);
+        .forPath(IntakeTable.INTAKES + "/gold", Mesh.bytes(IntakeTable.news(ahead)));
+    peers.ask(B, DistributionMessages.INTAKE, IntakeTable.news(ahead)).get(30, TimeUnit.SECONDS);
     pass(9);
     assertThat(gold().intake()).isEqualTo(SELF);
   }

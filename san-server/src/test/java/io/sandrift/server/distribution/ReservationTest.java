@@ -83,7 +83,7 @@ class ReservationTest {
   @Tag("M6")
   void whatAnEarlierMasterDecidedIsRefused() throws Exception {
     assertThat(reserve(7).ok()).isTrue();
-    Wire.Done late = reserve(6);
+    DistributionMessages.Done late = reserve(6);
     assertThat(late.ok()).isFalse();
     assertThat(late.detail()).isEqualTo("the master of epoch 6 is the master no longer");
     assertThat(reserve(7).ok()).isTrue();
@@ -100,10 +100,10 @@ class ReservationTest {
   @Tag("S12")
   void noPlaceIsKeptForATargetThatRefusesLogins() throws Exception {
     targets.refuseLogins(Set.of(TARGET), "its disk hangs");
-    assertThat(reserve(0)).isEqualTo(new Wire.Done(false, "its disk hangs"));
+    assertThat(reserve(0)).isEqualTo(new DistributionMessages.Done(false, "its disk hangs"));
   }
 
-  private Wire.Done reserve(long epoch) throws Exception {
+  private DistributionMessages.Done reserve(long epoch) throws Exception {
     Assignment decision =
         new Assignment(
             0,
@@ -119,10 +119,10 @@ class ReservationTest {
             "a test",
             Map.of(),
             "");
-    Wire.Who who = new Wire.Who("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
+    DistributionMessages.Who who = new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
     byte[] answer =
-        line.ask(Wire.RESERVE, Mesh.bytes(new Wire.Reservation(who, 10_000, 0.1, epoch, decision)));
-    return Mesh.read(answer, Wire.Done.class);
+        line.ask(DistributionMessages.RESERVE, Mesh.bytes(new DistributionMessages.Reservation(who, 10_000, 0.1, epoch, decision)));
+    return Mesh.read(answer, DistributionMessages.Done.class);
   }
 
   /** What another server says arrives here; nobody else can be reached. */

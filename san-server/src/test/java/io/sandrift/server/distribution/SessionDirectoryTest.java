@@ -14,7 +14,7 @@ class SessionDirectoryTest {
     ServerId silent = new ServerId("server-b");
     ScriptedPeers peers = new ScriptedPeers();
     peers.answer(
-        Alone.SELF, Wire.SESSIONS, Wire.Which.class, which -> new Wire.Sessions(List.of()));
+        Alone.SELF, DistributionMessages.SESSIONS, DistributionMessages.Which.class, which -> new DistributionMessages.Sessions(List.of()));
     SessionSurvey survey =
         new SessionDirectory(new Alone(silent), new Mesh(peers, Runnable::run)).survey("").join();
     assertThat(survey).isEqualTo(new SessionSurvey(List.of(), List.of(silent)));

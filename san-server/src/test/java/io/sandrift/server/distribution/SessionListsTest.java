@@ -75,9 +75,9 @@ class SessionListsTest {
   void theAnswerOfAnOlderServerIsSearchedHere() {
     mesh(B)
         .serve(
-            Wire.SESSIONS,
-            Wire.Which.class,
-            (from, which) -> CompletableFuture.completedFuture(new Wire.Sessions(sessionsAt(B))));
+            DistributionMessages.SESSIONS,
+            DistributionMessages.Which.class,
+            (from, which) -> CompletableFuture.completedFuture(new DistributionMessages.Sessions(sessionsAt(B))));
 
     SessionPage page = lists.page(query("s007", "-id"), "", 0, 2).join();
 
@@ -87,13 +87,13 @@ class SessionListsTest {
 
   @Test
   void anOlderServerIsToldOfAll() {
-    Wire.Sessions answer =
+    DistributionMessages.Sessions answer =
         mesh(B)
             .ask(
                 A,
-                Wire.SESSIONS,
-                new Wire.Which("", Integer.MAX_VALUE),
-                Wire.Sessions.class,
+                DistributionMessages.SESSIONS,
+                new DistributionMessages.Which("", Integer.MAX_VALUE),
+                DistributionMessages.Sessions.class,
                 Duration.ZERO)
             .join();
 
@@ -147,7 +147,7 @@ class SessionListsTest {
                 .handle(self, request)
                 .whenComplete(
                     (answer, failure) ->
-                        answerSizes.add(Mesh.read(answer, Wire.Sessions.class).sessions().size()));
+                        answerSizes.add(Mesh.read(answer, DistributionMessages.Sessions.class).sessions().size()));
           }
 
           @Override

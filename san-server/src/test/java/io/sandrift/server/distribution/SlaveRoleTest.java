@@ -25,8 +25,8 @@ class SlaveRoleTest {
   private static final ServerId SELF = Alone.SELF;
   private static final ServerId B = new ServerId("server-b");
   private static final ServerId C = new ServerId("server-c");
-  private static final Wire.Who WHO =
-      new Wire.Who("s", "iqn.2026-11.com.example:c", "800000000001", SessionOfTest.TARGET, "");
+  private static final DistributionMessages.Who WHO =
+      new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", SessionOfTest.TARGET, "");
   private static final Target TARGET =
       new Target(
           SessionOfTest.TARGET,
@@ -47,13 +47,13 @@ class SlaveRoleTest {
   private final AssignmentLog log = new AssignmentLog(100);
   private final List<String> reviewed = new ArrayList<>();
   private String policy = "round-robin";
-  private Optional<Mastership.Master> master = Optional.of(new Mastership.Master(B, 7));
+  private Optional<MasterElection.Master> master = Optional.of(new MasterElection.Master(B, 7));
   private long highestEpoch = 7;
   private SlaveRole slave;
 
   private final class Master implements KnownMaster {
     @Override
-    public Optional<Mastership.Master> current() {
+    public Optional<MasterElection.Master> current() {
       return master;
     }
 
@@ -71,7 +71,7 @@ class SlaveRoleTest {
     Allocator allocator =
         new Allocator(
             surroundings,
-            service -> new ServicePolicy(new PolicySpec(policy, Map.of()), Link.AUTO),
+            service -> new ServicePolicy(new PolicySpec(policy, Map.of()), ClientLink.AUTO),
             clock);
     slave =
         new SlaveRole(
@@ -79,25 +79,25 @@ class SlaveRoleTest {
             new Master(),
             reviewed::add,
             allocator,
-            new Selection(surroundings, allocator, mesh, Runnable::run, LIMITS, clock),
+            new ServerSelector(surroundings, allocator, mesh, Runnable::run, LIMITS, clock),
             mesh,
             Runnable::run,
             LIMITS,
             log);
     for (ServerId server : List.of(SELF, B, C)) {
-      peers.answer(server, Wire.RESERVE, Wire.Reservation.class, asked -> Wire.Done.OK);
+      peers.answer(server, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> DistributionMessages.Done.OK);
     }
   }
 
   private void masterSelects(ServerId server, long epoch) {
     peers.answer(
         B,
-        Wire.SELECT,
-        Wire.Select.class,
-        asked -> new Wire.Selected(server.value(), epoch, true, decision(asked, server)));
+        DistributionMessages.SELECT,
+        DistributionMessages.Select.class,
+        asked -> new DistributionMessages.Selected(server.value(), epoch, true, decision(asked, server)));
   }
 
-  private static Assignment decision(Wire.Select asked, ServerId to) {
+  private static Assignment decision(DistributionMessages.Select asked, ServerId to) {
     return new Assignment(
         0,
         Assignment.Kind.ALLOCATION,
@@ -114,8 +114,8 @@ class SlaveRoleTest {
         "");
   }
 
-  private Optional<Decision> decide() {
-    CompletableFuture<Optional<Decision>> decision = slave.decide(WHO, TARGET);
+  private Optional<LoginDecision> decide() {
+    CompletableFuture<Optional<LoginDecision>> decision = slave.decide(WHO, TARGET);
     assertThat(decision).isDone();
     return decision.join();
   }
@@ -132,7 +132,7 @@ class SlaveRoleTest {
     masterSelects(C, 7);
     assertThat(decided()).isEqualTo(C);
     assertThat(decided()).isEqualTo(C);
-    assertThat(peers.calls).containsExactly(Wire.SELECT + " " + B, Wire.SELECT + " " + B);
+    assertThat(peers.calls).containsExactly(DistributionMessages.SELECT + " " + B, DistributionMessages.SELECT + " " + B);
     assertThat(log.newest("s", 9)).hasSize(2);
   }
 
@@ -141,7 +141,7 @@ class SlaveRoleTest {
   void theMasterDecidesUnderThePolicyThatIsCalledSo() {
     policy = "master";
     masterSelects(C, 7);
-    Decision decision = decide().orElseThrow();
+    LoginDecision decision = decide().orElseThrow();
     assertThat(decision.server()).isEqualTo(C);
     assertThat(decision.isReserved()).isTrue();
     assertThat(decision.assignment().by()).isEqualTo(B.value());
@@ -161,7 +161,7 @@ class SlaveRoleTest {
   void whenTheMasterIsGoneTheTurnGoesOnFromWhomItSelectedLast() {
     masterSelects(B, 7);
     decided();
-    peers.silence(B, Wire.SELECT);
+    peers.silence(B, DistributionMessages.SELECT);
     assertThat(decided()).isEqualTo(C);
   }
 
@@ -177,7 +177,7 @@ class SlaveRoleTest {
     policy = "least-loaded";
     masterSelects(C, 7);
     assertThat(decide()).isPresent();
-    assertThat(peers.calls).doesNotContain(Wire.SELECT + " " + B);
+    assertThat(peers.calls).doesNotContain(DistributionMessages.SELECT + " " + B);
     assertThat(reviewed).containsExactly("gold");
   }
 
@@ -188,10 +188,10 @@ class SlaveRoleTest {
     decided();
     for (ServerId full : List.of(B, C)) {
       peers.answer(
-          full, Wire.RESERVE, Wire.Reservation.class, asked -> new Wire.Done(false, "full"));
+          full, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> new DistributionMessages.Done(false, "full"));
     }
     assertThat(decide()).isEmpty();
-    assertThat(peers.calls).containsExactly(Wire.RESERVE + " " + B, Wire.RESERVE + " " + C);
+    assertThat(peers.calls).containsExactly(DistributionMessages.RESERVE + " " + B, DistributionMessages.RESERVE + " " + C);
   }
 
   @Test
@@ -199,7 +199,7 @@ class SlaveRoleTest {
   void ifTheFirstRefusesTheNextOneIsAsked() {
     master = Optional.empty();
     decided();
-    peers.silence(B, Wire.RESERVE);
+    peers.silence(B, DistributionMessages.RESERVE);
     assertThat(decided()).isEqualTo(C);
     assertThat(log.newest("s", 9))
         .extracting(Assignment::to)
@@ -211,7 +211,7 @@ class SlaveRoleTest {
   void aMasterThatHangsIsNotWaitedForAgainAsTheDestination() {
     masterSelects(SELF, 7);
     decided();
-    peers.hang(B, Wire.SELECT);
+    peers.hang(B, DistributionMessages.SELECT);
 
     assertThat(decided()).isEqualTo(C);
   }

@@ -13,7 +13,7 @@ import io.sandrift.server.admin.query.Settled;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.IntakeInfo;
-import io.sandrift.server.distribution.Link;
+import io.sandrift.server.distribution.ClientLink;
 import io.sandrift.server.distribution.ServicePolicy;
 import io.sandrift.server.distribution.policy.PolicyCatalog;
 import io.sandrift.server.distribution.policy.PolicyKind;
@@ -108,7 +108,7 @@ public final class PoliciesResource implements AdminResource {
       ServicePolicy policy =
           new ServicePolicy(
               new PolicySpec(body.text("policy"), values),
-              Link.of(body.text("link", before.link().word())));
+              ClientLink.of(body.text("link", before.link().word())));
       distribution.setPolicy(service, policy);
       exchange.changed(audited(before), audited(policy));
       exchange.answer(view(service, policy, List.of(), List.of()));

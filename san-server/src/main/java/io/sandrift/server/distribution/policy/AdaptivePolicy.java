@@ -62,8 +62,8 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private final AdaptiveRules rules;
   private final RandomGenerator random;
-  private final Census census = new Census();
-  private final Ledger ledger = new Ledger();
+  private final Candidates census = new Candidates();
+  private final PendingLoad ledger = new PendingLoad();
   private final Map<ServerId, ServerTrack> tracks = new HashMap<>();
   private final MovesUnderWay underWay = new MovesUnderWay();
   private final MoveBudget budget = new MoveBudget();
@@ -91,7 +91,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       return Optional.empty();
     }
     // Not a set: the hash of a load covers all its clients.
-    List<ServerLoad> looked = new ArrayList<>(Census.some(all, rules.choices(), random));
+    List<ServerLoad> looked = new ArrayList<>(Candidates.some(all, rules.choices(), random));
     for (ServerId local : mostLocal(request.locality(), null)) {
       ServerLoad server = load.find(local);
       if (server != null
@@ -206,7 +206,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   /** The servers that are judged, with what is known of them by now. */
   private List<ServerTrack> observe(String service, SystemLoad load, Instant now) {
     List<ServerLoad> counted = new ArrayList<>();
-    Map<ServerId, Measured> measured = new HashMap<>();
+    Map<ServerId, SampleWindow> measured = new HashMap<>();
     for (ServerLoad server : load.servers().values()) {
       if (server.liveness() == Liveness.ALIVE
           && server.serves(service)
@@ -214,7 +214,7 @@ final class AdaptivePolicy implements BalancingPolicy {
           && server.sample() != null
           && now.isBefore(server.heardAt().plus(STALE))) {
         counted.add(server);
-        measured.put(server.server(), Measured.of(server));
+        measured.put(server.server(), SampleWindow.of(server));
       }
     }
     underWay.compare(measured, now);
@@ -429,7 +429,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     }
     double shareThere = session.locality().getOrDefault(from.load().server(), 0.0);
     double shareHere = session.locality().getOrDefault(to.load().server(), 0.0);
-    double knees = Census.bounded(source.knee() / destination.knee());
+    double knees = Candidates.bounded(source.knee() / destination.knee());
     double arriving =
         leaving * rules.withForwarding(shareHere) / rules.withForwarding(shareThere) * knees;
     // A server that was never loaded doesn't know its knee: that it be larger isn't relied on.

@@ -30,10 +30,10 @@ public final class Guarantees {
   /** From this predicted pressure on, what a server has left is kept for its guarantees. */
   private static final double BUSY = 0.6;
 
-  private final Census census = new Census();
+  private final Candidates census = new Candidates();
 
   /** Minimums that were placed from here and aren't in a sample yet. */
-  private final Ledger placed = new Ledger();
+  private final PendingLoad placed = new PendingLoad();
 
   /**
    * Has the policy decide among the servers that the rules leave.

@@ -35,8 +35,8 @@ public final class IntakePolicy implements AllocationPolicy {
           IntakePolicy::new);
 
   private final IntakeRules rules;
-  private final Census census = new Census();
-  private final Ledger ledger = new Ledger();
+  private final Candidates census = new Candidates();
+  private final PendingLoad ledger = new PendingLoad();
   private IntakeState state = IntakeState.initial("");
 
   /** The node that the intake is on, or was when it was last registered. */

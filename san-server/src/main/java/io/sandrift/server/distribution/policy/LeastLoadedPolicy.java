@@ -31,8 +31,8 @@ final class LeastLoadedPolicy implements AllocationPolicy {
 
   private final int choices;
   private final RandomGenerator random;
-  private final Census census = new Census();
-  private final Ledger ledger = new Ledger();
+  private final Candidates census = new Candidates();
+  private final PendingLoad ledger = new PendingLoad();
 
   LeastLoadedPolicy(int choices, RandomGenerator random) {
     this.choices = choices;
@@ -47,7 +47,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
     census.take(load, request.service());
-    List<ServerLoad> drawn = Census.some(census.candidates(request.refused()), choices, random);
+    List<ServerLoad> drawn = Candidates.some(census.candidates(request.refused()), choices, random);
     if (drawn.isEmpty()) {
       return Optional.empty();
     }

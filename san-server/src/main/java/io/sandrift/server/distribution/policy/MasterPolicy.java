@@ -60,8 +60,8 @@ final class MasterPolicy implements AllocationPolicy {
   private final double[] byMetric;
   private final double sum;
   private final RandomGenerator random;
-  private final Census census = new Census();
-  private final Ledger ledger = new Ledger();
+  private final Candidates census = new Candidates();
+  private final PendingLoad ledger = new PendingLoad();
 
   MasterPolicy(PolicyValues weights, RandomGenerator random) {
     this.weights = weights;

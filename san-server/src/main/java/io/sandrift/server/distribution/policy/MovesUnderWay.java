@@ -89,7 +89,7 @@ final class MovesUnderWay {
   }
 
   /** Compares with when the servers' samples were measured, and forgets what they show. */
-  void compare(Map<ServerId, Measured> measured, Instant now) {
+  void compare(Map<ServerId, SampleWindow> measured, Instant now) {
     changes.clear();
     arrivals.clear();
     sessions.clear();
@@ -118,7 +118,7 @@ final class MovesUnderWay {
     return arrivals.getOrDefault(server, 0.0);
   }
 
-  private static double missing(UnderWay move, @Nullable Measured measured) {
+  private static double missing(UnderWay move, @Nullable SampleWindow measured) {
     Instant ended = move.ended;
     if (measured == null) {
       return 0; // it isn't counted on any more

@@ -23,7 +23,7 @@ public final class RoundRobinPolicy implements AllocationPolicy {
           List.of(),
           (values, random) -> new RoundRobinPolicy());
 
-  private final Census census = new Census();
+  private final Candidates census = new Candidates();
   private @Nullable ServerId last;
 
   private RoundRobinPolicy() {}

@@ -74,7 +74,7 @@ final class ServerTrack {
 
   private final AdaptiveRules rules;
   private ServerLoad load;
-  private Measured measured;
+  private SampleWindow measured;
   private double belief;
   private double spread;
   private final Instant knownSince;
@@ -94,7 +94,7 @@ final class ServerTrack {
   ServerTrack(AdaptiveRules rules, ServerLoad first, double underWay) {
     this.rules = rules;
     this.load = first;
-    this.measured = Measured.of(first);
+    this.measured = SampleWindow.of(first);
     this.knownSince = measured.from();
     this.belief = Math.max(0, first.pressure().value() + underWay);
     this.spread = FIRST_NOISE * belief;
@@ -103,7 +103,7 @@ final class ServerTrack {
 
   /** Takes a later view of the server; a sample that is already known changes nothing. */
   void observe(ServerLoad next, double underWay, double mean) {
-    Measured when = Measured.of(next);
+    SampleWindow when = SampleWindow.of(next);
     boolean fresh = !sameSample(next);
     load = next;
     if (!fresh) {
@@ -268,7 +268,7 @@ final class ServerTrack {
     return load;
   }
 
-  Measured measured() {
+  SampleWindow measured() {
     return measured;
   }
 

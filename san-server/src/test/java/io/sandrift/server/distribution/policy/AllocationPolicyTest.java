@@ -173,7 +173,7 @@ class AllocationPolicyTest {
 
   @Property(tries = 1)
   void whatWasGivenIsForgottenWhenSamplesShowItOrNeverWill() {
-    Ledger ledger = new Ledger();
+    PendingLoad ledger = new PendingLoad();
     ledger.add(id("a"), 0.3, NOW);
     assertThat(ledger.predicted(server("a").pressure(0.1).load(), NOW)).isEqualTo(0.4);
     assertThat(ledger.sessions(server("a").sessions(2).load(), NOW)).isEqualTo(3);
@@ -183,14 +183,14 @@ class AllocationPolicyTest {
     assertThat(ledger.predicted(server("a").at(NOW.plusSeconds(3)).load(), NOW.plusSeconds(3)))
         .isZero();
     ledger.add(id("b"), 0.3, NOW);
-    assertThat(ledger.predicted(server("b").load(), NOW.plus(Ledger.LIMIT))).isEqualTo(0.3);
-    assertThat(ledger.predicted(server("b").load(), NOW.plus(Ledger.LIMIT).plusSeconds(1)))
+    assertThat(ledger.predicted(server("b").load(), NOW.plus(PendingLoad.LIMIT))).isEqualTo(0.3);
+    assertThat(ledger.predicted(server("b").load(), NOW.plus(PendingLoad.LIMIT).plusSeconds(1)))
         .isZero();
   }
 
   @Property(tries = 1)
   void aReservationIsNotCountedTwice() {
-    Ledger ledger = new Ledger();
+    PendingLoad ledger = new PendingLoad();
     ledger.add(id("a"), 0.3, NOW);
     assertThat(ledger.predicted(server("a").reserved(0.25).load(), NOW)).isEqualTo(0.3);
     assertThat(ledger.predicted(server("a").reserved(0.5).load(), NOW)).isEqualTo(0.5);
@@ -220,10 +220,10 @@ class AllocationPolicyTest {
             load.pressure(),
             0,
             NOW);
-    assertThat(Measured.of(heard).to()).isEqualTo(NOW);
-    assertThat(Measured.of(heard).missing(NOW.minusMillis(250))).isEqualTo(0.75);
-    assertThat(Measured.of(heard).missing(NOW)).isEqualTo(1);
-    assertThat(Measured.of(heard).missing(NOW.minusSeconds(1))).isZero();
-    assertThat(Measured.of(server("a").unheard().load()).missing(NOW)).isEqualTo(1);
+    assertThat(SampleWindow.of(heard).to()).isEqualTo(NOW);
+    assertThat(SampleWindow.of(heard).missing(NOW.minusMillis(250))).isEqualTo(0.75);
+    assertThat(SampleWindow.of(heard).missing(NOW)).isEqualTo(1);
+    assertThat(SampleWindow.of(heard).missing(NOW.minusSeconds(1))).isZero();
+    assertThat(SampleWindow.of(server("a").unheard().load()).missing(NOW)).isEqualTo(1);
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("M6")
 @Timeout(90)
-class MastershipTest {
+class MasterElectionTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final ServerId A = new ServerId("server-a");
@@ -48,8 +48,8 @@ class MastershipTest {
 
   @Test
   void theFirstIsTheMasterAndAllSeeIt() throws Exception {
-    try (Mastership first = started(A);
-        Mastership second = mastership(B)) {
+    try (MasterElection first = started(A);
+        MasterElection second = mastership(B)) {
       second.start();
       Awaitility.await().atMost(PATIENCE).until(() -> second.current().isPresent());
       assertThat(second.current().orElseThrow().server()).isEqualTo(A);
@@ -60,9 +60,9 @@ class MastershipTest {
 
   @Test
   void whoFollowsHasAHigherEpochAndVoidsTheOldOnesDecisions() throws Exception {
-    Mastership first = started(A);
+    MasterElection first = started(A);
     long before = first.ownEpoch();
-    try (Mastership second = mastership(B)) {
+    try (MasterElection second = mastership(B)) {
       second.start();
       Awaitility.await().atMost(PATIENCE).until(() -> second.current().isPresent());
       assertThat(second.accept(before)).isTrue();
@@ -75,7 +75,7 @@ class MastershipTest {
 
   @Test
   void aMasterThatHearsOfAHigherEpochIsNone() throws Exception {
-    try (Mastership paused = started(A)) {
+    try (MasterElection paused = started(A)) {
       assertThat(paused.accept(paused.ownEpoch() + 1)).isTrue();
       assertThat(paused.ownEpoch()).isZero();
     }
@@ -83,9 +83,9 @@ class MastershipTest {
 
   @Test
   void anElectionIsToldWithWhomItFollowed() throws Exception {
-    Mastership first = started(A);
+    MasterElection first = started(A);
     long before = first.ownEpoch();
-    try (Mastership second = mastership(B)) {
+    try (MasterElection second = mastership(B)) {
       second.start();
       Awaitility.await().atMost(PATIENCE).until(() -> second.current().isPresent());
       first.close();
@@ -99,8 +99,8 @@ class MastershipTest {
     }
   }
 
-  private Mastership mastership(ServerId id) {
-    return new Mastership(
+  private MasterElection mastership(ServerId id) {
+    return new MasterElection(
         zookeeper,
         id,
         thread,
@@ -111,8 +111,8 @@ class MastershipTest {
                     + now.server()));
   }
 
-  private Mastership started(ServerId id) throws Exception {
-    Mastership mastership = mastership(id);
+  private MasterElection started(ServerId id) throws Exception {
+    MasterElection mastership = mastership(id);
     mastership.start();
     Awaitility.await().atMost(PATIENCE).until(() -> mastership.ownEpoch() != 0);
     return mastership;

@@ -15,26 +15,26 @@ import org.slf4j.LoggerFactory;
  * How clients reach the selected server: by redirect, or relayed by this server. Tracks clients
  * that came back after a redirect, and relayed connections. Confined to distribution's thread.
  */
-final class Links {
+final class ClientLinks {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ClientLinks.class);
 
   /** How long a client that doesn't follow redirections is relayed at once. */
   private static final Duration DISTRUST = Duration.ofHours(1);
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final GuardedThread tasks;
   private final DistributionLimits limits;
   private final Clock clock;
 
   /** Where sessions were redirected to that haven't arrived yet. */
-  private final Expiring<ServerId> redirected;
+  private final ExpiringMap<ServerId> redirected;
 
   /** Initiators that were redirected and came back, with the server that they were sent to. */
-  private final Expiring<ServerId> unwilling;
+  private final ExpiringMap<ServerId> unwilling;
 
   /** Whose connections are carried, by session. */
-  private final Map<String, Relayed> relayed = Bounded.map();
+  private final Map<String, Relayed> relayed = BoundedMaps.map();
 
   private static final class Relayed {
     private final String initiator;
@@ -49,13 +49,13 @@ final class Links {
     }
   }
 
-  Links(Surroundings surroundings, GuardedThread tasks, DistributionLimits limits, Clock clock) {
+  ClientLinks(DistributionEnvironment surroundings, GuardedThread tasks, DistributionLimits limits, Clock clock) {
     this.surroundings = surroundings;
     this.tasks = tasks;
     this.limits = limits;
     this.clock = clock;
-    this.redirected = new Expiring<>(clock);
-    this.unwilling = new Expiring<>(clock);
+    this.redirected = new ExpiringMap<>(clock);
+    this.unwilling = new ExpiringMap<>(clock);
   }
 
   /**
@@ -64,9 +64,9 @@ final class Links {
    * @param kind from the service's policy; a drained server relays no client that can follow a
    *     redirect
    */
-  LoginRoute link(Wire.Who who, Link kind, ServerId to, TargetAddress address, boolean isDrained) {
+  LoginRoute link(DistributionMessages.Who who, ClientLink kind, ServerId to, TargetAddress address, boolean isDrained) {
     Instant now = clock.instant();
-    Link link = kind == Link.RELAY && isDrained ? Link.AUTO : kind;
+    ClientLink link = kind == ClientLink.RELAY && isDrained ? ClientLink.AUTO : kind;
     ServerId before = redirected.get(who.session());
     if (before != null && surroundings.isAlive(before)) {
       // It was told, and is here again: it doesn't follow, or can't.
@@ -75,17 +75,17 @@ final class Links {
           .log("{} did not follow to {}; it is relayed from now on", who.initiator(), before);
       unwilling.put(who.initiator(), before, now.plus(DISTRUST));
     }
-    if (link == Link.RELAY || (link == Link.AUTO && unwilling.contains(who.initiator()))) {
+    if (link == ClientLink.RELAY || (link == ClientLink.AUTO && unwilling.contains(who.initiator()))) {
       redirected.remove(who.session());
       return relay(who, to, address);
     }
-    if (link == Link.AUTO) {
+    if (link == ClientLink.AUTO) {
       redirected.put(who.session(), to, now.plus(limits.arrival()));
     }
     return new LoginRoute.Redirect(address, who.tracing());
   }
 
-  private LoginRoute relay(Wire.Who who, ServerId to, TargetAddress address) {
+  private LoginRoute relay(DistributionMessages.Who who, ServerId to, TargetAddress address) {
     Relayed relay = new Relayed(who.initiator(), to);
     relayed.put(who.session(), relay);
     return new LoginRoute.Relay(

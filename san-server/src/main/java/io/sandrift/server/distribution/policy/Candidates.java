@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * demand weighs. Computed once for each view, as a thousand requests may be decided on the same
  * one.
  */
-final class Census {
+final class Candidates {
 
   /** Minimum load of an unknown session on an average server. */
   static final double LEAST_SESSION = 0.002;

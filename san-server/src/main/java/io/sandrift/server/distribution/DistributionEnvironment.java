@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What client distribution knows of the rest of the server. Safe for all threads; never blocks. */
-public interface Surroundings extends Nodes {
+public interface DistributionEnvironment extends Nodes {
 
   ServerId self();
 

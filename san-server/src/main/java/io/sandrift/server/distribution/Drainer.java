@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
  * Empties this server during a drain. Sessions are moved a few at a time, and relayed clients are
  * redirected to their servers. Confined to distribution's thread.
  */
-final class Draining {
+final class Drainer {
 
   /** The policy name of drain moves in the assignment log. */
   static final String POLICY = "drain";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Draining.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Drainer.class);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
@@ -30,8 +30,8 @@ final class Draining {
   private final ServedSessions served;
   private final Allocator allocator;
   private final Handover handover;
-  private final Moves moves;
-  private final Links links;
+  private final SessionMover moves;
+  private final ClientLinks links;
   private final Mesh mesh;
   private final Executor waiting;
   private final Clock clock;
@@ -42,14 +42,14 @@ final class Draining {
   /**
    * @param waiting for requests to ZooKeeper that wait
    */
-  Draining(
+  Drainer(
       ServerId self,
       DrainFlags flags,
       ServedSessions served,
       Allocator allocator,
       Handover handover,
-      Moves moves,
-      Links links,
+      SessionMover moves,
+      ClientLinks links,
       Mesh mesh,
       Executor waiting,
       Clock clock) {
@@ -102,7 +102,7 @@ final class Draining {
   }
 
   private void askToLogInAgain(ServerId server, String session) {
-    mesh.ask(server, Wire.LOG_IN_AGAIN, new Wire.Which(session, 1), Wire.Done.class, ANSWER_LIMIT)
+    mesh.ask(server, DistributionMessages.LOG_IN_AGAIN, new DistributionMessages.Which(session, 1), DistributionMessages.Done.class, ANSWER_LIMIT)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -123,7 +123,7 @@ final class Draining {
         .ifPresent(
             to ->
                 moves.carryOut(
-                    new Wire.Order(
+                    new DistributionMessages.Order(
                         each.id(),
                         to.server().value(),
                         POLICY,

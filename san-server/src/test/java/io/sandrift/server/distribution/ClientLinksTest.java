@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class LinksTest {
+class ClientLinksTest {
 
   private static final ServerId B = new ServerId("server-b");
   private static final TargetAddress ADDRESS = new TargetAddress("127.0.0.1", 3260);
-  private static final Wire.Who WHO =
-      new Wire.Who(
+  private static final DistributionMessages.Who WHO =
+      new DistributionMessages.Who(
           "s", "iqn.2026-11.com.example:c", "800000000001", "iqn.2026-11.io.sandrift:v", "");
   private static final DistributionLimits LIMITS =
       new DistributionLimits(
@@ -37,8 +37,8 @@ class LinksTest {
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private Instant now = Instant.EPOCH;
-  private final Links links =
-      new Links(new Alone(B), new GuardedThread(thread), LIMITS, new Moved());
+  private final ClientLinks links =
+      new ClientLinks(new Alone(B), new GuardedThread(thread), LIMITS, new Moved());
 
   /** The test's time. */
   private final class Moved extends Clock {
@@ -63,7 +63,7 @@ class LinksTest {
     thread.shutdownNow();
   }
 
-  private LoginRoute link(Link kind, boolean isDrained) {
+  private LoginRoute link(ClientLink kind, boolean isDrained) {
     return links.link(WHO, kind, B, ADDRESS, isDrained);
   }
 
@@ -76,37 +76,37 @@ class LinksTest {
   @Test
   @Tag("M2")
   void whoComesBackInsteadOfFollowingIsRelayed() {
-    assertThat(link(Link.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
-    assertThat(link(Link.AUTO, false)).isInstanceOf(LoginRoute.Relay.class);
-    assertThat(link(Link.AUTO, false)).isInstanceOf(LoginRoute.Relay.class);
+    assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
+    assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Relay.class);
+    assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Relay.class);
   }
 
   @Test
   @Tag("S7")
   void whoArrivedFollowsAndIsRedirectedTheNextTimeToo() {
-    link(Link.AUTO, false);
+    link(ClientLink.AUTO, false);
     links.arrived(WHO.session());
-    assertThat(link(Link.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
+    assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
   }
 
   @Test
   void whoComesBackMuchLaterMayHaveFollowed() {
-    link(Link.AUTO, false);
+    link(ClientLink.AUTO, false);
     now = now.plus(LIMITS.arrival()).plusSeconds(1);
-    assertThat(link(Link.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
+    assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
   }
 
   @Test
   @Tag("M2")
   void aDrainedServerCarriesOnlyThoseThatDoNotFollow() {
-    assertThat(link(Link.RELAY, true)).isInstanceOf(LoginRoute.Redirect.class);
-    assertThat(link(Link.RELAY, true)).isInstanceOf(LoginRoute.Relay.class);
+    assertThat(link(ClientLink.RELAY, true)).isInstanceOf(LoginRoute.Redirect.class);
+    assertThat(link(ClientLink.RELAY, true)).isInstanceOf(LoginRoute.Relay.class);
     assertThat(ended()).isEmpty();
   }
 
   @Test
   void aRelayIsEndedOnceUntilItHasHadItsTime() {
-    link(Link.RELAY, false);
+    link(ClientLink.RELAY, false);
     assertThat(ended()).containsExactly("s at server-b");
     assertThat(ended()).isEmpty();
     now = now.plus(LIMITS.logout()).plus(LIMITS.arrival());
@@ -115,7 +115,7 @@ class LinksTest {
 
   @Test
   void aRelayThatHasEndedIsNoMore() throws Exception {
-    LoginRoute.Relay relay = (LoginRoute.Relay) link(Link.RELAY, false);
+    LoginRoute.Relay relay = (LoginRoute.Relay) link(ClientLink.RELAY, false);
     relay.ended().run();
     thread.submit(() -> {}).get(30, TimeUnit.SECONDS);
     assertThat(ended()).isEmpty();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Values that expire, by key and by group. The cost of a call doesn't grow with their number. When
  * it is full, the oldest entry makes room. For one thread.
  */
-final class Expiring<V> {
+final class ExpiringMap<V> {
 
   private record Entry<V>(String key, String group, V value, Instant expires) {}
 
@@ -20,7 +20,7 @@ final class Expiring<V> {
   private final Map<String, Entry<V>> entries = new LinkedHashMap<>();
   private final Map<String, Map<String, Entry<V>>> groups = new HashMap<>();
 
-  Expiring(InstantSource clock) {
+  ExpiringMap(InstantSource clock) {
     this.clock = clock;
   }
 
@@ -71,7 +71,7 @@ final class Expiring<V> {
   private void dropOldest() {
     while (!entries.isEmpty()) {
       Entry<V> oldest = entries.values().iterator().next();
-      if (entries.size() < Bounded.MOST && isValid(oldest)) {
+      if (entries.size() < BoundedMaps.MOST && isValid(oldest)) {
         return;
       }
       remove(oldest.key());

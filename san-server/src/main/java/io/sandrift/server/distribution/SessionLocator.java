@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * This server's view of session locations, expected sessions and moves in progress. Confined to
  * distribution's thread.
  */
-final class Whereabouts {
+final class SessionLocator {
 
   private static final Duration LEFT_LIMIT = Duration.ofSeconds(1);
 
@@ -22,23 +22,23 @@ final class Whereabouts {
   private final Predicate<String> isServedHere;
   private final Clock clock;
 
-  private final Expiring<Wire.Reservation> reservations;
-  private final Expiring<Wire.Moving> onTheWay;
-  private final Map<String, ServerId> servers = Bounded.map();
+  private final ExpiringMap<DistributionMessages.Reservation> reservations;
+  private final ExpiringMap<DistributionMessages.Moving> onTheWay;
+  private final Map<String, ServerId> servers = BoundedMaps.map();
 
   /**
    * @param isServedHere of a session's id
    */
-  Whereabouts(Mesh mesh, Predicate<String> isServedHere, Clock clock) {
+  SessionLocator(Mesh mesh, Predicate<String> isServedHere, Clock clock) {
     this.mesh = mesh;
     this.isServedHere = isServedHere;
     this.clock = clock;
-    this.reservations = new Expiring<>(clock);
-    this.onTheWay = new Expiring<>(clock);
+    this.reservations = new ExpiringMap<>(clock);
+    this.onTheWay = new ExpiringMap<>(clock);
   }
 
   /** Keeps a place here. */
-  void expect(Wire.Reservation reservation, Instant expires) {
+  void expect(DistributionMessages.Reservation reservation, Instant expires) {
     reservations.put(reservation.who().session(), client(reservation.who()), reservation, expires);
   }
 
@@ -48,12 +48,12 @@ final class Whereabouts {
 
   /** Takes the place that was kept, and says by which decision; null when there was none. */
   @Nullable Assignment take(String session) {
-    Wire.Reservation held = reservations.remove(session);
+    DistributionMessages.Reservation held = reservations.remove(session);
     return held == null ? null : held.decision();
   }
 
   /** A session is about to move. */
-  void moving(Wire.Moving news) {
+  void moving(DistributionMessages.Moving news) {
     onTheWay.put(
         news.who().session(),
         client(news.who()),
@@ -62,21 +62,21 @@ final class Whereabouts {
   }
 
   /** The same client, with the trace of the decision or the move that leads it here. */
-  Wire.Who traced(Wire.Who who) {
-    Wire.Reservation held = reservations.get(who.session());
-    Wire.Moving move = onTheWay.get(who.session());
-    Wire.Who led = who;
+  DistributionMessages.Who traced(DistributionMessages.Who who) {
+    DistributionMessages.Reservation held = reservations.get(who.session());
+    DistributionMessages.Moving move = onTheWay.get(who.session());
+    DistributionMessages.Who led = who;
     if (held != null) {
       led = held.who();
     } else if (move != null) {
       led = move.who();
     }
-    return new Wire.Who(who.session(), who.initiator(), who.isid(), who.target(), led.trace());
+    return new DistributionMessages.Who(who.session(), who.initiator(), who.isid(), who.target(), led.trace());
   }
 
   /** Where a session is on its way to, or null. */
   @Nullable ServerId destination(String session) {
-    Wire.Moving move = onTheWay.get(session);
+    DistributionMessages.Moving move = onTheWay.get(session);
     return move == null ? null : new ServerId(move.to());
   }
 
@@ -86,7 +86,7 @@ final class Whereabouts {
   }
 
   /** A session is at a server; gives the move that has ended by it, or null. */
-  Wire.@Nullable Moving arrived(String session, ServerId at) {
+  DistributionMessages.@Nullable Moving arrived(String session, ServerId at) {
     servers.put(session, at);
     return onTheWay.remove(session);
   }
@@ -100,14 +100,14 @@ final class Whereabouts {
    * Some initiators draw a new ISID at each login. One that has just left its server on request,
    * and comes with an ISID that nobody knows, goes on with the session that left.
    */
-  CompletableFuture<Wire.Who> recognise(Wire.Who who) {
+  CompletableFuture<DistributionMessages.Who> recognise(DistributionMessages.Who who) {
     String id = who.session();
     if (reservations.contains(id) || onTheWay.contains(id) || servers.containsKey(id)) {
       return CompletableFuture.completedFuture(who);
     }
     return reservations
         .inGroup(client(who))
-        .map(Wire.Reservation::who)
+        .map(DistributionMessages.Reservation::who)
         .filter(reserved -> !isServedHere.test(reserved.session()))
         .findFirst()
         .map(reserved -> CompletableFuture.completedFuture(renamed(who, reserved)))
@@ -115,12 +115,12 @@ final class Whereabouts {
         .orElseGet(() -> CompletableFuture.completedFuture(who));
   }
 
-  private CompletableFuture<Wire.Who> renamedIfLeft(Wire.Who who, Wire.Moving move) {
+  private CompletableFuture<DistributionMessages.Who> renamedIfLeft(DistributionMessages.Who who, DistributionMessages.Moving move) {
     return mesh.ask(
             new ServerId(move.from()),
-            Wire.LEFT,
-            new Wire.Which(move.who().session(), 1),
-            Wire.Done.class,
+            DistributionMessages.LEFT,
+            new DistributionMessages.Which(move.who().session(), 1),
+            DistributionMessages.Done.class,
             LEFT_LIMIT)
         .thenApply(left -> left.ok() ? renamed(who, move.who()) : who)
         // A source that doesn't answer serves nobody.
@@ -128,11 +128,11 @@ final class Whereabouts {
   }
 
   /** What stays the same when an initiator draws a new ISID. */
-  private static String client(Wire.Who who) {
+  private static String client(DistributionMessages.Who who) {
     return who.initiator() + " " + who.target();
   }
 
-  private static Wire.Who renamed(Wire.Who who, Wire.Who earlier) {
-    return new Wire.Who(earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
+  private static DistributionMessages.Who renamed(DistributionMessages.Who who, DistributionMessages.Who earlier) {
+    return new DistributionMessages.Who(earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
   }
 }

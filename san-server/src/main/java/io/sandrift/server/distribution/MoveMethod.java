@@ -8,7 +8,7 @@ import java.util.Set;
  * How a session is asked to move: the method that its initiator type tolerates and reconnects from
  * fastest.
  */
-enum Farewell {
+enum MoveMethod {
 
   /**
    * The target requests a logout (asynchronous event 1, RFC 7143 clause 11.9.1): the initiator ends
@@ -54,7 +54,7 @@ enum Farewell {
   /**
    * @param unheard initiators that were asked to log out before, and didn't come back
    */
-  static Farewell to(SessionIdentity session, Set<String> unheard) {
+  static MoveMethod to(SessionIdentity session, Set<String> unheard) {
     String name = session.initiatorName();
     boolean isLinux = session.isid().toString().startsWith(OPEN_ISCSI) && !name.startsWith(ESXI);
     return isLinux || unheard.contains(name) || DROPPED.stream().anyMatch(name::startsWith)

@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * The policy of each type of service: one znode each, read by all servers as it changes, so that
  * policies are switched at run time. Reading is for any thread; {@link #set} waits for ZooKeeper.
  */
-final class PolicyBoard implements AutoCloseable {
+final class PolicyTable implements AutoCloseable {
 
   static final String POLICIES = "/sandrift/policies";
 
-  private static final Logger LOG = LoggerFactory.getLogger(PolicyBoard.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PolicyTable.class);
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
@@ -39,7 +39,7 @@ final class PolicyBoard implements AutoCloseable {
   /**
    * @param changed hears of a service whose policy has changed, on Curator's thread
    */
-  PolicyBoard(CuratorFramework zookeeper, Consumer<String> changed) {
+  PolicyTable(CuratorFramework zookeeper, Consumer<String> changed) {
     this.zookeeper = zookeeper;
     this.cache = CuratorCache.build(zookeeper, POLICIES);
     cache
@@ -108,7 +108,7 @@ final class PolicyBoard implements AutoCloseable {
       List<String> said = new ArrayList<>();
       PolicySpec spec = PolicySpec.stored(written.policy(), written.values(), said::add);
       said.forEach(each -> LOG.warn("The policy of {}: {}; set it anew", service, each));
-      policies.put(service, new ServicePolicy(spec, Link.of(written.link())));
+      policies.put(service, new ServicePolicy(spec, ClientLink.of(written.link())));
       notes.put(service, List.copyOf(said));
       changed.accept(service);
     } catch (RuntimeException e) {

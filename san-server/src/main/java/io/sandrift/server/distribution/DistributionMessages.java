@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What servers say to each other about clients, as JSON. Fields that a newer version added are
  * ignored; those that an older one lacks are null or 0.
  */
-final class Wire {
+final class DistributionMessages {
 
   /** Asks a server to expect a client (a {@link Reservation}); answered with {@link Done}. */
   static final String RESERVE = "distribution.reserve";
@@ -55,7 +55,7 @@ final class Wire {
   /** The new intake's own word to all servers ({@link IntakeNews}). */
   static final String INTAKE_CONFIRMED = "distribution.intake-confirmed";
 
-  private Wire() {}
+  private DistributionMessages() {}
 
   record Done(boolean ok, String detail) {
     static final Done OK = new Done(true, "");

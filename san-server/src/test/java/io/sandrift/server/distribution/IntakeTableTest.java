@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("I7")
 @Timeout(90)
-class IntakeBoardTest {
+class IntakeTableTest {
 
   private static final ServerId A = new ServerId("server-a");
   private static final ServerId B = new ServerId("server-b");
@@ -32,14 +32,14 @@ class IntakeBoardTest {
   private final List<IntakeState> heard = new CopyOnWriteArrayList<>();
   private TestingServer server;
   private CuratorFramework zookeeper;
-  private IntakeBoard board;
+  private IntakeTable board;
 
   @BeforeEach
   void start() throws Exception {
     server = new TestingServer();
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
     zookeeper.start();
-    board = new IntakeBoard(zookeeper, heard::add);
+    board = new IntakeTable(zookeeper, heard::add);
     board.start();
   }
 

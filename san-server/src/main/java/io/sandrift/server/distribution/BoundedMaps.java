@@ -4,11 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Size limits for state that remote requests create on this server. */
-final class Bounded {
+final class BoundedMaps {
 
   static final int MOST = 20_000;
 
-  private Bounded() {}
+  private BoundedMaps() {}
 
   /** By name, for as many entries as sessions may need. */
   static <V> Map<String, V> map() {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Safe for all threads.
  */
-final class CarriedClients {
+final class RelayedClients {
 
   /** The client's first request follows at once. */
   private static final Duration VALID = Duration.ofSeconds(10);
@@ -28,22 +28,22 @@ final class CarriedClients {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final int MOST = 10_000;
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final Mesh mesh;
   private final Clock clock;
 
   /** Guarded by itself. */
-  private final Map<InetSocketAddress, Client> clients = Bounded.map(MOST);
+  private final Map<InetSocketAddress, Client> clients = BoundedMaps.map(MOST);
 
   private record Client(InetAddress address, Instant expires) {}
 
-  CarriedClients(Surroundings surroundings, Mesh mesh, Clock clock) {
+  RelayedClients(DistributionEnvironment surroundings, Mesh mesh, Clock clock) {
     this.surroundings = surroundings;
     this.mesh = mesh;
     this.clock = clock;
     mesh.serve(
-        Wire.CARRIES,
-        Wire.Carries.class,
+        DistributionMessages.CARRIES,
+        DistributionMessages.Carries.class,
         (from, news) -> CompletableFuture.completedFuture(remember(news)));
   }
 
@@ -56,12 +56,12 @@ final class CarriedClients {
     if (destination.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    Wire.Carries news =
-        new Wire.Carries(
+    DistributionMessages.Carries news =
+        new DistributionMessages.Carries(
             connection.getAddress().getHostAddress(),
             connection.getPort(),
             client.getHostAddress());
-    return mesh.ask(destination.get(), Wire.CARRIES, news, Wire.Done.class, ANSWER_LIMIT)
+    return mesh.ask(destination.get(), DistributionMessages.CARRIES, news, DistributionMessages.Done.class, ANSWER_LIMIT)
         .handle((done, failure) -> null);
   }
 
@@ -76,16 +76,16 @@ final class CarriedClients {
         : found.address();
   }
 
-  private Wire.Done remember(Wire.Carries news) {
+  private DistributionMessages.Done remember(DistributionMessages.Carries news) {
     try {
       InetSocketAddress connection = new InetSocketAddress(numeric(news.host()), news.port());
       Client client = new Client(numeric(news.client()), clock.instant().plus(VALID));
       synchronized (clients) {
         clients.put(connection, client);
       }
-      return Wire.Done.OK;
+      return DistributionMessages.Done.OK;
     } catch (UnknownHostException | IllegalArgumentException e) {
-      return new Wire.Done(false, "no address: " + e.getMessage());
+      return new DistributionMessages.Done(false, "no address: " + e.getMessage());
     }
   }
 

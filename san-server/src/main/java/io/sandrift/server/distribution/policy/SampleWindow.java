@@ -11,14 +11,14 @@ import java.time.Instant;
  * @param from the window's beginning
  * @param to the window's end
  */
-record Measured(Instant from, Instant to) {
+record SampleWindow(Instant from, Instant to) {
 
   /** Maximum gossip delay; a larger difference is clock skew. */
   private static final Duration SLOWEST_GOSSIP = Duration.ofSeconds(30);
 
-  private static final Measured NEVER = new Measured(Instant.EPOCH, Instant.EPOCH);
+  private static final SampleWindow NEVER = new SampleWindow(Instant.EPOCH, Instant.EPOCH);
 
-  static Measured of(ServerLoad load) {
+  static SampleWindow of(ServerLoad load) {
     Sample sample = load.sample();
     if (sample == null) {
       return NEVER;
@@ -28,7 +28,7 @@ record Measured(Instant from, Instant to) {
       underWay = Duration.ZERO;
     }
     Instant to = load.heardAt().minus(underWay);
-    return new Measured(to.minus(sample.window()), to);
+    return new SampleWindow(to.minus(sample.window()), to);
   }
 
   /** The fraction of a load change at {@code moment} that the sample doesn't show: 0 to 1. */

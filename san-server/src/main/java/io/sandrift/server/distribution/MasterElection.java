@@ -29,12 +29,12 @@ import org.slf4j.LoggerFactory;
  * <p>Leadership is only a hint: a paused server may still assume it for a while. So each decision
  * carries the epoch, and the receiver compares it with the highest one seen. Thread-safe.
  */
-final class Mastership implements KnownMaster, AutoCloseable {
+final class MasterElection implements KnownMaster, AutoCloseable {
 
   static final String MASTER = "/sandrift/master";
   static final String ELECTION = "/sandrift/election";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Mastership.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MasterElection.class);
 
   /**
    * @param epoch 1 or more; a later master's is higher
@@ -57,7 +57,7 @@ final class Mastership implements KnownMaster, AutoCloseable {
    * @param elected told on that thread when this server has become the master: whom it followed, as
    *     far as it knows, and what it is now
    */
-  Mastership(
+  MasterElection(
       CuratorFramework zookeeper,
       ServerId self,
       ExecutorService thread,

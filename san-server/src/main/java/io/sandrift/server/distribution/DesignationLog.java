@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * compare-and-set, so that the history outlives every server that is in it. Safe for all threads;
  * nothing waits for ZooKeeper but the executor that was given for that.
  */
-final class Designations implements AutoCloseable {
+final class DesignationLog implements AutoCloseable {
 
   static final String DESIGNATIONS = "/sandrift/designations";
 
@@ -29,7 +29,7 @@ final class Designations implements AutoCloseable {
   /** Maximum attempts when other servers win the compare-and-set. */
   private static final int TRIES = 8;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Designations.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DesignationLog.class);
 
   private final CuratorFramework zookeeper;
   private final Executor waiting;
@@ -41,7 +41,7 @@ final class Designations implements AutoCloseable {
   /**
    * @param waiting for requests to ZooKeeper that wait
    */
-  Designations(CuratorFramework zookeeper, Executor waiting) {
+  DesignationLog(CuratorFramework zookeeper, Executor waiting) {
     this.zookeeper = zookeeper;
     this.waiting = waiting;
     this.cache =
@@ -132,10 +132,10 @@ final class Designations implements AutoCloseable {
   }
 
   private static byte[] bytes(List<Assignment> entries) {
-    return Mesh.bytes(new Wire.Assignments(entries));
+    return Mesh.bytes(new DistributionMessages.Assignments(entries));
   }
 
   private static List<Assignment> read(byte[] data) {
-    return Mesh.read(data, Wire.Assignments.class).assignments();
+    return Mesh.read(data, DistributionMessages.Assignments.class).assignments();
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("S8")
-class FarewellTest {
+class MoveMethodTest {
 
   private static final long RANDOM = 0x801234567890L;
 
@@ -24,8 +24,8 @@ class FarewellTest {
     "Windows,             iqn.1991-05.com.microsoft:host.example.com, 400001370000, LOGOUT_REQUEST",
     "QEMU,                iqn.2008-11.org.linux-kvm:guest,            801234567890, LOGOUT_REQUEST"
   })
-  void anInitiatorIsAskedInTheWayThatItBears(String kind, String name, String isid, Farewell how) {
-    assertThat(Farewell.to(session(name, Long.parseLong(isid, 16)), Set.of()))
+  void anInitiatorIsAskedInTheWayThatItBears(String kind, String name, String isid, MoveMethod how) {
+    assertThat(MoveMethod.to(session(name, Long.parseLong(isid, 16)), Set.of()))
         .as(kind)
         .isEqualTo(how);
   }
@@ -33,8 +33,8 @@ class FarewellTest {
   @Test
   void oneThatWasLostAfterALogoutIsDroppedTheNextTime() {
     String name = "iqn.2026-11.com.example:unknown";
-    assertThat(Farewell.to(session(name, RANDOM), Set.of(name))).isEqualTo(Farewell.DROP);
-    assertThat(Farewell.to(session(name, RANDOM), Set.of())).isEqualTo(Farewell.LOGOUT_REQUEST);
+    assertThat(MoveMethod.to(session(name, RANDOM), Set.of(name))).isEqualTo(MoveMethod.DROP);
+    assertThat(MoveMethod.to(session(name, RANDOM), Set.of())).isEqualTo(MoveMethod.LOGOUT_REQUEST);
   }
 
   private static SessionIdentity session(String name, long isid) {

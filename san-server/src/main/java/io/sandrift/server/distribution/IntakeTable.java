@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
  * The intake of each type of service, a znode each, changed by compare-and-set: of two servers that
  * would follow the same intake, one does.
  */
-final class IntakeBoard implements AutoCloseable {
+final class IntakeTable implements AutoCloseable {
 
   static final String INTAKES = "/sandrift/intakes";
 
-  private static final Logger LOG = LoggerFactory.getLogger(IntakeBoard.class);
+  private static final Logger LOG = LoggerFactory.getLogger(IntakeTable.class);
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
@@ -31,7 +31,7 @@ final class IntakeBoard implements AutoCloseable {
   /**
    * @param heard told of each state that is read, on Curator's thread
    */
-  IntakeBoard(CuratorFramework zookeeper, Consumer<IntakeState> heard) {
+  IntakeTable(CuratorFramework zookeeper, Consumer<IntakeState> heard) {
     this.zookeeper = zookeeper;
     this.cache = CuratorCache.build(zookeeper, INTAKES);
     cache
@@ -64,7 +64,7 @@ final class IntakeBoard implements AutoCloseable {
       IntakeState now =
           state(
               Mesh.read(
-                  zookeeper.getData().storingStatIn(stat).forPath(path), Wire.IntakeNews.class));
+                  zookeeper.getData().storingStatIn(stat).forPath(path), DistributionMessages.IntakeNews.class));
       if (now.epoch() != change.before().epoch()) {
         return false;
       }
@@ -82,10 +82,10 @@ final class IntakeBoard implements AutoCloseable {
     cache.close();
   }
 
-  static Wire.IntakeNews news(IntakeState state) {
+  static DistributionMessages.IntakeNews news(IntakeState state) {
     ServerId intake = state.intake();
     ServerId previous = state.previous();
-    return new Wire.IntakeNews(
+    return new DistributionMessages.IntakeNews(
         state.service(),
         intake == null ? null : intake.value(),
         previous == null ? null : previous.value(),
@@ -93,7 +93,7 @@ final class IntakeBoard implements AutoCloseable {
         state.since().toEpochMilli());
   }
 
-  static IntakeState state(Wire.IntakeNews news) {
+  static IntakeState state(DistributionMessages.IntakeNews news) {
     String intake = news.intake();
     String previous = news.previous();
     return new IntakeState(
@@ -109,7 +109,7 @@ final class IntakeBoard implements AutoCloseable {
       return;
     }
     try {
-      heard.accept(state(Mesh.read(node.getData(), Wire.IntakeNews.class)));
+      heard.accept(state(Mesh.read(node.getData(), DistributionMessages.IntakeNews.class)));
     } catch (RuntimeException e) {
       LOG.warn("Ignoring {}: {}", node.getPath(), e.getMessage());
     }

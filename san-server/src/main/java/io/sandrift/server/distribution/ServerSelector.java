@@ -15,20 +15,20 @@ import java.util.concurrent.Executor;
  * Selects a server by this server's own policies, and asks it to keep a place. Confined to
  * distribution's thread.
  */
-final class Selection {
+final class ServerSelector {
 
   /** How often a selected server may refuse before the client is served where it is. */
   static final int MAX_REFUSALS = 2;
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final Allocator allocator;
   private final Mesh mesh;
   private final Executor thread;
   private final DistributionLimits limits;
   private final Clock clock;
 
-  Selection(
-      Surroundings surroundings,
+  ServerSelector(
+      DistributionEnvironment surroundings,
       Allocator allocator,
       Mesh mesh,
       Executor thread,
@@ -47,14 +47,14 @@ final class Selection {
    *
    * @param reached the server that the client has reached
    */
-  Optional<Decision> select(AllocationRequest request, Wire.Who who, String reached) {
+  Optional<LoginDecision> select(AllocationRequest request, DistributionMessages.Who who, String reached) {
     return allocator
         .allocate(request)
         .map(
             (Allocation allocation) -> {
               Map<String, Double> numbers = new HashMap<>(allocation.numbers());
               numbers.put("expected", request.expectedPressure());
-              return new Decision(
+              return new LoginDecision(
                   allocation.server(),
                   new Assignment(
                       clock.millis(),
@@ -79,17 +79,17 @@ final class Selection {
    *
    * @param masterEpoch of the master that selected it; 0 when no master did
    */
-  CompletableFuture<Wire.Done> reserve(Wire.Who who, Decision decision, long masterEpoch) {
+  CompletableFuture<DistributionMessages.Done> reserve(DistributionMessages.Who who, LoginDecision decision, long masterEpoch) {
     double pressure = decision.assignment().numbers().getOrDefault("expected", 0.0);
-    Wire.Reservation reservation =
-        new Wire.Reservation(
+    DistributionMessages.Reservation reservation =
+        new DistributionMessages.Reservation(
             who, limits.arrival().toMillis(), pressure, masterEpoch, decision.assignment());
     surroundings.expect(
         new Expected(
             who.session(), decision.server(), pressure, clock.instant().plus(limits.arrival())));
     return mesh.ask(
-            decision.server(), Wire.RESERVE, reservation, Wire.Done.class, limits.reservation())
-        .exceptionally(failure -> new Wire.Done(false, String.valueOf(failure.getMessage())))
+            decision.server(), DistributionMessages.RESERVE, reservation, DistributionMessages.Done.class, limits.reservation())
+        .exceptionally(failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
         .thenApplyAsync(
             done -> {
               if (!done.ok()) {

@@ -14,7 +14,7 @@ import java.util.Map;
  * two samples would go to the same server. Bounded: one entry per second and server, kept for at
  * most {@link #LIMIT}.
  */
-final class Ledger {
+final class PendingLoad {
 
   /** How long a session is believed to be on its way, or not to work yet. */
   static final Duration LIMIT = Duration.ofSeconds(30);
@@ -74,7 +74,7 @@ final class Ledger {
     if (entries == null) {
       return new ArrayDeque<>(0);
     }
-    long shown = Measured.of(load).from().minus(ARRIVAL).getEpochSecond();
+    long shown = SampleWindow.of(load).from().minus(ARRIVAL).getEpochSecond();
     long oldest = Math.max(shown, now.minus(LIMIT).getEpochSecond());
     while (!entries.isEmpty() && entries.getFirst().second < oldest) {
       entries.removeFirst();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("I7")
 @Timeout(90)
-class HearingTest {
+class ListeningClockTest {
 
   private static final Instant START = Instant.ofEpochSecond(1_000_000);
 
@@ -45,7 +45,7 @@ class HearingTest {
     return CuratorFrameworkFactory.newClient(address, 10_000, 10_000, new RetryOneTime(100));
   }
 
-  private void look(Hearing hearing, int times) {
+  private void look(ListeningClock hearing, int times) {
     for (int i = 0; i < times; i++) {
       now = now.plusMillis(250);
       hearing.since();
@@ -54,16 +54,16 @@ class HearingTest {
 
   @Test
   void whoLooksAgainAndAgainHasHeardAllSinceItBegan() {
-    Hearing hearing = new Hearing(client("127.0.0.1:1"), new Moved());
+    ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
     look(hearing, 100);
     assertThat(hearing.since()).isEqualTo(START);
   }
 
   @Test
   void whatWasSaidWhileThisServerStoodStillWasNotHeard() {
-    Hearing hearing = new Hearing(client("127.0.0.1:1"), new Moved());
+    ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
     look(hearing, 10);
-    now = now.plus(Hearing.STANDSTILL).plusMillis(1);
+    now = now.plus(ListeningClock.STANDSTILL).plusMillis(1);
     Instant awake = now;
     look(hearing, 0);
     assertThat(hearing.since()).isEqualTo(awake);
@@ -73,7 +73,7 @@ class HearingTest {
 
   @Test
   void aClockThatIsSetBackMakesNobodySilent() {
-    Hearing hearing = new Hearing(client("127.0.0.1:1"), new Moved());
+    ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
     now = START.minus(Duration.ofHours(1));
     assertThat(hearing.since()).isEqualTo(now);
   }
@@ -82,7 +82,7 @@ class HearingTest {
   void whatWasSaidWhileZooKeeperWasAwayWasNotHeard() throws Exception {
     try (TestingServer server = new TestingServer();
         CuratorFramework zookeeper = client(server.getConnectString());
-        Hearing hearing = new Hearing(zookeeper, new Moved())) {
+        ListeningClock hearing = new ListeningClock(zookeeper, new Moved())) {
       zookeeper.start();
       zookeeper.blockUntilConnected();
       hearing.start();
@@ -95,7 +95,7 @@ class HearingTest {
   }
 
   /** Until each look makes it begin anew, or no longer does. */
-  private void await(Hearing hearing, boolean isDeaf) {
+  private void await(ListeningClock hearing, boolean isDeaf) {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
  * Has sessions moved, wherever they are served, and carries out what others ask of this server.
  * Confined to distribution's thread, but for {@link #order}.
  */
-final class Moves {
+final class SessionMover {
 
-  private final Surroundings surroundings;
+  private final DistributionEnvironment surroundings;
   private final ServedSessions served;
   private final Allocator allocator;
   private final Handover handover;
   private final Mesh mesh;
 
-  Moves(
-      Surroundings surroundings,
+  SessionMover(
+      DistributionEnvironment surroundings,
       ServedSessions served,
       Allocator allocator,
       Handover handover,
@@ -31,8 +31,8 @@ final class Moves {
   }
 
   /** Has the server that serves the session move it; from any thread. */
-  CompletableFuture<Void> order(Wire.Order order, ServerId from) {
-    return mesh.ask(from, Wire.MOVE, order, Wire.Moved.class, handover.limit().plusSeconds(5))
+  CompletableFuture<Void> order(DistributionMessages.Order order, ServerId from) {
+    return mesh.ask(from, DistributionMessages.MOVE, order, DistributionMessages.Moved.class, handover.limit().plusSeconds(5))
         .handle(
             (moved, failure) -> {
               if (failure != null) {
@@ -48,11 +48,11 @@ final class Moves {
   }
 
   /** Moves one of this server's sessions; completes with what came of it, and never fails. */
-  CompletableFuture<Wire.Moved> carryOut(Wire.Order order) {
+  CompletableFuture<DistributionMessages.Moved> carryOut(DistributionMessages.Order order) {
     ServedSessions.Served found = served.find(order.session());
     if (found == null) {
       return CompletableFuture.completedFuture(
-          Wire.Moved.not(
+          DistributionMessages.Moved.not(
               TransferException.Reason.NO_SUCH_SESSION,
               "there is no session " + order.session() + " here"));
     }
@@ -62,7 +62,7 @@ final class Moves {
     ServerId to = new ServerId(order.to());
     if (!to.equals(surroundings.self()) && !surroundings.isAlive(to)) {
       return CompletableFuture.completedFuture(
-          Wire.Moved.not(
+          DistributionMessages.Moved.not(
               TransferException.Reason.CONFLICT, "there is no server " + to + " that is alive"));
     }
     double expected =
@@ -79,8 +79,8 @@ final class Moves {
   }
 
   /** A host with several paths goes on with the others, and logs in where it likes. */
-  private CompletableFuture<Wire.Moved> leaveToHost(ServedSessions.Served found, Wire.Order order) {
-    if (!order.policy().equals(Draining.POLICY)) {
+  private CompletableFuture<DistributionMessages.Moved> leaveToHost(ServedSessions.Served found, DistributionMessages.Order order) {
+    if (!order.policy().equals(Drainer.POLICY)) {
       return CompletableFuture.completedFuture(
           Handover.conflict(
               order.session(),
@@ -89,15 +89,15 @@ final class Moves {
                   + " is multipath: its hosts choose their paths; drain the server to empty it"));
     }
     handover.askForLogout(found.session());
-    return found.session().whenEnded().thenApply(ended -> Wire.Moved.OK);
+    return found.session().whenEnded().thenApply(ended -> DistributionMessages.Moved.OK);
   }
 
   /** Has one of this server's sessions log in again, unless it is being moved. */
-  Wire.Done logInAgain(String session) {
+  DistributionMessages.Done logInAgain(String session) {
     ServedSessions.Served found = served.find(session);
     if (found != null && handover.destination(session) == null) {
       handover.askForLogout(found.session());
     }
-    return Wire.Done.OK;
+    return DistributionMessages.Done.OK;
   }
 }

@@ -8,4 +8,4 @@ import io.sandrift.load.membership.ServerId;
  * @param assignment why, for the log
  * @param isReserved whether a place is kept there already
  */
-record Decision(ServerId server, Assignment assignment, boolean isReserved) {}
+record LoginDecision(ServerId server, Assignment assignment, boolean isReserved) {}

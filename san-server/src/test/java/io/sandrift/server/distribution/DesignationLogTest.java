@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("M6")
 @Tag("I2")
 @Timeout(120)
-class DesignationsTest {
+class DesignationLogTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -50,12 +50,12 @@ class DesignationsTest {
 
   @Test
   void theHistoryOutlivesTheServersThatAreInIt() throws Exception {
-    try (Designations first = started(thread)) {
+    try (DesignationLog first = started(thread)) {
       first.add(master(1));
       first.add(master(2));
       finish(thread);
     }
-    try (Designations later = started(otherThread)) {
+    try (DesignationLog later = started(otherThread)) {
       Awaitility.await()
           .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(times(later)).containsExactly(2L, 1L));
@@ -65,8 +65,8 @@ class DesignationsTest {
 
   @Test
   void twoThatWriteAtOnceAreBothWrittenDown() throws Exception {
-    try (Designations one = started(thread);
-        Designations other = started(otherThread)) {
+    try (DesignationLog one = started(thread);
+        DesignationLog other = started(otherThread)) {
       one.add(master(1));
       other.add(master(2));
       Awaitility.await()
@@ -77,8 +77,8 @@ class DesignationsTest {
 
   @Test
   void ofTooManyTheOldestMakeRoom() throws Exception {
-    int most = Designations.KEPT;
-    try (Designations history = started(thread)) {
+    int most = DesignationLog.KEPT;
+    try (DesignationLog history = started(thread)) {
       IntStream.rangeClosed(1, most + 2).forEach(at -> history.add(master(at)));
       Awaitility.await()
           .atMost(PATIENCE)
@@ -87,8 +87,8 @@ class DesignationsTest {
     }
   }
 
-  private Designations started(Executor waiting) {
-    Designations designations = new Designations(zookeeper, waiting);
+  private DesignationLog started(Executor waiting) {
+    DesignationLog designations = new DesignationLog(zookeeper, waiting);
     designations.start();
     return designations;
   }
@@ -98,7 +98,7 @@ class DesignationsTest {
     assertThat(thread.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
   }
 
-  private static List<Long> times(Designations designations) {
+  private static List<Long> times(DesignationLog designations) {
     return designations.newest(Integer.MAX_VALUE).stream().map(Assignment::atMillis).toList();
   }
 

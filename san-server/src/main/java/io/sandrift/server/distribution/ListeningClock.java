@@ -12,7 +12,7 @@ import org.apache.curator.framework.state.ConnectionStateListener;
  * ZooKeeper reconnect or a pause of this server, as messages may have been missed. Confined to
  * distribution's thread, except for the connection state.
  */
-final class Hearing implements AutoCloseable {
+final class ListeningClock implements AutoCloseable {
 
   /** A longer gap between two checks means a process pause or a clock change. */
   static final Duration STANDSTILL = Duration.ofSeconds(2);
@@ -24,7 +24,7 @@ final class Hearing implements AutoCloseable {
   private Instant since;
   private Instant lastLook;
 
-  Hearing(CuratorFramework zookeeper, Clock clock) {
+  ListeningClock(CuratorFramework zookeeper, Clock clock) {
     this.zookeeper = zookeeper;
     this.clock = clock;
     this.since = clock.instant();

@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import java.util.Locale;
 
 /** How the link between a client and the server that was selected for it is made. */
-public enum Link {
+public enum ClientLink {
   /** The client is told where to log in. */
   REDIRECT,
   /** The server that was reached carries the connection. */
@@ -19,8 +19,8 @@ public enum Link {
   /**
    * @throws IllegalArgumentException if users' word is none of the three
    */
-  public static Link of(String word) {
-    for (Link link : values()) {
+  public static ClientLink of(String word) {
+    for (ClientLink link : values()) {
       if (link.word().equals(word)) {
         return link;
       }

@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("S11")
-class ExpiringTest {
+class ExpiringMapTest {
   private Instant now = Instant.EPOCH;
-  private final Expiring<String> values = new Expiring<>(() -> now);
+  private final ExpiringMap<String> values = new ExpiringMap<>(() -> now);
 
   @Test
   void aValueExpiresBehindOneThatLastsLonger() {
@@ -29,7 +29,7 @@ class ExpiringTest {
 
   @Test
   void theOldestMakesRoom() {
-    for (int i = 0; i <= Bounded.MOST; i++) {
+    for (int i = 0; i <= BoundedMaps.MOST; i++) {
       values.put("key " + i, "value", now);
     }
     assertThat(values.contains("key 0")).isFalse();

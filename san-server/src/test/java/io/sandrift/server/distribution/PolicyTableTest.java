@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(90)
-class PolicyBoardTest {
+class PolicyTableTest {
 
   @Test
   @Tag("I7")
@@ -22,17 +22,17 @@ class PolicyBoardTest {
     try (TestingServer server = new TestingServer();
         CuratorFramework zookeeper =
             CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-        PolicyBoard board = new PolicyBoard(zookeeper, service -> {})) {
+        PolicyTable board = new PolicyTable(zookeeper, service -> {})) {
       zookeeper.start();
       String stored = "{\"policy\":\"intake\",\"link\":\"relay\",\"values\":{\"silence\":\"0.2\"}}";
       zookeeper
           .create()
           .creatingParentsIfNeeded()
-          .forPath(PolicyBoard.POLICIES + "/gold", stored.getBytes(StandardCharsets.UTF_8));
+          .forPath(PolicyTable.POLICIES + "/gold", stored.getBytes(StandardCharsets.UTF_8));
       board.start();
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> board.of("gold").link() == Link.RELAY);
+          .until(() -> board.of("gold").link() == ClientLink.RELAY);
       assertThat(board.of("gold").spec().effective()).containsEntry("silence", "3");
       assertThat(board.notes("gold")).singleElement().asString().contains("0.2", "counts as 3");
       board.set("gold", board.of("gold"));
