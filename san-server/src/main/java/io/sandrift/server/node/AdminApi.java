@@ -24,10 +24,10 @@ import io.sandrift.server.admin.monitoring.HealthResource;
 import io.sandrift.server.admin.monitoring.LoadResource;
 import io.sandrift.server.admin.monitoring.MetricsResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
-import io.sandrift.server.admin.query.OwnReports;
+import io.sandrift.server.admin.query.LocalReplicaReports;
 import io.sandrift.server.admin.query.PeerQuestions;
-import io.sandrift.server.admin.query.Redundancies;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
@@ -38,7 +38,7 @@ import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.AccessResource;
-import io.sandrift.server.admin.volumes.Families;
+import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.RecoveryResource;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
@@ -51,9 +51,9 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
-import io.sandrift.server.monitoring.audit.Entries;
-import io.sandrift.server.monitoring.audit.Kind;
-import io.sandrift.server.monitoring.diagnosis.Watches;
+import io.sandrift.server.monitoring.audit.AuditJson;
+import io.sandrift.server.monitoring.audit.AuditKind;
+import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
@@ -99,7 +99,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     ZooKeeperLink link =
         parts.add(new ZooKeeperLink(ground.zookeeper(), ground.ensemble().connectString(), clock));
     PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
-    Shares shares = new Shares(status, volumes.hosting(), questions);
+    UsageQuery shares = new UsageQuery(status, volumes.hosting(), questions);
     CatalogMirror mirror = volumes.mirror();
     shares.tellOfAll(mirror::volumes);
     VolumeCatalog catalog = volumes.catalog();
@@ -115,12 +115,12 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             distribution::isDraining,
             balance.view()::absentAndOlder,
             settings.get(ServerSettings.VOLUME_REPLICAS));
-    Redundancies redundancies =
-        new Redundancies(
+    RedundancyQuery redundancies =
+        new RedundancyQuery(
             status,
             mirror,
             volumes.online(),
-            new OwnReports(
+            new LocalReplicaReports(
                 ground.self(),
                 volumes.online(),
                 volumes.hosting(),
@@ -156,11 +156,11 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     Snapshots snapshots = volumes.snapshots();
     snapshots.requireRoomBy(new SnapshotRoom(volumes.online(), shares)::require);
 
-    Families families = new Families(catalog, mirror);
+    LineageLookup families = new LineageLookup(catalog, mirror);
     Qos qos = volumes.qos();
     VolumeUse use = new VolumeUse(qos, cluster::servers, questions);
-    Watches watches =
-        parts.add(new Watches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
+    VolumeWatches watches =
+        parts.add(new VolumeWatches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
     watches.start();
     List<AdminResource> resources =
         List.of(
@@ -234,7 +234,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
   }
 
   private static JsonNode replaced(ServerId self, String words, Clock clock) {
-    return Entries.event(
-        Kind.SERVER, clock.instant(), self.value(), "server replaced", self.value(), words);
+    return AuditJson.event(
+        AuditKind.SERVER, clock.instant(), self.value(), "server replaced", self.value(), words);
   }
 }

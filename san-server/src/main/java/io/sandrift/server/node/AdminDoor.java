@@ -3,7 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.http.AuditLog;
-import io.sandrift.server.admin.http.Entry;
+import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.admin.http.Users;
 import io.sandrift.server.node.setup.PemFiles;
 import io.sandrift.server.node.setup.PrivateFile;
@@ -89,8 +89,8 @@ final class AdminDoor {
       List<AdminResource> resources)
       throws SetupException {
     String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
-    Entry entry =
-        new Entry(
+    RequestAuthenticator entry =
+        new RequestAuthenticator(
             address.getAddress(),
             settings.get(ServerSettings.ADMIN_REQUIRE_TOKEN),
             users,

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
@@ -13,7 +13,7 @@ import io.sandrift.server.monitoring.audit.RefusedLogin;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
 import io.sandrift.server.monitoring.trend.Capacity;
-import io.sandrift.server.monitoring.trend.Promises;
+import io.sandrift.server.monitoring.trend.ProvisionedSpace;
 import io.sandrift.server.monitoring.trend.Trends;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
 record History(
-    Trends trends, Promises promises, Capacity capacity, Alerts alerts, Membership membership) {
+    Trends trends, ProvisionedSpace promises, Capacity capacity, Alerts alerts, Membership membership) {
   /** The ability of a server that keeps trends and raises alerts. */
   static final String ABILITY = "history-1";
 
@@ -33,13 +33,13 @@ record History(
       Ground ground,
       Cluster cluster,
       Volumes volumes,
-      Coordination link,
+      ZooKeeperStatus link,
       AuditTrail trail,
       Clock clock,
       OpenParts parts) {
     ServerId self = ground.self();
     Trends trends = new Trends(ground.directory().trends());
-    Promises promises = new Promises(volumes.mirror()::map);
+    ProvisionedSpace promises = new ProvisionedSpace(volumes.mirror()::map);
     volumes.mirror().watchMaps(promises::placed);
     volumes.mirror().watch(promises);
     Alerts alerts =

@@ -5,7 +5,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.Finding;
@@ -44,7 +44,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final Ground ground;
   private final Volumes volumes;
   private final NodeStatus status;
-  private final Coordination zookeeper;
+  private final ZooKeeperStatus zookeeper;
   private final VolumeFindings volumeFindings;
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
@@ -67,7 +67,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       Ground ground,
       Volumes volumes,
       NodeStatus status,
-      Coordination zookeeper,
+      ZooKeeperStatus zookeeper,
       VolumeFindings volumeFindings,
       Clock clock) {
     this.history = history;

@@ -1,6 +1,6 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import org.apache.curator.framework.state.ConnectionStateListener;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks since when ZooKeeper is unreachable. Updated on Curator's thread; read on any. */
-final class ZooKeeperLink implements Coordination, AutoCloseable {
+final class ZooKeeperLink implements ZooKeeperStatus, AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final String connectString;

@@ -8,14 +8,14 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.PeerQuestions;
-import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
@@ -40,17 +40,17 @@ public final class ClusterResource implements AdminResource {
   private static final int VOLUMES_TOLD = 10;
 
   private final ServerStatus status;
-  private final Shares shares;
-  private final Redundancies redundancies;
-  private final Coordination coordination;
+  private final UsageQuery shares;
+  private final RedundancyQuery redundancies;
+  private final ZooKeeperStatus coordination;
   private final ClusterRoles roles;
   private Supplier<List<String>> warnings = List::of;
 
   public ClusterResource(
       ServerStatus status,
-      Shares shares,
-      Redundancies redundancies,
-      Coordination coordination,
+      UsageQuery shares,
+      RedundancyQuery redundancies,
+      ZooKeeperStatus coordination,
       ClusterRoles roles) {
     this.status = Objects.requireNonNull(status);
     this.shares = Objects.requireNonNull(shares);
@@ -75,9 +75,9 @@ public final class ClusterResource implements AdminResource {
     int mostNames = ListRequest.mostNames(exchange);
     coordination.trouble().ifPresentOrElse(problems::add, redundancies::catchUp);
     List<Member> members = status.members();
-    Redundancies.Survey begun = redundancies.survey();
+    RedundancyQuery.Survey begun = redundancies.survey();
     Map<ServerId, PeerQuestions.Reply> stores = shares.stores();
-    Redundancies.Survey survey = redundancies.afterHandOvers(begun);
+    RedundancyQuery.Survey survey = redundancies.afterHandOvers(begun);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
     ArrayNode words = answer.putArray("problems");
@@ -166,7 +166,7 @@ public final class ClusterResource implements AdminResource {
     return view;
   }
 
-  private static Optional<String> fault(ServerId server, Redundancies.Survey survey) {
+  private static Optional<String> fault(ServerId server, RedundancyQuery.Survey survey) {
     if (survey.faults(server, Report.Fault.DISK_FAILED) > 0) {
       return Optional.of(
           "the disk of server " + server + " has failed or hangs; its log says which");

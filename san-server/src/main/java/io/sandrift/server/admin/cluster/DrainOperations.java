@@ -3,7 +3,7 @@ package io.sandrift.server.admin.cluster;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Operation;
 import io.sandrift.server.admin.http.OperationSource;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.Drain;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class DrainOperations implements OperationSource {
     if (draining.isEmpty()) {
       return List.of();
     }
-    Map<ServerId, Integer> sessions = Settled.within(distribution.lists().counts(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions = DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
     return draining.entrySet().stream()
         .map(
             each ->

@@ -2,9 +2,9 @@ package io.sandrift.server.admin.cluster;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.redundancy.RemovalWords;
@@ -29,10 +29,10 @@ public final class GoneServers {
 
   private final CuratorFramework zookeeper;
   private final ServerStatus status;
-  private final Redundancies redundancies;
-  private final @Nullable Shares shares;
+  private final RedundancyQuery redundancies;
+  private final @Nullable UsageQuery shares;
 
-  public GoneServers(CuratorFramework zookeeper, ServerStatus status, Redundancies redundancies) {
+  public GoneServers(CuratorFramework zookeeper, ServerStatus status, RedundancyQuery redundancies) {
     this(zookeeper, status, redundancies, null);
   }
 
@@ -42,8 +42,8 @@ public final class GoneServers {
   public GoneServers(
       CuratorFramework zookeeper,
       ServerStatus status,
-      Redundancies redundancies,
-      @Nullable Shares shares) {
+      RedundancyQuery redundancies,
+      @Nullable UsageQuery shares) {
     this.zookeeper = zookeeper;
     this.status = status;
     this.redundancies = redundancies;

@@ -15,7 +15,7 @@ import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Gathered;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.ReplicaControl;
@@ -93,7 +93,7 @@ public final class ScrubResource implements AdminResource {
             .map(Member::id)
             .toList();
     Map<ServerId, PeerQuestions.Reply> replies =
-        new LinkedHashMap<>(peers.askAll(able, TOPIC, question, Shares.PATIENCE));
+        new LinkedHashMap<>(peers.askAll(able, TOPIC, question, UsageQuery.PATIENCE));
     for (Member member : members) {
       replies.putIfAbsent(
           member.id(),

@@ -11,9 +11,9 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
@@ -36,14 +36,14 @@ public final class ServersResource implements AdminResource {
   private final ServerStatus status;
   private final ServerRemoval removal;
   private final GoneServers gone;
-  private final Redundancies redundancies;
+  private final RedundancyQuery redundancies;
 
   public ServersResource(
       Distribution distribution,
       ServerStatus status,
       ServerRemoval removal,
       GoneServers gone,
-      Redundancies redundancies) {
+      RedundancyQuery redundancies) {
     this.gone = Objects.requireNonNull(gone);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.distribution = Objects.requireNonNull(distribution);
@@ -63,7 +63,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    Map<ServerId, Integer> sessions = Settled.within(distribution.lists().counts(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions = DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     var servers = view.putArray("servers");
     status.members().forEach(member -> servers.add(view(member, sessions)));
@@ -152,9 +152,9 @@ public final class ServersResource implements AdminResource {
           .put("sessions", 0);
     }
     redundancies.catchUp();
-    Redundancies.Survey survey = redundancies.survey();
+    RedundancyQuery.Survey survey = redundancies.survey();
     ObjectNode view =
-        view(member.get(), Settled.within(distribution.lists().counts(), QUESTION_LIMIT));
+        view(member.get(), DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT));
     Map<Redundancy.Loss, List<VolumeName>> losses =
         survey.all().stream()
             .collect(

@@ -5,8 +5,8 @@ import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
-import io.sandrift.server.admin.http.connection.ArrivalLimits;
-import io.sandrift.server.admin.http.connection.Arrivals;
+import io.sandrift.server.admin.http.connection.RequestLimits;
+import io.sandrift.server.admin.http.connection.RequestLimiter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,14 +41,14 @@ public final class AdminServer implements AutoCloseable {
 
   private final InetSocketAddress address;
   private final @Nullable SSLContext tls;
-  private final Entry entry;
-  private final Changes changes;
+  private final RequestAuthenticator entry;
+  private final MutationHandler changes;
   private final AdminRoutes routes = new AdminRoutes();
 
   /** The query parameters that each described route takes. */
   private final Map<AdminRoutes.Route, Set<String>> parameters;
 
-  private final Arrivals arrivals;
+  private final RequestLimiter arrivals;
   private final Javalin http;
 
   /**
@@ -61,9 +61,9 @@ public final class AdminServer implements AutoCloseable {
     this(
         address,
         null,
-        Entry.ofLoopback(address.getAddress()),
-        new Changes(entry -> {}, "", InstantSource.system()),
-        ArrivalLimits.USUAL,
+        RequestAuthenticator.ofLoopback(address.getAddress()),
+        new MutationHandler(entry -> {}, "", InstantSource.system()),
+        RequestLimits.USUAL,
         resources);
   }
 
@@ -77,7 +77,7 @@ public final class AdminServer implements AutoCloseable {
   public AdminServer(
       InetSocketAddress address,
       @Nullable SSLContext tls,
-      Entry entry,
+      RequestAuthenticator entry,
       AuditLog audit,
       String server,
       List<AdminResource> resources) {
@@ -85,23 +85,23 @@ public final class AdminServer implements AutoCloseable {
         address,
         tls,
         entry,
-        new Changes(audit::record, server, InstantSource.system()),
-        ArrivalLimits.USUAL,
+        new MutationHandler(audit::record, server, InstantSource.system()),
+        RequestLimits.USUAL,
         resources);
   }
 
   AdminServer(
       InetSocketAddress address,
       @Nullable SSLContext tls,
-      Entry entry,
-      Changes changes,
-      ArrivalLimits limits,
+      RequestAuthenticator entry,
+      MutationHandler changes,
+      RequestLimits limits,
       List<AdminResource> resources) {
     this.address = Objects.requireNonNull(address);
     this.tls = tls;
     this.entry = entry;
     this.changes = changes;
-    this.arrivals = new Arrivals(limits);
+    this.arrivals = new RequestLimiter(limits);
     ApiResource api = new ApiResource();
     List<AdminResource> all = new ArrayList<>(resources);
     all.add(api);
@@ -171,7 +171,7 @@ public final class AdminServer implements AutoCloseable {
         server -> {
           arrivals.install(server);
           server.setStopTimeout(0);
-          server.setErrorHandler(new EarlyProblems());
+          server.setErrorHandler(new JettyErrorHandler());
         });
     config.routes.before(entry::admit);
     for (AdminRoutes.Route route : routes.all()) {

@@ -49,7 +49,7 @@ public final class Exchange {
 
   private final Context context;
   private final Caller caller;
-  private final Entry entry;
+  private final RequestAuthenticator entry;
   private final AdminRoutes.Route route;
   private final Trace trace = Trace.begin();
   private byte @Nullable [] bytes;
@@ -58,7 +58,7 @@ public final class Exchange {
   private boolean isSecret;
   private @Nullable JsonNode changes;
 
-  Exchange(Context context, Caller caller, Entry entry, AdminRoutes.Route route) {
+  Exchange(Context context, Caller caller, RequestAuthenticator entry, AdminRoutes.Route route) {
     this.context = context;
     this.caller = caller;
     this.entry = entry;

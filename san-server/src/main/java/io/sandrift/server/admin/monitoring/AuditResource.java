@@ -13,7 +13,7 @@ import io.sandrift.server.admin.query.Gathered;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.monitoring.audit.AuditQuery;
-import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -75,7 +75,7 @@ public final class AuditResource implements AdminResource {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode shown = answer.putArray("entries");
     shown.addAll(query.choose(gathered.elements().stream()));
-    if (query.kinds().contains(Kind.CHANGE) || query.kinds().contains(Kind.LOGIN)) {
+    if (query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN)) {
       for (String server : goneSince.apply(query.since())) {
         gathered
             .missing()
@@ -96,9 +96,9 @@ public final class AuditResource implements AdminResource {
     return JsonNodeFactory.instance.arrayNode().addAll(log.newest(query));
   }
 
-  private static Set<Kind> kinds(Exchange exchange) {
+  private static Set<AuditKind> kinds(Exchange exchange) {
     try {
-      return Kind.parse(exchange.parameter("kind").orElse("change"));
+      return AuditKind.parse(exchange.parameter("kind").orElse("change"));
     } catch (IllegalArgumentException e) {
       throw new Problem(400, String.valueOf(e.getMessage()));
     }

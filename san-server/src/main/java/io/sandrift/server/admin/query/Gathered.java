@@ -17,12 +17,12 @@ import java.util.Map;
  */
 public record Gathered(List<JsonNode> views, ArrayNode missing) {
 
-  /** Asks all members, this server among them; waits no longer than {@link Shares#PATIENCE}. */
+  /** Asks all members, this server among them; waits no longer than {@link UsageQuery#PATIENCE}. */
   public static Gathered ask(
       ServerStatus status, PeerQuestions peers, String topic, JsonNode question) {
     return from(
         peers.askAll(
-            status.members().stream().map(Member::id).toList(), topic, question, Shares.PATIENCE));
+            status.members().stream().map(Member::id).toList(), topic, question, UsageQuery.PATIENCE));
   }
 
   public static Gathered from(Map<ServerId, PeerQuestions.Reply> replies) {

@@ -5,7 +5,7 @@ import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
 
 /** A snapshot, as it was found in the catalog. */
-public record Snapshot(Family family, Volume volume, Point point) {
+public record Snapshot(NamedLineage family, Volume volume, Point point) {
 
   public SnapshotName name() {
     return new SnapshotName(volume.name(), point.name());

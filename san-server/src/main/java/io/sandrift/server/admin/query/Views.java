@@ -31,7 +31,7 @@ public final class Views {
    * @param served by the server that answers
    * @param total what all servers have of it
    */
-  public static ObjectNode volume(Volume volume, Served served, Shares.Share total) {
+  public static ObjectNode volume(Volume volume, Served served, UsageQuery.Share total) {
     ObjectNode view =
         JSON.objectNode().put("name", volume.name().value()).put("id", volume.id().toString());
     view.setAll(VolumeProperties.write(volume.spec()));
@@ -50,7 +50,7 @@ public final class Views {
   }
 
   /** Adds a volume's snapshots, origin and relatives. */
-  public static ObjectNode withFamily(ObjectNode view, Volume volume, Family family) {
+  public static ObjectNode withFamily(ObjectNode view, Volume volume, NamedLineage family) {
     view.put("lineage", volume.lineage().toString())
         .put("snapshots", family.snapshotsOf(volume).size());
     family.lineage().branchOf(volume.id()).ifPresent(branch -> view.put("branch", branch.number()));
@@ -68,7 +68,7 @@ public final class Views {
     return withRelatives(view, volume, family);
   }
 
-  public static ObjectNode withRelatives(ObjectNode view, Volume volume, Family family) {
+  public static ObjectNode withRelatives(ObjectNode view, Volume volume, NamedLineage family) {
     List<VolumeName> relatives = family.relativesOf(volume);
     if (!relatives.isEmpty()) {
       view.putObject("relatives")

@@ -6,7 +6,7 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class DisconnectResource implements AdminResource {
   private void disconnect(Exchange exchange) {
     String id = exchange.path("id");
     SessionInfo session =
-        Settled.within(distribution.session(id), QUESTION_LIMIT)
+        DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
             .orElseThrow(
                 () ->
                     new Problem(
@@ -40,7 +40,7 @@ public final class DisconnectResource implements AdminResource {
                             + Exchange.shortened(id)
                             + "'; 'sandrift session list' shows the ids"));
     String reason = "disconnected by " + exchange.caller().name();
-    if (Settled.within(distribution.end(List.of(session), reason), QUESTION_LIMIT).isEmpty()) {
+    if (DistributionCalls.within(distribution.end(List.of(session), reason), QUESTION_LIMIT).isEmpty()) {
       throw new Problem(
           409,
           "not-disconnected",

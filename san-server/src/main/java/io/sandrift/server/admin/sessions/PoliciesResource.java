@@ -9,7 +9,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.IntakeInfo;
@@ -57,7 +57,7 @@ public final class PoliciesResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    List<IntakeInfo> intakes = Settled.within(distribution.intakes(), QUESTION_LIMIT);
+    List<IntakeInfo> intakes = DistributionCalls.within(distribution.intakes(), QUESTION_LIMIT);
     Map<String, ServicePolicy> all = new TreeMap<>(distribution.policies());
     all.putIfAbsent(
         VolumeProperties.DEFAULTS.serviceClass(),
@@ -88,7 +88,7 @@ public final class PoliciesResource implements AdminResource {
         view(
             service,
             distribution.policy(service),
-            Settled.within(distribution.intakes(), QUESTION_LIMIT),
+            DistributionCalls.within(distribution.intakes(), QUESTION_LIMIT),
             distribution.policyNotes(service)));
   }
 

@@ -11,7 +11,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Assignment;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
@@ -74,7 +74,7 @@ public final class SessionsResource implements AdminResource {
     ListRequest request = ListRequest.of(exchange);
     SessionQuery query = new SessionQuery(volume, server, client, request.search(), request.sort());
     SessionPage page =
-        Settled.within(
+        DistributionCalls.within(
             ListRequest.checked(
                 () ->
                     distribution
@@ -138,11 +138,11 @@ public final class SessionsResource implements AdminResource {
 
   private ObjectNode detailed(String id) {
     SessionInfo session =
-        Settled.within(distribution.session(id), QUESTION_LIMIT)
+        DistributionCalls.within(distribution.session(id), QUESTION_LIMIT)
             .orElseThrow(() -> new Problem(404, "there is no session '" + id + "'"));
     ObjectNode view = view(session);
     var decisions = view.putArray("decisions");
-    Settled.within(distribution.assignments(id, MOST_DECISIONS), QUESTION_LIMIT)
+    DistributionCalls.within(distribution.assignments(id, MOST_DECISIONS), QUESTION_LIMIT)
         .forEach(each -> decisions.add(view(each)));
     return view;
   }
@@ -163,7 +163,7 @@ public final class SessionsResource implements AdminResource {
           moves.begin(id, to, reason, exchange.caller().name(), exchange.trace()), session);
       return;
     }
-    Settled.within(distribution.transfer(id, to, reason, exchange.trace()), MOVE_LIMIT);
+    DistributionCalls.within(distribution.transfer(id, to, reason, exchange.trace()), MOVE_LIMIT);
     exchange.answer(detailed(id));
   }
 
@@ -179,7 +179,7 @@ public final class SessionsResource implements AdminResource {
     List<Assignment> found =
         ofDesignations
             ? distribution.designations(most)
-            : Settled.within(distribution.assignments(session, most), QUESTION_LIMIT);
+            : DistributionCalls.within(distribution.assignments(session, most), QUESTION_LIMIT);
     found.forEach(each -> list.add(view(each)));
     exchange.answer(view);
   }

@@ -1,7 +1,7 @@
 package io.sandrift.server.admin.snapshots;
 
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionLists;
 import io.sandrift.server.distribution.SessionQuery;
@@ -74,7 +74,7 @@ public final class Mounts {
 
   private SessionSurvey survey(String target) {
     String name = target.substring(VolumeName.TARGET_PREFIX.length());
-    return Settled.within(surveys.apply(SessionQuery.ofVolume(name)), QUESTION_LIMIT);
+    return DistributionCalls.within(surveys.apply(SessionQuery.ofVolume(name)), QUESTION_LIMIT);
   }
 
   private static List<String> clients(SessionSurvey survey, String target) {

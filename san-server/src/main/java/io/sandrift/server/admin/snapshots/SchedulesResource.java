@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
@@ -38,11 +38,11 @@ public final class SchedulesResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final Schedules schedules;
-  private final Coordination coordination;
+  private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   public SchedulesResource(
-      VolumeCatalog catalog, Schedules schedules, Coordination coordination, InstantSource clock) {
+      VolumeCatalog catalog, Schedules schedules, ZooKeeperStatus coordination, InstantSource clock) {
     this.catalog = catalog;
     this.schedules = schedules;
     this.coordination = coordination;

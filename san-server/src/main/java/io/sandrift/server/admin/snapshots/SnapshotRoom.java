@@ -2,7 +2,7 @@ package io.sandrift.server.admin.snapshots;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Volume;
@@ -19,9 +19,9 @@ public final class SnapshotRoom {
   private static final int LEAST_FREE_PERCENT = 5;
 
   private final HostedLineages volumes;
-  private final Shares shares;
+  private final UsageQuery shares;
 
-  public SnapshotRoom(HostedLineages volumes, Shares shares) {
+  public SnapshotRoom(HostedLineages volumes, UsageQuery shares) {
     this.volumes = volumes;
     this.shares = shares;
   }

@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Snapshot;
-import io.sandrift.server.admin.volumes.Families;
+import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -34,19 +34,19 @@ public final class SnapshotsResource implements AdminResource {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
   private final Snapshots snapshots;
-  private final Families families;
+  private final LineageLookup families;
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
   private final Mounts mounts;
-  private final Coordination coordination;
+  private final ZooKeeperStatus coordination;
 
   public SnapshotsResource(
       Snapshots snapshots,
-      Families families,
+      LineageLookup families,
       SnapshotSizes sizes,
       ServedVolumes served,
       Mounts mounts,
-      Coordination coordination) {
+      ZooKeeperStatus coordination) {
     this.snapshots = snapshots;
     this.families = families;
     this.sizes = sizes;

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.iscsi.text.InitiatorPattern;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Settled;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
@@ -37,13 +37,13 @@ public final class AccessResource implements AdminResource, VolumeAccess {
 
   private final VolumeCatalog catalog;
   private final AccessLists lists;
-  private final Coordination coordination;
+  private final ZooKeeperStatus coordination;
   private final Distribution distribution;
 
   public AccessResource(
       VolumeCatalog catalog,
       AccessLists lists,
-      Coordination coordination,
+      ZooKeeperStatus coordination,
       Distribution distribution) {
     this.catalog = Objects.requireNonNull(catalog);
     this.lists = Objects.requireNonNull(lists);
@@ -212,7 +212,7 @@ public final class AccessResource implements AdminResource, VolumeAccess {
       Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {
     AccessList list = apply(exchange, volume, change);
     SessionSurvey survey =
-        Settled.within(
+        DistributionCalls.within(
             distribution.lists().survey(SessionQuery.ofVolume(volume.name().value())),
             QUESTION_LIMIT);
     List<SessionInfo> remaining =
@@ -222,7 +222,7 @@ public final class AccessResource implements AdminResource, VolumeAccess {
     ObjectNode view = view(volume, list);
     if (disconnects) {
       List<SessionInfo> ended =
-          Settled.within(
+          DistributionCalls.within(
               distribution.end(remaining, "the volume's access list keeps the initiator out"),
               QUESTION_LIMIT);
       remaining.removeAll(ended);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
@@ -27,10 +27,10 @@ public final class LimitsResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final ClassLimits classes;
   private final VolumeUse use;
-  private final Coordination coordination;
+  private final ZooKeeperStatus coordination;
 
   public LimitsResource(
-      VolumeCatalog catalog, ClassLimits classes, VolumeUse use, Coordination coordination) {
+      VolumeCatalog catalog, ClassLimits classes, VolumeUse use, ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.classes = classes;
     this.use = use;

@@ -7,12 +7,12 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Redundancies;
+import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Volume;
@@ -41,18 +41,18 @@ public final class RecoveryResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
-  private final Redundancies redundancies;
+  private final RedundancyQuery redundancies;
   private final ServerStatus status;
-  private final Coordination coordination;
-  private final Families families;
+  private final ZooKeeperStatus coordination;
+  private final LineageLookup families;
 
   public RecoveryResource(
       VolumeCatalog catalog,
       PartitionMaps maps,
-      Redundancies redundancies,
+      RedundancyQuery redundancies,
       ServerStatus status,
-      Coordination coordination,
-      Families families) {
+      ZooKeeperStatus coordination,
+      LineageLookup families) {
     this.catalog = catalog;
     this.maps = maps;
     this.redundancies = redundancies;
@@ -115,7 +115,7 @@ public final class RecoveryResource implements AdminResource {
   private Recovery plan(Volume volume, ServerId from) {
     redundancies.open(volume);
     PartitionMap map = VolumeMapResource.find(volume, maps);
-    Redundancies.Survey survey = redundancies.survey(List.of(volume));
+    RedundancyQuery.Survey survey = redundancies.survey(List.of(volume));
     if (!survey.answering().contains(from)) {
       throw refused(
           "no server '"

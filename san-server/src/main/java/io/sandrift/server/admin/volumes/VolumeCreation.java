@@ -6,7 +6,7 @@ import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Family;
+import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -35,14 +35,14 @@ public final class VolumeCreation {
   private final VolumeCatalog catalog;
   private final ReplicaAdmission admission;
   private final VolumeAccess access;
-  private final Families families;
+  private final LineageLookup families;
   private final Clones clones;
 
   VolumeCreation(
       VolumeCatalog catalog,
       ReplicaAdmission admission,
       VolumeAccess access,
-      Families families,
+      LineageLookup families,
       Clones clones) {
     this.catalog = catalog;
     this.admission = admission;
@@ -133,7 +133,7 @@ public final class VolumeCreation {
   }
 
   private boolean isCloneOf(Volume volume, Snapshot from) {
-    Family family = families.of(volume);
+    NamedLineage family = families.of(volume);
     return family.originOf(volume).flatMap(family::nameOf).equals(Optional.of(from.name()));
   }
 

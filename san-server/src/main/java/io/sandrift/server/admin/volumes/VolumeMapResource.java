@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Redundancies;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -31,16 +31,16 @@ public final class VolumeMapResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
-  private final Shares shares;
-  private final Redundancies redundancies;
-  private final Coordination coordination;
+  private final UsageQuery shares;
+  private final RedundancyQuery redundancies;
+  private final ZooKeeperStatus coordination;
 
   public VolumeMapResource(
       VolumeCatalog catalog,
       PartitionMaps maps,
-      Shares shares,
-      Coordination coordination,
-      Redundancies redundancies) {
+      UsageQuery shares,
+      ZooKeeperStatus coordination,
+      RedundancyQuery redundancies) {
     this.redundancies = Objects.requireNonNull(redundancies);
     this.catalog = Objects.requireNonNull(catalog);
     this.maps = Objects.requireNonNull(maps);
@@ -57,8 +57,8 @@ public final class VolumeMapResource implements AdminResource {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
     PartitionMap map = find(volume, maps);
-    Redundancies.Survey survey = redundancies.survey(List.of(volume));
-    Map<ServerId, Shares.Share> held = shares.of(volume.id());
+    RedundancyQuery.Survey survey = redundancies.survey(List.of(volume));
+    Map<ServerId, UsageQuery.Share> held = shares.of(volume.id());
     exchange.answer(view(survey.of(volume, map), map, held));
   }
 
@@ -78,7 +78,7 @@ public final class VolumeMapResource implements AdminResource {
   }
 
   private ObjectNode view(
-      Redundancy redundancy, PartitionMap map, Map<ServerId, Shares.Share> shares) {
+      Redundancy redundancy, PartitionMap map, Map<ServerId, UsageQuery.Share> shares) {
     Volume volume = redundancy.volume();
     ObjectNode view =
         JsonNodeFactory.instance
@@ -127,7 +127,7 @@ public final class VolumeMapResource implements AdminResource {
   }
 
   private static ObjectNode server(
-      Volume volume, ServerId server, int partitions, Shares.@Nullable Share share) {
+      Volume volume, ServerId server, int partitions, UsageQuery.@Nullable Share share) {
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()

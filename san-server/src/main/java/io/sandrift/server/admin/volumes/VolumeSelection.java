@@ -3,9 +3,9 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
-import io.sandrift.server.admin.query.Family;
-import io.sandrift.server.admin.query.Redundancies;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.NamedLineage;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -50,8 +50,8 @@ final class VolumeSelection {
   private final String serviceClass;
   private final Optional<ServerId> server;
   private final List<Redundancy.State> states;
-  private final Shares shares;
-  private final Redundancies redundancies;
+  private final UsageQuery shares;
+  private final RedundancyQuery redundancies;
 
   /** Made when first needed. */
   private @Nullable Map<VolumeId, Redundancy> health;
@@ -59,7 +59,7 @@ final class VolumeSelection {
   /**
    * @throws IllegalArgumentException if a parameter is invalid
    */
-  VolumeSelection(Exchange exchange, Shares shares, Redundancies redundancies) {
+  VolumeSelection(Exchange exchange, UsageQuery shares, RedundancyQuery redundancies) {
     this.shares = shares;
     this.redundancies = redundancies;
     request = ListRequest.of(exchange);
@@ -100,19 +100,19 @@ final class VolumeSelection {
     return volume -> health(volume).filter(wanted).isPresent();
   }
 
-  Slice<Volume> page(List<Volume> matching, Function<Volume, Family> families) {
+  Slice<Volume> page(List<Volume> matching, Function<Volume, NamedLineage> families) {
     Order<Volume> order = order(families);
     return ListRequest.checked(
         () -> order.slice(matching, request.after(), request.offset(), request.limit()));
   }
 
-  private Order<Volume> order(Function<Volume, Family> families) {
+  private Order<Volume> order(Function<Volume, NamedLineage> families) {
     Order<Volume> order = Order.byKey(volume -> volume.name().value(), sort.reversed());
     return switch (sort.column()) {
       case NAME -> order;
       case SIZE -> order.byNumber(Volume::sizeBytes);
       case USED -> order.byNumber(dataBytes(families));
-      case SESSIONS -> order.byNumber(figure(Shares.Figure.SESSIONS));
+      case SESSIONS -> order.byNumber(figure(UsageQuery.Figure.SESSIONS));
       case CREATED -> order.byNumber(volume -> volume.created().toEpochMilli());
       case CLASS -> order.byText(volume -> volume.fixed().serviceClass());
       case REPLICAS -> order.byNumber(volume -> volume.live().replicas());
@@ -127,8 +127,8 @@ final class VolumeSelection {
   }
 
   /** As the list shows it: one copy, counted with the oldest volume of a family. */
-  private ToLongFunction<Volume> dataBytes(Function<Volume, Family> families) {
-    ToLongFunction<Volume> allocated = figure(Shares.Figure.ALLOCATED_BYTES);
+  private ToLongFunction<Volume> dataBytes(Function<Volume, NamedLineage> families) {
+    ToLongFunction<Volume> allocated = figure(UsageQuery.Figure.ALLOCATED_BYTES);
     Map<VolumeId, VolumeName> countedAt = new HashMap<>();
     return volume -> {
       long bytes = allocated.applyAsLong(volume);
@@ -141,7 +141,7 @@ final class VolumeSelection {
     };
   }
 
-  private ToLongFunction<Volume> figure(Shares.Figure figure) {
+  private ToLongFunction<Volume> figure(UsageQuery.Figure figure) {
     Map<VolumeId, Long> values = shares.ofAll(figure);
     return volume -> values.getOrDefault(volume.id(), 0L);
   }

@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.Family;
-import io.sandrift.server.admin.query.Redundancies;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.NamedLineage;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.volume.catalog.LiveProperties;
@@ -51,12 +51,12 @@ public final class VolumesResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final ServedVolumes served;
-  private final Shares shares;
-  private final Coordination coordination;
+  private final UsageQuery shares;
+  private final ZooKeeperStatus coordination;
   private final VolumeAccess access;
   private final ReplicaAdmission admission;
-  private final Redundancies redundancies;
-  private final Families families;
+  private final RedundancyQuery redundancies;
+  private final LineageLookup families;
   private final VolumeCreation creations;
   private MoreFields more = volumes -> volume -> JsonNodeFactory.instance.objectNode();
 
@@ -72,12 +72,12 @@ public final class VolumesResource implements AdminResource {
   public VolumesResource(
       VolumeCatalog catalog,
       ServedVolumes served,
-      Shares shares,
-      Coordination coordination,
+      UsageQuery shares,
+      ZooKeeperStatus coordination,
       VolumeAccess access,
       ReplicaAdmission admission,
-      Redundancies redundancies,
-      Families families,
+      RedundancyQuery redundancies,
+      LineageLookup families,
       VolumeCreation.Clones clones) {
     this.families = Objects.requireNonNull(families);
     this.creations = new VolumeCreation(catalog, admission, access, families, clones);
@@ -141,12 +141,12 @@ public final class VolumesResource implements AdminResource {
     VolumeSelection selection =
         ListRequest.checked(() -> new VolumeSelection(exchange, shares, redundancies));
     List<Volume> volumes = catalog.list();
-    Function<Volume, Family> familyOf = families.ofAll(volumes);
+    Function<Volume, NamedLineage> familyOf = families.ofAll(volumes);
     List<Volume> matching = selection.matching(volumes);
     Slice<Volume> page = selection.page(matching, familyOf);
-    Redundancies.Survey survey = redundancies.survey(page.elements());
+    RedundancyQuery.Survey survey = redundancies.survey(page.elements());
     Function<Volume, ObjectNode> moreOf = more.of(page.elements());
-    Map<VolumeId, Shares.Share> totals =
+    Map<VolumeId, UsageQuery.Share> totals =
         shares.totals(page.elements().stream().map(Volume::id).toList());
     exchange.answer(
         ListRequest.answer(
@@ -234,7 +234,7 @@ public final class VolumesResource implements AdminResource {
     if (to.replicas() >= from.replicas() && to.minInSync() >= from.minInSync()) {
       return;
     }
-    Family family = families.of(volume);
+    NamedLineage family = families.of(volume);
     VolumeName oldest = family.oldest();
     if (oldest.equals(volume.name())) {
       return;
@@ -258,7 +258,7 @@ public final class VolumesResource implements AdminResource {
     VolumeName name = name(exchange);
     boolean force = exchange.flag("force");
     Volume volume = catalog.find(name).orElseThrow(() -> missing(name));
-    Shares.Share total = Shares.total(shares.of(volume.id()).values());
+    UsageQuery.Share total = UsageQuery.total(shares.of(volume.id()).values());
     int sessions = total.sessions();
     if (!total.missing().isEmpty() && !force) {
       throw new Problem(
@@ -313,12 +313,12 @@ public final class VolumesResource implements AdminResource {
             volume,
             families.of(volume),
             redundancies.survey(List.of(volume)),
-            Shares.total(shares.of(volume.id()).values()))
+            UsageQuery.total(shares.of(volume.id()).values()))
         .setAll(more.of(List.of(volume)).apply(volume));
   }
 
   private ObjectNode view(
-      Volume volume, Family family, Redundancies.Survey survey, Shares.Share total) {
+      Volume volume, NamedLineage family, RedundancyQuery.Survey survey, UsageQuery.Share total) {
     ServedVolumes.Served here = served.served(volume.id());
     ObjectNode view = Views.volume(volume, here, total);
     long most = family.lineage().points().isEmpty() ? volume.sizeBytes() : Long.MAX_VALUE;

@@ -6,15 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.Coordination;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.iscsi.qos.ClassLimits;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.Diagnosis;
-import io.sandrift.server.monitoring.diagnosis.Finding;
-import io.sandrift.server.monitoring.diagnosis.Watches;
+import io.sandrift.server.monitoring.diagnosis.CauseShare;
+import io.sandrift.server.monitoring.diagnosis.VolumeWatches;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.text.Words;
@@ -33,17 +33,17 @@ public final class WhyResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final ClassLimits classes;
-  private final Watches watches;
+  private final VolumeWatches watches;
   private final Supplier<Set<ServerId>> servers;
-  private final Coordination coordination;
+  private final ZooKeeperStatus coordination;
   private final Semaphore places = new Semaphore(MOST_AT_ONCE);
 
   public WhyResource(
       VolumeCatalog catalog,
       ClassLimits classes,
-      Watches watches,
+      VolumeWatches watches,
       Supplier<Set<ServerId>> servers,
-      Coordination coordination) {
+      ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.classes = classes;
     this.watches = watches;
@@ -59,7 +59,7 @@ public final class WhyResource implements AdminResource {
   private void diagnose(Exchange exchange) {
     coordination.require();
     Volume volume = VolumesResource.find(exchange, catalog);
-    int seconds = exchange.number("seconds", 1, Watches.MOST_SECONDS, USUAL_SECONDS);
+    int seconds = exchange.number("seconds", 1, VolumeWatches.MOST_SECONDS, USUAL_SECONDS);
     if (!places.tryAcquire()) {
       throw new Problem(
           429, MOST_AT_ONCE + " diagnoses are running here; try again in a few seconds");
@@ -71,7 +71,7 @@ public final class WhyResource implements AdminResource {
     }
   }
 
-  private ObjectNode view(Volume volume, int seconds, Watches.Result seen) {
+  private ObjectNode view(Volume volume, int seconds, VolumeWatches.Result seen) {
     String name = volume.name().value();
     Traffic traffic = Diagnosis.traffic(seen.observations());
     if (traffic.equals(Traffic.NONE)
@@ -86,7 +86,7 @@ public final class WhyResource implements AdminResource {
                   Words.listed(seen.missing().keySet()),
                   seen.missing().values().iterator().next()));
     }
-    List<Finding> findings = Diagnosis.of(name, classes.inForce(volume), seen.observations());
+    List<CauseShare> findings = Diagnosis.of(name, classes.inForce(volume), seen.observations());
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
@@ -96,7 +96,7 @@ public final class WhyResource implements AdminResource {
             .put("queueDepth", Math.round(10 * traffic.queueDepth()) / 10.0)
             .set("use", traffic.json());
     ArrayNode list = view.putArray("findings");
-    for (Finding finding : findings) {
+    for (CauseShare finding : findings) {
       list.addObject()
           .put("cause", finding.cause().toString())
           .put("share", Math.round(100 * finding.share()) / 100.0)

@@ -2,7 +2,7 @@ package io.sandrift.server.monitoring.alert;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,7 @@ public record Alert(
 
   private JsonNode event(long atMillis, String action, String words) {
     ObjectNode entry =
-        Board.event(Kind.ALERT, atMillis, server, action, name, words).put("severity", severity);
+        AlertState.event(AuditKind.ALERT, atMillis, server, action, name, words).put("severity", severity);
     volumes.forEach(entry.putArray("volumes")::add);
     return entry;
   }

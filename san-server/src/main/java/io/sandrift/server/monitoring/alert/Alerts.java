@@ -6,7 +6,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.AuditTrail;
-import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,7 +40,7 @@ public final class Alerts implements AutoCloseable {
   private final Supplier<Optional<Instant>> zookeeperAwaySince;
   private final AuditTrail trail;
   private final InstantSource clock;
-  private final BoardZnode board;
+  private final AlertStateZnode board;
   private final Map<String, Debounce> debounces = new HashMap<>();
 
   /** The ids of the events that the audit log has; null until it was read. */
@@ -59,7 +59,7 @@ public final class Alerts implements AutoCloseable {
     this.zookeeperAwaySince = zookeeperAwaySince;
     this.trail = trail;
     this.clock = clock;
-    this.board = new BoardZnode(zookeeper);
+    this.board = new AlertStateZnode(zookeeper);
   }
 
   /**
@@ -90,7 +90,7 @@ public final class Alerts implements AutoCloseable {
     return board.known().servers().entrySet().stream()
         .filter(
             each ->
-                each.getValue().state() == Board.State.RUNNING
+                each.getValue().state() == AlertState.State.RUNNING
                     || each.getValue().sinceMillis() >= since.toEpochMilli())
         .map(Map.Entry::getKey)
         .filter(server -> !isRunning(server))
@@ -124,7 +124,7 @@ public final class Alerts implements AutoCloseable {
     board.change(
         old -> {
           List<Member> members = membership.members();
-          Board next = old.withMembers(members, clock.millis());
+          AlertState next = old.withMembers(members, clock.millis());
           return next.equals(old) || areRegistered(members) ? next : old;
         });
   }
@@ -152,7 +152,7 @@ public final class Alerts implements AutoCloseable {
     Set<String> before =
         copied != null
             ? copied
-            : ids(trail.newest(AuditQuery.newest(3 * Board.EVENTS_KEPT, Kind.SERVER, Kind.ALERT)));
+            : ids(trail.newest(AuditQuery.newest(3 * AlertState.EVENTS_KEPT, AuditKind.SERVER, AuditKind.ALERT)));
     List<JsonNode> events = board.known().events();
     events.stream()
         .filter(event -> !before.contains(event.path("id").asText()))

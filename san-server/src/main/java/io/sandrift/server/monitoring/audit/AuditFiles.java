@@ -64,39 +64,39 @@ final class AuditFiles {
   /** Matching entries: at least the newest, up to the query's limit. */
   List<JsonNode> search(AuditQuery query) throws IOException {
     List<JsonNode> found = new ArrayList<>();
-    List<LinesBackwards> readers = new ArrayList<>();
+    List<ReverseLineReader> readers = new ArrayList<>();
     try {
       // All files are opened at one moment, so that a rotation neither hides nor repeats entries.
       synchronized (this) {
         unwritten.stream().filter(query::matches).forEach(found::add);
         for (int number = 0; number < files; number++) {
           if (Files.isRegularFile(file(number))) {
-            readers.add(new LinesBackwards(file(number)));
+            readers.add(new ReverseLineReader(file(number)));
           }
         }
       }
       scan(readers, query, found);
     } finally {
-      for (LinesBackwards reader : readers) {
+      for (ReverseLineReader reader : readers) {
         reader.close();
       }
     }
     return found;
   }
 
-  private static void scan(List<LinesBackwards> readers, AuditQuery query, List<JsonNode> found)
+  private static void scan(List<ReverseLineReader> readers, AuditQuery query, List<JsonNode> found)
       throws IOException {
     int tooOld = 0;
-    for (LinesBackwards reader : readers) {
+    for (ReverseLineReader reader : readers) {
       for (String line = reader.next(); line != null; line = reader.next()) {
         if (found.size() >= query.limit() || tooOld > MOST_OUT_OF_ORDER) {
           return;
         }
         if (query.mayMatch(line)) {
-          JsonNode entry = Entries.parse(line);
+          JsonNode entry = AuditJson.parse(line);
           if (query.matches(entry)) {
             found.add(entry);
-          } else if (entry.has("at") && Entries.at(entry).isBefore(query.since())) {
+          } else if (entry.has("at") && AuditJson.at(entry).isBefore(query.since())) {
             tooOld++;
           }
         }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param limit the most entries, the newest first
  */
 public record AuditQuery(
-    Set<Kind> kinds,
+    Set<AuditKind> kinds,
     String user,
     String action,
     String volume,
@@ -35,10 +35,10 @@ public record AuditQuery(
   public static final int ONE_STRANGER_OF = 5;
 
   private static final Comparator<JsonNode> NEWEST_FIRST =
-      Comparator.comparing(Entries::at).reversed();
+      Comparator.comparing(AuditJson::at).reversed();
 
   /** The newest entries of these kinds. */
-  public static AuditQuery newest(int limit, Kind... kinds) {
+  public static AuditQuery newest(int limit, AuditKind... kinds) {
     return new AuditQuery(Set.of(kinds), "", "", "", Instant.EPOCH, Instant.MAX, limit);
   }
 
@@ -52,8 +52,8 @@ public record AuditQuery(
       if (entry.has("id") && !ids.add(entry.path("id").asText())) {
         continue;
       }
-      boolean isLogin = Kind.of(entry) == Kind.LOGIN;
-      if (!isLogin && !Entries.isStrangers(entry)) {
+      boolean isLogin = AuditKind.of(entry) == AuditKind.LOGIN;
+      if (!isLogin && !AuditJson.isStrangers(entry)) {
         chosen.add(entry);
       } else if (strangers < limit / ONE_STRANGER_OF) {
         chosen.add(entry);
@@ -65,16 +65,16 @@ public record AuditQuery(
     return Stream.concat(chosen.stream(), spareLogins.stream())
         .limit(limit)
         .sorted(NEWEST_FIRST)
-        .map(Entries::completed)
+        .map(AuditJson::completed)
         .toList();
   }
 
   boolean matches(JsonNode entry) {
-    return kinds.contains(Kind.of(entry))
+    return kinds.contains(AuditKind.of(entry))
         && (user.isEmpty() || entry.path("user").asText().equals(user))
         && lowerCase(entry.path("action").asText()).contains(lowerCase(action))
-        && covers(Entries.at(entry))
-        && (volume.isEmpty() || namesVolume(Entries.completed(entry)));
+        && covers(AuditJson.at(entry))
+        && (volume.isEmpty() || namesVolume(AuditJson.completed(entry)));
   }
 
   /** Rules out most lines without parsing them. */
@@ -94,7 +94,7 @@ public record AuditQuery(
   public ObjectNode encode() {
     return JsonNodeFactory.instance
         .objectNode()
-        .put("kinds", kinds.stream().map(Kind::toString).collect(Collectors.joining(",")))
+        .put("kinds", kinds.stream().map(AuditKind::toString).collect(Collectors.joining(",")))
         .put("user", user)
         .put("action", action)
         .put("volume", volume)
@@ -106,7 +106,7 @@ public record AuditQuery(
   /** An older server asks for changes only, of all volumes, until now. */
   public static AuditQuery decode(JsonNode node) {
     return new AuditQuery(
-        Kind.parse(node.path("kinds").asText("change")),
+        AuditKind.parse(node.path("kinds").asText("change")),
         node.path("user").asText(),
         node.path("action").asText(),
         node.path("volume").asText(),

@@ -39,7 +39,7 @@ public final class AuditTrail {
 
   /** Writes an entry. */
   public void record(JsonNode entry) {
-    (Entries.isStrangers(entry) ? strangers : filesOf(Kind.of(entry))).record(entry);
+    (AuditJson.isStrangers(entry) ? strangers : filesOf(AuditKind.of(entry))).record(entry);
   }
 
   /** Notes a refused login for the next {@link #flush}. Doesn't block. */
@@ -59,7 +59,7 @@ public final class AuditTrail {
       for (AuditFiles files : query.kinds().stream().map(this::filesOf).distinct().toList()) {
         found.addAll(files.search(query));
       }
-      if (query.kinds().contains(Kind.CHANGE)) {
+      if (query.kinds().contains(AuditKind.CHANGE)) {
         found.addAll(strangers.search(query));
       }
     } catch (IOException e) {
@@ -68,7 +68,7 @@ public final class AuditTrail {
     return query.choose(found.stream());
   }
 
-  private AuditFiles filesOf(Kind kind) {
+  private AuditFiles filesOf(AuditKind kind) {
     return switch (kind) {
       case CHANGE -> users;
       case LOGIN -> logins;

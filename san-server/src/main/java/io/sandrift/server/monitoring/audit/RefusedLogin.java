@@ -39,7 +39,7 @@ public record RefusedLogin(
             + " refused: "
             + reason;
     ObjectNode entry =
-        Entries.event(Kind.LOGIN, at, server, "login refused", disk, summary)
+        AuditJson.event(AuditKind.LOGIN, at, server, "login refused", disk, summary)
             .put("outcome", "refused")
             .put("from", address)
             .put("detail", Visible.line(reason))

@@ -80,7 +80,7 @@ final class RefusedLogins {
         run.written = now;
       }
     }
-    due.sort(Comparator.comparing(Entries::at));
+    due.sort(Comparator.comparing(AuditJson::at));
     return due;
   }
 }

@@ -43,17 +43,17 @@ public final class Diagnosis {
 
   private final List<Observation> servers;
   private final Traffic traffic;
-  private final Wording words;
-  private final List<Finding> found = new ArrayList<>();
+  private final CauseTexts words;
+  private final List<CauseShare> found = new ArrayList<>();
 
   private Diagnosis(String volume, Limits limits, List<Observation> servers) {
     this.servers = servers;
     this.traffic = traffic(servers);
-    this.words = new Wording(volume, limits, traffic);
+    this.words = new CauseTexts(volume, limits, traffic);
   }
 
   /** The causes, the largest first; at least one. */
-  public static List<Finding> of(String volume, Limits limits, List<Observation> servers) {
+  public static List<CauseShare> of(String volume, Limits limits, List<Observation> servers) {
     return new Diagnosis(volume, limits, servers).find();
   }
 
@@ -62,8 +62,8 @@ public final class Diagnosis {
     return servers.stream().map(Observation::traffic).reduce(Traffic.NONE, Traffic::plus);
   }
 
-  private List<Finding> find() {
-    Optional<Finding> standstill = standstill();
+  private List<CauseShare> find() {
+    Optional<CauseShare> standstill = standstill();
     if (standstill.isPresent()) {
       return List.of(standstill.get());
     }
@@ -81,7 +81,7 @@ public final class Diagnosis {
   }
 
   /** Commands that don't end are in no measured time. */
-  private Optional<Finding> standstill() {
+  private Optional<CauseShare> standstill() {
     if (servers.stream().allMatch(server -> server.underWay() == 0)) {
       return Optional.empty();
     }
@@ -180,7 +180,7 @@ public final class Diagnosis {
   /**
    * Gives others their part of the time at a resource, and the volume's own part to {@code own}.
    */
-  private void divide(double share, Usage usage, String resource, Observation server, Finding own) {
+  private void divide(double share, Usage usage, String resource, Observation server, CauseShare own) {
     double total = usage.total();
     if (total == 0) {
       add(own, share);
@@ -195,7 +195,7 @@ public final class Diagnosis {
             (name, used) -> add(words.neighbour(name, place, used / total), share * used / total));
   }
 
-  private void add(Finding finding, double share) {
+  private void add(CauseShare finding, double share) {
     found.add(finding.withShare(share));
   }
 
@@ -203,21 +203,21 @@ public final class Diagnosis {
    * One finding for each cause and subject, in the words of its largest part. A cause that is
    * spread over many subjects ranks by its sum.
    */
-  private List<Finding> ranked() {
+  private List<CauseShare> ranked() {
     Map<Cause, Double> sums = new EnumMap<>(Cause.class);
-    Map<String, Finding> merged = new LinkedHashMap<>();
-    found.sort(Comparator.comparingDouble(Finding::share).reversed());
-    for (Finding finding : found) {
+    Map<String, CauseShare> merged = new LinkedHashMap<>();
+    found.sort(Comparator.comparingDouble(CauseShare::share).reversed());
+    for (CauseShare finding : found) {
       sums.merge(finding.cause(), finding.share(), Double::sum);
       merged.merge(
           finding.cause() + " " + finding.subject(),
           finding,
           (first, next) -> first.withShare(first.share() + next.share()));
     }
-    List<Finding> ranked = new ArrayList<>(merged.values());
+    List<CauseShare> ranked = new ArrayList<>(merged.values());
     ranked.sort(
-        Comparator.<Finding>comparingDouble(finding -> sums.getOrDefault(finding.cause(), 0.0))
-            .thenComparingDouble(Finding::share)
+        Comparator.<CauseShare>comparingDouble(finding -> sums.getOrDefault(finding.cause(), 0.0))
+            .thenComparingDouble(CauseShare::share)
             .reversed());
     ranked.subList(1, ranked.size()).removeIf(finding -> finding.share() < LEAST_SHARE);
     return ranked;

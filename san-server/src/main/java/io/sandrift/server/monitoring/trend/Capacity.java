@@ -29,7 +29,7 @@ public final class Capacity {
 
   private final ServerId self;
   private final Supplier<SystemLoad> load;
-  private final Promises promises;
+  private final ProvisionedSpace promises;
   private final TrendFile trend;
   private final Supplier<List<Alert>> alerts;
   private final int overcommitPercent;
@@ -48,7 +48,7 @@ public final class Capacity {
   public Capacity(
       ServerId self,
       Supplier<SystemLoad> load,
-      Promises promises,
+      ProvisionedSpace promises,
       TrendFile trend,
       Supplier<List<Alert>> alerts,
       int overcommitPercent,

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.cluster.UsersResource;
-import io.sandrift.server.admin.http.connection.ArrivalLimits;
+import io.sandrift.server.admin.http.connection.RequestLimits;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.AuditTrail;
-import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.net.Trace;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -49,7 +49,7 @@ class AdminSecurityTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String FIRST = "a-token-that-the-settings-give";
-  private static final AuditQuery LAST = AuditQuery.newest(1, Kind.CHANGE);
+  private static final AuditQuery LAST = AuditQuery.newest(1, AuditKind.CHANGE);
   private static final Instant NOW = Instant.parse("2026-11-21T00:00:00Z");
 
   @TempDir private Path directory;
@@ -93,9 +93,9 @@ class AdminSecurityTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            new Entry(loopback, true, users, FIRST, InstantSource.fixed(NOW)),
-            new Changes(audit::record, "alpha", InstantSource.fixed(NOW)),
-            ArrivalLimits.USUAL,
+            new RequestAuthenticator(loopback, true, users, FIRST, InstantSource.fixed(NOW)),
+            new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
+            RequestLimits.USUAL,
             List.of(new Thing(), new UsersResource(users, InstantSource.fixed(NOW))));
     server.start();
   }
@@ -152,7 +152,7 @@ class AdminSecurityTest {
   @Test
   void aWrongTokenIsWrittenDownAsARefusedLogin() throws Exception {
     send("GET", "/look", "hush-hush-hush-hush-hush", null);
-    assertThat(audit.newest(AuditQuery.newest(9, Kind.LOGIN)).toString())
+    assertThat(audit.newest(AuditQuery.newest(9, AuditKind.LOGIN)).toString())
         .contains("login to the admin API refused")
         .doesNotContain("hush");
   }
@@ -193,8 +193,8 @@ class AdminSecurityTest {
     List<Socket> viewers = new ArrayList<>();
     try {
       // Four times as many as there are threads; none of them reads more than the first line.
-      for (int i = 0; i < Entry.MOST_STREAMS / Entry.MOST_STREAMS_OF_USER; i++) {
-        watch(create("viewer-" + i, "viewer"), Entry.MOST_STREAMS_OF_USER, viewers);
+      for (int i = 0; i < RequestAuthenticator.MOST_STREAMS / RequestAuthenticator.MOST_STREAMS_OF_USER; i++) {
+        watch(create("viewer-" + i, "viewer"), RequestAuthenticator.MOST_STREAMS_OF_USER, viewers);
       }
       String another = create("ann", "viewer");
       assertThat(send("GET", "/look", another, null).statusCode()).isEqualTo(200);
@@ -213,7 +213,7 @@ class AdminSecurityTest {
     String greedy = create("greedy", "viewer");
     List<Socket> viewers = new ArrayList<>();
     try {
-      watch(greedy, Entry.MOST_STREAMS_OF_USER, viewers);
+      watch(greedy, RequestAuthenticator.MOST_STREAMS_OF_USER, viewers);
       HttpResponse<String> refused = send("GET", "/stream", greedy, null);
       assertThat(refused.statusCode()).isEqualTo(429);
       assertThat(detail(refused)).contains("'greedy' has 16 streams");
@@ -249,7 +249,7 @@ class AdminSecurityTest {
   @Test
   void guessingTokensIsStopped() throws Exception {
     List<Integer> answers = new ArrayList<>();
-    for (int i = 0; i <= FailedTries.MOST; i++) {
+    for (int i = 0; i <= FailedLoginLimiter.MOST; i++) {
       answers.add(send("GET", "/look", "wrong-" + i, null).statusCode());
     }
     assertThat(answers).startsWith(401).endsWith(429);
@@ -258,7 +258,7 @@ class AdminSecurityTest {
   @Test
   void aValidTokenCountsWhereWrongOnesCameFrom() throws Exception {
     String token = create("ann", "viewer");
-    for (int i = 0; i <= FailedTries.MOST; i++) {
+    for (int i = 0; i <= FailedLoginLimiter.MOST; i++) {
       send("GET", "/look", "wrong-" + i, null);
     }
     assertThat(send("GET", "/look", token, null).statusCode()).isEqualTo(200);
@@ -296,9 +296,9 @@ class AdminSecurityTest {
             new AdminServer(
                 new InetSocketAddress(loopback, 0),
                 null,
-                new Entry(loopback, false, users, null, InstantSource.fixed(NOW)),
-                new Changes(audit::record, "alpha", InstantSource.fixed(NOW)),
-                ArrivalLimits.USUAL,
+                new RequestAuthenticator(loopback, false, users, null, InstantSource.fixed(NOW)),
+                new MutationHandler(audit::record, "alpha", InstantSource.fixed(NOW)),
+                RequestLimits.USUAL,
                 List.of(new Thing()));
         Socket socket = new Socket()) {
       open.start();
@@ -312,7 +312,7 @@ class AdminSecurityTest {
       assertThat(answer).startsWith("HTTP/1.1 421");
     }
     assertThat(pokes).hasValue(0);
-    assertThat(audit.newest(AuditQuery.newest(10, Kind.CHANGE)))
+    assertThat(audit.newest(AuditQuery.newest(10, AuditKind.CHANGE)))
         .extracting(entry -> entry.path("status").asInt())
         .containsExactly(421);
   }
@@ -415,12 +415,12 @@ class AdminSecurityTest {
 
   @Test
   void ofStrangersAFewAMinuteAreWrittenDownAndBriefly() throws Exception {
-    for (int i = 0; i < 3 * Changes.MOST_STRANGERS; i++) {
+    for (int i = 0; i < 3 * MutationHandler.MOST_STRANGERS; i++) {
       send("POST", "/poke?" + "x".repeat(4000), null, "{}");
     }
-    List<JsonNode> entries = audit.newest(AuditQuery.newest(1000, Kind.CHANGE));
+    List<JsonNode> entries = audit.newest(AuditQuery.newest(1000, AuditKind.CHANGE));
     assertThat(entries)
-        .hasSize(Changes.MOST_STRANGERS)
+        .hasSize(MutationHandler.MOST_STRANGERS)
         .allSatisfy(entry -> assertThat(entry.toString()).hasSizeLessThan(1000));
     assertThat(entries.get(0).path("detail").asText()).contains("aren't written down");
   }
@@ -435,7 +435,7 @@ class AdminSecurityTest {
     }
     for (AuditLog log : List.of(small, new AuditLog(place, 200))) {
       for (int limit : new int[] {1, 10, 1000}) {
-        assertThat(log.newest(AuditQuery.newest(limit, Kind.CHANGE)))
+        assertThat(log.newest(AuditQuery.newest(limit, AuditKind.CHANGE)))
             .extracting(each -> each.path("request").asText())
             .contains("POST /ann")
             .hasSizeLessThanOrEqualTo(1 + limit / AuditQuery.ONE_STRANGER_OF);

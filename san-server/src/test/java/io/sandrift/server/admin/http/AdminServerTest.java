@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.query.PeerQuestions;
-import io.sandrift.server.admin.query.Redundancies;
-import io.sandrift.server.admin.query.Shares;
-import io.sandrift.server.admin.volumes.Families;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.admin.volumes.VolumeAccess;
 import io.sandrift.server.admin.volumes.VolumesResource;
@@ -282,7 +282,7 @@ class AdminServerTest {
 
   @Test
   void aFailureBeforeItsRouteIsKnownTellsNoInternals() {
-    assertThat(EarlyProblems.problem(500, "java.lang.IllegalStateException: hush").getMessage())
+    assertThat(JettyErrorHandler.problem(500, "java.lang.IllegalStateException: hush").getMessage())
         .doesNotContain("java", "hush")
         .contains("its log says why");
   }
@@ -435,23 +435,23 @@ class AdminServerTest {
 
   private static List<AdminResource> resources(FakeVolumes volumes, FakePeers peers) {
     FakeServer status = new FakeServer();
-    Shares shares = new Shares(status, volumes, new PeerQuestions(peers));
+    UsageQuery shares = new UsageQuery(status, volumes, new PeerQuestions(peers));
     return List.of(
         new VolumesResource(
             volumes,
             volumes,
             shares,
-            Coordination.ALWAYS,
+            ZooKeeperStatus.ALWAYS,
             VolumeAccess.NONE,
             new ReplicaAdmission(status, volumes, server -> false, List::of, "auto"),
-            new Redundancies(
+            new RedundancyQuery(
                 status,
                 volumes,
                 volumes::list,
                 Map::of,
                 new PeerQuestions(peers),
                 Duration.ofMinutes(15)),
-            new Families(volumes, Lineage::plain, List::of),
+            new LineageLookup(volumes, Lineage::plain, List::of),
             (from, spec, id) -> {
               throw new AssertionError("there is no snapshot to clone");
             }),

@@ -50,7 +50,7 @@ class AdminTlsTest {
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             ours,
-            Entry.ofLoopback(loopback),
+            RequestAuthenticator.ofLoopback(loopback),
             new AuditLog(directory.resolve("audit")),
             "server-1",
             List.of())) {

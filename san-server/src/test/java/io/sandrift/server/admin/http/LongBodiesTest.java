@@ -62,7 +62,7 @@ class LongBodiesTest {
   }
 
   private static void answerMuch(Exchange exchange) {
-    String much = "x".repeat(Changes.MOST_KEPT_BYTES / 2);
+    String much = "x".repeat(MutationHandler.MOST_KEPT_BYTES / 2);
     exchange.answer(JsonNodeFactory.instance.objectNode().put("much", much));
   }
 

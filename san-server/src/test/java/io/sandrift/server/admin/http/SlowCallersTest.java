@@ -3,7 +3,7 @@ package io.sandrift.server.admin.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sandrift.server.admin.http.connection.ArrivalLimits;
+import io.sandrift.server.admin.http.connection.RequestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,8 +30,8 @@ class SlowCallersTest {
   private static final int MANY = 40;
 
   /** Of addresses that don't matter here, so that only deadlines do. */
-  private static final ArrivalLimits SHORT =
-      new ArrivalLimits(100, 60, Duration.ofSeconds(2), Duration.ofSeconds(2), 10, 1 << 10);
+  private static final RequestLimits SHORT =
+      new RequestLimits(100, 60, Duration.ofSeconds(2), Duration.ofSeconds(2), 10, 1 << 10);
 
   private final CountDownLatch released = new CountDownLatch(1);
   private final List<Socket> sockets = new ArrayList<>();
@@ -73,14 +73,14 @@ class SlowCallersTest {
     start(SHORT);
   }
 
-  private void start(ArrivalLimits limits) throws Exception {
+  private void start(RequestLimits limits) throws Exception {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     server =
         new AdminServer(
             new InetSocketAddress(loopback, 0),
             null,
-            Entry.ofLoopback(loopback),
-            new Changes(entry -> {}, "alpha", InstantSource.system()),
+            RequestAuthenticator.ofLoopback(loopback),
+            new MutationHandler(entry -> {}, "alpha", InstantSource.system()),
             limits,
             List.of(new Waiting()));
     server.start();
@@ -149,7 +149,7 @@ class SlowCallersTest {
   @Test
   void anAddressThatHasItsConnectionsGetsNoMoreUntilOneIsClosed() throws Exception {
     server.close();
-    start(new ArrivalLimits(100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10));
+    start(new RequestLimits(100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10));
     Socket first = send(get("/quick"));
     assertThat(answer(first)).startsWith("HTTP/1.1 200");
     assertThat(answer(send(get("/quick")))).startsWith("HTTP/1.1 200");
@@ -165,7 +165,7 @@ class SlowCallersTest {
   @Test
   void aProxyMayHaveMoreConnectionsThanOneAddress() throws Exception {
     server.close();
-    start(new ArrivalLimits(100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10));
+    start(new RequestLimits(100, 2, Duration.ofMinutes(1), Duration.ofMinutes(1), 10, 1 << 10));
     server.expectProxies(InetAddress::isLoopbackAddress);
     for (int i = 0; i < 3; i++) {
       assertThat(answer(send(get("/quick")))).startsWith("HTTP/1.1 200");

@@ -8,7 +8,7 @@ import io.sandrift.server.admin.http.FakeServer;
 import io.sandrift.server.admin.http.FakeVolumes;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.Shares;
+import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -35,7 +35,7 @@ class SnapshotRoomTest {
     server.space = new ServerStatus.StoreSpace(1000, 1000 - bytes);
     Volume volume = volumes.create(VolumeSpec.of(new VolumeName("db"), 1 << 20)).volume();
     try (PeerQuestions peers = new PeerQuestions(new FakePeers())) {
-      new SnapshotRoom(volumes, new Shares(server, volumes, peers)).require(volume);
+      new SnapshotRoom(volumes, new UsageQuery(server, volumes, peers)).require(volume);
     }
   }
 }

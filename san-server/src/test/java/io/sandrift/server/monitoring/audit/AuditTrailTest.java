@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AuditTrailTest {
   private static final Instant NOON = Instant.parse("2026-11-21T12:00:00Z");
-  private static final AuditQuery ALL = AuditQuery.newest(1000, Kind.values());
+  private static final AuditQuery ALL = AuditQuery.newest(1000, AuditKind.values());
 
   @TempDir private Path directory;
   private AuditTrail trail;
@@ -61,9 +61,9 @@ class AuditTrailTest {
   void aChangeTellsFromAndToButNoSecret() {
     JsonNode changes =
         Differences.between(
-            Entries.parse(
+            AuditJson.parse(
                 "{\"sizeBytes\":1024,\"same\":1,\"users\":[\"a\",\"b\"],\"secret\":{\"b\":\"hush\"}}"),
-            Entries.parse(
+            AuditJson.parse(
                 "{\"sizeBytes\":2048,\"same\":1,\"users\":[\"b\"],\"secret\":{\"b\":\"hush2\"}}"));
     trail.record(change(0, "ann", "PUT /x").set("changes", changes));
     assertThat(summaries(ALL))
@@ -115,7 +115,7 @@ class AuditTrailTest {
     trail.flush(NOON);
     assertThat(summaries(query("", "", "db")))
         .contains("login of iqn.other to db refused: not allowed");
-    assertThat(summaries(AuditQuery.newest(3, Kind.values()))).hasSize(3).contains("PUT /x");
+    assertThat(summaries(AuditQuery.newest(3, AuditKind.values()))).hasSize(3).contains("PUT /x");
   }
 
   @Test
@@ -127,7 +127,7 @@ class AuditTrailTest {
   @Test
   void anOlderServerAsksForChangesOnly() {
     assertThat(AuditQuery.decode(ALL.encode().retain("user", "action", "since", "limit")))
-        .isEqualTo(AuditQuery.newest(1000, Kind.CHANGE));
+        .isEqualTo(AuditQuery.newest(1000, AuditKind.CHANGE));
   }
 
   private void refuse(String address, String initiator) {

@@ -185,12 +185,12 @@ class DiagnosisTest {
   }
 
   private void assertMain(Cause cause, String subject, double share) {
-    Finding main = main(Limits.NONE);
-    assertThat(main).extracting(Finding::cause, Finding::subject).containsExactly(cause, subject);
+    CauseShare main = main(Limits.NONE);
+    assertThat(main).extracting(CauseShare::cause, CauseShare::subject).containsExactly(cause, subject);
     assertThat(main.share()).isCloseTo(share, within(0.01));
   }
 
-  private Finding main(Limits limits) {
+  private CauseShare main(Limits limits) {
     Observation seen =
         new Observation(
             "a",

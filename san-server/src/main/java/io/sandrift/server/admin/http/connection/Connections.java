@@ -75,14 +75,14 @@ final class Connections implements Connection.Listener {
     }
   }
 
-  private final ArrivalLimits limits;
+  private final RequestLimits limits;
   private final LongSupplier nanoTime;
   private final Map<Connection, Open> open = new ConcurrentHashMap<>();
   private final Map<InetAddress, Integer> ofAddress = new ConcurrentHashMap<>();
   private volatile Predicate<InetAddress> proxies = address -> false;
   private volatile Runnable sweepSoon = () -> {};
 
-  Connections(ArrivalLimits limits, LongSupplier nanoTime) {
+  Connections(RequestLimits limits, LongSupplier nanoTime) {
     this.limits = limits;
     this.nanoTime = nanoTime;
   }

@@ -10,7 +10,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a file's lines from the last to the first, a block at a time. For one thread. */
-final class LinesBackwards implements AutoCloseable {
+final class ReverseLineReader implements AutoCloseable {
   /** Longer than any entry. A longer line is damage, and comes in pieces. */
   private static final int BLOCK_BYTES = 128 << 10;
 
@@ -18,7 +18,7 @@ final class LinesBackwards implements AutoCloseable {
   private final Deque<String> lines = new ArrayDeque<>();
   private long unreadBytes;
 
-  LinesBackwards(Path path) throws IOException {
+  ReverseLineReader(Path path) throws IOException {
     this.unreadBytes = Files.size(path);
     this.file = new RandomAccessFile(path.toFile(), "r");
   }

@@ -8,9 +8,9 @@ package io.sandrift.server.monitoring.diagnosis;
  * @param summary what was seen
  * @param advice what to do
  */
-public record Finding(Cause cause, double share, String subject, String summary, String advice) {
+public record CauseShare(Cause cause, double share, String subject, String summary, String advice) {
 
-  Finding withShare(double other) {
-    return new Finding(cause, other, subject, summary, advice);
+  CauseShare withShare(double other) {
+    return new CauseShare(cause, other, subject, summary, advice);
   }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param waiting requests that wait for a thread; more are refused
  * @param gatheredBytes of a body that are gathered before a thread is taken for the request
  */
-public record ArrivalLimits(
+public record RequestLimits(
     int connections,
     int connectionsOfAddress,
     Duration header,
@@ -18,6 +18,6 @@ public record ArrivalLimits(
     int waiting,
     int gatheredBytes) {
 
-  public static final ArrivalLimits USUAL =
-      new ArrivalLimits(512, 128, Duration.ofSeconds(10), Duration.ofSeconds(30), 256, 64 << 10);
+  public static final RequestLimits USUAL =
+      new RequestLimits(512, 128, Duration.ofSeconds(10), Duration.ofSeconds(30), 256, 64 << 10);
 }

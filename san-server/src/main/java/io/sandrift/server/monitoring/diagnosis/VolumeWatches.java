@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * Has all servers watch a volume at the same time, and does this server's part. Safe for all
  * threads.
  */
-public final class Watches implements AutoCloseable {
+public final class VolumeWatches implements AutoCloseable {
 
   public static final int MOST_SECONDS = 10;
 
@@ -49,7 +49,7 @@ public final class Watches implements AutoCloseable {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("diagnosis", true));
 
-  public Watches(WatchedServer server, PeerCalls peers) {
+  public VolumeWatches(WatchedServer server, PeerCalls peers) {
     this.server = server;
     this.peers = peers;
     this.mesh = new Mesh(peers, thread);
@@ -99,7 +99,7 @@ public final class Watches implements AutoCloseable {
     }
     Duration time = Duration.ofSeconds(Math.min(MOST_SECONDS, order.seconds()));
     StoreTally store = new StoreTally(server, volume.get());
-    Watch watch = new Watch(server, volume.get(), store);
+    VolumeWatch watch = new VolumeWatch(server, volume.get(), store);
     server.diskTimes().add(store);
     for (int i = 0; i < PINGS; i++) {
       thread.schedule(
@@ -115,7 +115,7 @@ public final class Watches implements AutoCloseable {
         work -> thread.schedule(work, time.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  private void ping(Watch watch, ServerId peer, Duration limit) {
+  private void ping(VolumeWatch watch, ServerId peer, Duration limit) {
     long began = System.nanoTime();
     peers
         .call(peer, PING, NOTHING, limit)

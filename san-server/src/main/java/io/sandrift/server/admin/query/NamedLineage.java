@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param volumes at least one, by name
  */
-public record Family(Lineage lineage, List<Volume> volumes) {
+public record NamedLineage(Lineage lineage, List<Volume> volumes) {
 
   /** The oldest first. */
   public List<Snapshot> snapshotsOf(Volume volume) {

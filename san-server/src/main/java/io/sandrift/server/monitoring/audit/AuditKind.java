@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** What an entry of the audit log is about. */
-public enum Kind {
+public enum AuditKind {
   /** A request to change something, carried out or not. */
   CHANGE,
   /** Refused logins, to a volume or to the admin API. */
@@ -24,11 +24,11 @@ public enum Kind {
    *
    * @throws IllegalArgumentException if a word is no kind
    */
-  public static Set<Kind> parse(String list) {
-    Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+  public static Set<AuditKind> parse(String list) {
+    Set<AuditKind> kinds = EnumSet.noneOf(AuditKind.class);
     for (String typed : list.split(",", -1)) {
       String word = typed.strip().toLowerCase(Locale.ROOT);
-      List<Kind> meant =
+      List<AuditKind> meant =
           Stream.of(values())
               .filter(kind -> List.of("all", kind.toString(), kind + "s").contains(word))
               .toList();
@@ -44,7 +44,7 @@ public enum Kind {
   }
 
   /** Entries of older versions have no kind, and are changes. */
-  static Kind of(JsonNode entry) {
+  static AuditKind of(JsonNode entry) {
     String word = entry.path("kind").asText();
     return Stream.of(values())
         .filter(kind -> kind.toString().equals(word))

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Board} in ZooKeeper: watched, and changed by compare-and-set. Safe for all threads.
+ * The {@link AlertState} in ZooKeeper: watched, and changed by compare-and-set. Safe for all threads.
  */
-final class BoardZnode implements AutoCloseable {
+final class AlertStateZnode implements AutoCloseable {
   static final String PATH = "/sandrift/alerts";
 
-  private static final Logger log = LoggerFactory.getLogger(BoardZnode.class);
+  private static final Logger log = LoggerFactory.getLogger(AlertStateZnode.class);
   private static final int FORMAT = 1;
   private static final int ATTEMPTS = 10;
   private static final ObjectMapper JSON =
@@ -30,9 +30,9 @@ final class BoardZnode implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final CuratorCache cache;
-  private volatile Board known = Board.EMPTY;
+  private volatile AlertState known = AlertState.EMPTY;
 
-  BoardZnode(CuratorFramework zookeeper) {
+  AlertStateZnode(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
     this.cache = CuratorCache.build(zookeeper, PATH, CuratorCache.Options.SINGLE_NODE_CACHE);
   }
@@ -45,20 +45,20 @@ final class BoardZnode implements AutoCloseable {
         .listenable()
         .addListener(
             (type, before, now) -> {
-              known = now == null ? Board.EMPTY : decode(now.getData());
+              known = now == null ? AlertState.EMPTY : decode(now.getData());
               onChange.run();
             });
     cache.start();
   }
 
   /** As it was last heard of. */
-  Board known() {
+  AlertState known() {
     return known;
   }
 
   /** Makes a change; one that changes nothing of what is known costs no request. Blocks. */
-  void change(UnaryOperator<Board> change) throws Exception {
-    Board heard = known;
+  void change(UnaryOperator<AlertState> change) throws Exception {
+    AlertState heard = known;
     if (change.apply(heard).equals(heard)) {
       return;
     }
@@ -74,10 +74,10 @@ final class BoardZnode implements AutoCloseable {
     }
   }
 
-  private void write(UnaryOperator<Board> change) throws Exception {
+  private void write(UnaryOperator<AlertState> change) throws Exception {
     Optional<ChildData> znode = Znodes.find(zookeeper, PATH);
-    Board before = znode.map(found -> decode(found.getData())).orElse(Board.EMPTY);
-    Board after = change.apply(before);
+    AlertState before = znode.map(found -> decode(found.getData())).orElse(AlertState.EMPTY);
+    AlertState after = change.apply(before);
     byte[] data = JSON.writeValueAsBytes(JSON.<ObjectNode>valueToTree(after).put("format", FORMAT));
     if (znode.isEmpty()) {
       zookeeper.create().creatingParentsIfNeeded().forPath(PATH, data);
@@ -86,16 +86,16 @@ final class BoardZnode implements AutoCloseable {
     }
   }
 
-  private static Board decode(byte[] data) {
+  private static AlertState decode(byte[] data) {
     try {
       JsonNode tree = JSON.readTree(data);
       if (tree.required("format").asInt() > FORMAT) {
         throw new CatalogException(PATH + " was written by a newer version; upgrade this server");
       }
-      return JSON.treeToValue(tree, Board.class);
+      return JSON.treeToValue(tree, AlertState.class);
     } catch (IOException | IllegalArgumentException e) {
       log.warn("{} is damaged, and is written anew: {}", PATH, e.toString());
-      return Board.EMPTY;
+      return AlertState.EMPTY;
     }
   }
 

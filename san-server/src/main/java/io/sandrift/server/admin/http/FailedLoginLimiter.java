@@ -11,7 +11,7 @@ import java.util.Map;
  * address isn't listened to until the window is over. Bounded: of too many addresses the oldest is
  * forgotten. Safe for all threads.
  */
-final class FailedTries {
+final class FailedLoginLimiter {
 
   static final int MOST = 10;
   static final Duration WINDOW = Duration.ofMinutes(1);
@@ -30,7 +30,7 @@ final class FailedTries {
         }
       };
 
-  FailedTries(InstantSource clock) {
+  FailedLoginLimiter(InstantSource clock) {
     this.clock = clock;
   }
 

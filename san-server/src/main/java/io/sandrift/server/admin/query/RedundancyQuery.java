@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * Finds out how safe volumes are: from the maps in memory, and one question to each server, however
  * many volumes there are. Safe for all threads that may wait.
  */
-public final class Redundancies {
+public final class RedundancyQuery {
 
   private static final String TOPIC = "admin.replicas";
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -54,7 +54,7 @@ public final class Redundancies {
   /** An answer that would name more replicas is abridged; one volume's never is. */
   private static final int MOST_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
-  private static final Logger log = LoggerFactory.getLogger(Redundancies.class);
+  private static final Logger log = LoggerFactory.getLogger(RedundancyQuery.class);
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
   private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
@@ -72,10 +72,10 @@ public final class Redundancies {
   /**
    * Answers the others from now on.
    *
-   * @param own see {@link OwnReports}
+   * @param own see {@link LocalReplicaReports}
    * @param rebuildAfter how long a replica may be away before it is replaced
    */
-  public Redundancies(
+  public RedundancyQuery(
       ServerStatus status,
       CatalogMirror mirror,
       HostedLineages volumes,
@@ -86,7 +86,7 @@ public final class Redundancies {
   }
 
   /** The same for the volumes that are open here, and no others. */
-  public Redundancies(
+  public RedundancyQuery(
       ServerStatus status,
       HostedLineages volumes,
       Supplier<List<Volume>> online,
@@ -96,7 +96,7 @@ public final class Redundancies {
     this(status, Optional.empty(), volumes, online, own, peers, rebuildAfter);
   }
 
-  private Redundancies(
+  private RedundancyQuery(
       ServerStatus status,
       Optional<CatalogMirror> mirror,
       HostedLineages volumes,

@@ -1,7 +1,7 @@
 package io.sandrift.server.admin.volumes;
 
 import io.sandrift.server.admin.http.Problem;
-import io.sandrift.server.admin.query.Family;
+import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -17,17 +17,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Finds volumes' relatives and snapshots. Safe for all threads; blocks on ZooKeeper. */
-public final class Families {
+public final class LineageLookup {
 
   private final VolumeCatalog catalog;
   private final Function<VolumeId, Lineage> one;
   private final Function<VolumeId, List<Volume>> membersOf;
 
   /** Given the catalog's list, which was just read. */
-  private final Function<List<Volume>, Function<Volume, Family>> ofListed;
+  private final Function<List<Volume>, Function<Volume, NamedLineage>> ofListed;
 
   /** Finds them in memory, with one request to catch up. */
-  public Families(VolumeCatalog catalog, CatalogMirror mirror) {
+  public LineageLookup(VolumeCatalog catalog, CatalogMirror mirror) {
     this.catalog = catalog;
     this.one =
         id -> {
@@ -42,7 +42,7 @@ public final class Families {
    * @param one reads a lineage
    * @param all reads those that aren't plain
    */
-  public Families(
+  public LineageLookup(
       VolumeCatalog catalog, Function<VolumeId, Lineage> one, Supplier<List<Lineage>> all) {
     this.catalog = catalog;
     this.one = one;
@@ -51,28 +51,28 @@ public final class Families {
     this.ofListed = listed -> grouped(listed, all.get());
   }
 
-  Family of(Volume volume) {
+  NamedLineage of(Volume volume) {
     return family(volume, one.apply(volume.lineage()));
   }
 
   /** The family of each volume that the catalog has just listed. */
-  Function<Volume, Family> ofAll(List<Volume> volumes) {
+  Function<Volume, NamedLineage> ofAll(List<Volume> volumes) {
     return ofListed.apply(volumes);
   }
 
   /** It has a member even if the last was deleted just now. */
-  private Family family(Volume volume, Lineage lineage) {
+  private NamedLineage family(Volume volume, Lineage lineage) {
     List<Volume> members = membersOf.apply(lineage.id());
-    return new Family(lineage, members.isEmpty() ? List.of(volume) : members);
+    return new NamedLineage(lineage, members.isEmpty() ? List.of(volume) : members);
   }
 
-  private static Function<Volume, Family> grouped(List<Volume> volumes, List<Lineage> all) {
+  private static Function<Volume, NamedLineage> grouped(List<Volume> volumes, List<Lineage> all) {
     Map<VolumeId, Lineage> lineages =
         all.stream().collect(Collectors.toMap(Lineage::id, lineage -> lineage));
     Map<VolumeId, List<Volume>> members =
         volumes.stream().collect(Collectors.groupingBy(Volume::lineage));
     return volume ->
-        new Family(
+        new NamedLineage(
             lineages.getOrDefault(volume.lineage(), Lineage.plain(volume.lineage())),
             Objects.requireNonNull(members.get(volume.lineage())));
   }
@@ -80,7 +80,7 @@ public final class Families {
   /** In the order of their keys. */
   public List<Snapshot> snapshots() {
     List<Volume> volumes = catalog.list();
-    Function<Volume, Family> families = ofAll(volumes);
+    Function<Volume, NamedLineage> families = ofAll(volumes);
     return volumes.stream()
         .flatMap(volume -> families.apply(volume).snapshotsOf(volume).stream())
         .toList();

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Waits for what client distribution does, and turns its refusals into problems. */
-public final class Settled {
+public final class DistributionCalls {
 
-  private Settled() {}
+  private DistributionCalls() {}
 
   /**
    * The outcome.

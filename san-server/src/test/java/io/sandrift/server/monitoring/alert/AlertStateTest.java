@@ -13,10 +13,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class BoardTest {
+class AlertStateTest {
   private static final Finding MISSING = new Finding(AlertType.COPIES_MISSING, "of db");
 
-  private Board board = Board.EMPTY;
+  private AlertState board = AlertState.EMPTY;
   private Debounce debounce = new Debounce("");
   private long now = 1_000_000;
 
@@ -69,7 +69,7 @@ class BoardTest {
   @Test
   void aServerThatTakesOverChangesNothingOfAnOpenAlert() {
     find(4, MISSING);
-    Board before = board;
+    AlertState before = board;
     debounce = new Debounce("");
     find(100, MISSING);
     assertThat(board).isEqualTo(before);
@@ -84,7 +84,7 @@ class BoardTest {
   @Test
   void eventsAreBounded() {
     IntStream.range(0, 200).forEach(number -> see(process(number)));
-    assertThat(board.events()).hasSize(Board.EVENTS_KEPT + 2);
+    assertThat(board.events()).hasSize(AlertState.EVENTS_KEPT + 2);
   }
 
   @Test

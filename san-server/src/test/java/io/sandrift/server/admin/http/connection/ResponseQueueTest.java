@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("security")
-class OutboxTest {
+class ResponseQueueTest {
 
   private static final int CAPACITY = 1000;
 
@@ -48,11 +48,11 @@ class OutboxTest {
     }
   }
 
-  private final Outbox outbox = new Outbox(CAPACITY);
+  private final ResponseQueue outbox = new ResponseQueue(CAPACITY);
   private final SlowCaller caller = new SlowCaller();
-  private final Outbox.Letter letter = outbox.new Letter(null, caller);
+  private final ResponseQueue.Letter letter = outbox.new Letter(null, caller);
 
-  private static CompletableFuture<Void> write(Outbox.Letter letter, boolean last, String text) {
+  private static CompletableFuture<Void> write(ResponseQueue.Letter letter, boolean last, String text) {
     CompletableFuture<Void> written = new CompletableFuture<>();
     letter.write(
         last, ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), Callback.from(written));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * and those for which there is no room, are sent by the worker itself, and so are streams of
  * events. Safe for all threads.
  */
-final class Outbox {
+final class ResponseQueue {
 
   /** Longer than any response to an unauthenticated caller. */
   private static final int MOST_OF_ONE = 256 << 10;
@@ -26,7 +26,7 @@ final class Outbox {
   /**
    * @param capacity in bytes, of all answers together
    */
-  Outbox(long capacity) {
+  ResponseQueue(long capacity) {
     this.capacity = capacity;
   }
 

@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a diagnosis says of each cause, and what it advises. Each finding has the share 1. */
-record Wording(String volume, Limits limits, Traffic traffic) {
+record CauseTexts(String volume, Limits limits, Traffic traffic) {
 
-  Finding limit() {
+  CauseShare limit() {
     boolean isIops =
         limits.maxBytesPerSecond() == 0
             || (limits.maxIops() > 0
@@ -23,7 +23,7 @@ record Wording(String volume, Limits limits, Traffic traffic) {
         isIops
             ? "--max-iops " + 2 * limits.maxIops()
             : "--max-bandwidth " + new ByteSize(2 * limits.maxBytesPerSecond()) + "/s";
-    return new Finding(
+    return new CauseShare(
         Cause.LIMIT,
         1,
         "",
@@ -31,10 +31,10 @@ record Wording(String volume, Limits limits, Traffic traffic) {
         "Raise it, or allow a --burst: 'sandrift volume limit %s %s'.".formatted(volume, raised));
   }
 
-  Finding host() {
+  CauseShare host() {
     String depth = decimal(traffic.queueDepth());
     if (traffic.queueDepth() < Diagnosis.SHALLOW) {
-      return new Finding(
+      return new CauseShare(
           Cause.HOST,
           1,
           "",
@@ -42,7 +42,7 @@ record Wording(String volume, Limits limits, Traffic traffic) {
           "Have the application send more at once (threads, asynchronous I/O, read-ahead),"
               + " and check the initiator's queue depth.");
     }
-    return new Finding(
+    return new CauseShare(
         Cause.HOST,
         1,
         "",
@@ -50,8 +50,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
         "Raise the queue depth, and check the host's processors and its network to the servers.");
   }
 
-  Finding idle(boolean isMounted) {
-    return new Finding(
+  CauseShare idle(boolean isMounted) {
+    return new CauseShare(
         Cause.HOST,
         1,
         "",
@@ -59,8 +59,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
         "Ask again while the slow work is running.");
   }
 
-  Finding neighbour(String name, String place, double part) {
-    return new Finding(
+  CauseShare neighbour(String name, String place, double part) {
+    return new CauseShare(
         Cause.NEIGHBOUR,
         1,
         name,
@@ -69,8 +69,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
             .formatted(name.replaceFirst(":.*", "")));
   }
 
-  Finding rebuild(Observation server, String place, double part) {
-    return new Finding(
+  CauseShare rebuild(Observation server, String place, double part) {
+    return new CauseShare(
         Cause.REBUILD,
         1,
         server.server(),
@@ -79,8 +79,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
             + " A move can wait: 'sandrift repartition pause'.");
   }
 
-  Finding disk(Observation server) {
-    return new Finding(
+  CauseShare disk(Observation server) {
+    return new CauseShare(
         Cause.DISK,
         1,
         server.server(),
@@ -90,8 +90,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
             + " more memory for the page cache, or more servers.");
   }
 
-  Finding standstill() {
-    return new Finding(
+  CauseShare standstill() {
+    return new CauseShare(
         Cause.DISK,
         1,
         "",
@@ -99,11 +99,11 @@ record Wording(String volume, Limits limits, Traffic traffic) {
         "See 'sandrift volume show %s' and the servers' logs.".formatted(volume));
   }
 
-  Finding network(Observation server, Link link) {
+  CauseShare network(Observation server, Link link) {
     String pair =
         Stream.of(server.server(), link.to()).sorted().collect(Collectors.joining(" and "));
     if (!link.answers()) {
-      return new Finding(
+      return new CauseShare(
           Cause.NETWORK,
           1,
           pair,
@@ -111,7 +111,7 @@ record Wording(String volume, Limits limits, Traffic traffic) {
           "Check that %s runs ('sandrift cluster status'), and the network between the two."
               .formatted(link.to()));
     }
-    return new Finding(
+    return new CauseShare(
         Cause.NETWORK,
         1,
         pair,
@@ -119,8 +119,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
         "Check that link for errors, its speed and other traffic (ping, ethtool, iperf3).");
   }
 
-  Finding processor(Observation server) {
-    return new Finding(
+  CauseShare processor(Observation server) {
+    return new CauseShare(
         Cause.PROCESSOR,
         1,
         server.server(),
@@ -133,8 +133,8 @@ record Wording(String volume, Limits limits, Traffic traffic) {
             + " 'sandrift session move'.");
   }
 
-  Finding none() {
-    return new Finding(
+  CauseShare none() {
+    return new CauseShare(
         Cause.NONE,
         1,
         "",

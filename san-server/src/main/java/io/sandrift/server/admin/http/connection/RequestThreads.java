@@ -15,19 +15,19 @@ import org.eclipse.jetty.util.Callback;
  * Gives each request a thread on which its route may block. Health checks run on Jetty's own
  * threads, which never block, so they are answered even when all workers are blocked.
  */
-final class Workers extends Handler.Wrapper {
+final class RequestThreads extends Handler.Wrapper {
 
   private static final int THREADS = 16;
   private static final String HEALTH = "/health";
 
   private final ThreadPoolExecutor threads;
-  private final Outbox outbox;
+  private final ResponseQueue outbox;
 
   /**
    * @param waiting the most requests that wait for a thread
    * @param outbox where answers are until they are read
    */
-  Workers(int waiting, Outbox outbox) {
+  RequestThreads(int waiting, ResponseQueue outbox) {
     this.outbox = outbox;
     AtomicInteger count = new AtomicInteger();
     this.threads =
@@ -61,7 +61,7 @@ final class Workers extends Handler.Wrapper {
   }
 
   private void answer(Request request, Response response, Callback callback) {
-    Outbox.Letter letter = outbox.new Letter(request, response);
+    ResponseQueue.Letter letter = outbox.new Letter(request, response);
     Callback handled = letter.whenHandled(callback);
     try {
       if (!super.handle(request, letter, handled)) {

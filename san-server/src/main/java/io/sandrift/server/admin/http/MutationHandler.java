@@ -1,6 +1,6 @@
 package io.sandrift.server.admin.http;
 
-import io.sandrift.server.monitoring.audit.Entries;
+import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * answers a request that is repeated with its {@code Idempotency-Key} as the first time, without
  * doing it again. Keys are this server's, kept for an hour in memory. Safe for all threads.
  */
-final class Changes {
+final class MutationHandler {
 
   private static final int MOST_KEYS = 1000;
   private static final int MOST_KEY_CHARACTERS = 200;
@@ -67,7 +67,7 @@ final class Changes {
     }
   }
 
-  Changes(Consumer<AuditEntry> audit, String server, InstantSource clock) {
+  MutationHandler(Consumer<AuditEntry> audit, String server, InstantSource clock) {
     this.audit = audit;
     this.server = server;
     this.clock = clock;
@@ -99,7 +99,7 @@ final class Changes {
   void refused(Exchange exchange, Problem problem) {
     String detail = String.valueOf(problem.getMessage());
     AuditEntry entry = AuditEntry.of(clock.instant(), server, exchange, problem.status(), detail);
-    if (!Entries.isStrangers(entry.view())) {
+    if (!AuditJson.isStrangers(entry.view())) {
       audit.accept(entry);
       return;
     }

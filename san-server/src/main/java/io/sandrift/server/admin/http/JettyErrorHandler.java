@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Answers what Jetty refuses before any route is looked for, such as a header that is too long: as
  * a problem, like all other errors. Used by Jetty's threads.
  */
-final class EarlyProblems extends ErrorHandler {
+final class JettyErrorHandler extends ErrorHandler {
 
   @Override
   protected void generateResponse(

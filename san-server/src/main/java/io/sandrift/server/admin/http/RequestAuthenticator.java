@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * let in, and no changes that another site's page sends: that page can then neither reach the API
  * by a name of its own (DNS rebinding) nor act from afar (CSRF).
  */
-public final class Entry {
+public final class RequestAuthenticator {
 
   /** Streams of events that are open at a time; each costs memory and some work. */
   static final int MOST_STREAMS = 64;
@@ -40,7 +40,7 @@ public final class Entry {
   private final boolean asksForToken;
   private final Users users;
   private final @Nullable String firstTokenHash;
-  private final FailedTries failures;
+  private final FailedLoginLimiter failures;
 
   private final Map<EventStream, Listener> streams = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ public final class Entry {
    * @param asksForToken whether a loopback address asks for tokens too; others always do
    * @param firstToken a token of the role admin that the settings give, before there are users
    */
-  public Entry(
+  public RequestAuthenticator(
       InetAddress listening,
       boolean asksForToken,
       Users users,
@@ -59,13 +59,13 @@ public final class Entry {
     this.asksForToken = asksForToken || !listening.isLoopbackAddress();
     this.users = users;
     this.firstTokenHash = firstToken == null ? null : Tokens.hash(firstToken);
-    this.failures = new FailedTries(clock);
+    this.failures = new FailedLoginLimiter(clock);
     users.onChange(this::closeStreams);
   }
 
   /** Lets everybody on this machine in. */
-  static Entry ofLoopback(InetAddress listening) {
-    return new Entry(listening, false, Users.NONE, null, InstantSource.system());
+  static RequestAuthenticator ofLoopback(InetAddress listening) {
+    return new RequestAuthenticator(listening, false, Users.NONE, null, InstantSource.system());
   }
 
   /**

@@ -18,11 +18,11 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * <pre>
  *   socket ─▶ {@link Connections}: counted by address, closed at a deadline
  *          ─▶ a short body is gathered while no thread waits for it
- *          ─▶ {@link Workers}: a thread for the route; /health needs none
- *          ─▶ {@link Outbox}: the answer, which no thread waits with until it is read
+ *          ─▶ {@link RequestThreads}: a thread for the route; /health needs none
+ *          ─▶ {@link ResponseQueue}: the answer, which no thread waits with until it is read
  * </pre>
  */
-public final class Arrivals {
+public final class RequestLimiter {
 
   /** Jetty's own threads, which never wait for a route: to accept, to select, to read. */
   private static final int THREADS = 8;
@@ -30,10 +30,10 @@ public final class Arrivals {
   /** For answers that are read slowly. */
   private static final long OUTBOX_BYTES = 32L << 20;
 
-  private final ArrivalLimits limits;
+  private final RequestLimits limits;
   private final Connections connections;
 
-  public Arrivals(ArrivalLimits limits) {
+  public RequestLimiter(RequestLimits limits) {
     this.limits = limits;
     this.connections = new Connections(limits, System::nanoTime);
   }
@@ -59,7 +59,7 @@ public final class Arrivals {
   /** Puts itself before the server's handler, which is to be added behind it. */
   public void install(Server server) {
     server.addBean(new NetworkConnectionLimit(limits.connections(), server));
-    Handler.Wrapper workers = new Workers(limits.waiting(), new Outbox(OUTBOX_BYTES));
+    Handler.Wrapper workers = new RequestThreads(limits.waiting(), new ResponseQueue(OUTBOX_BYTES));
     EagerContentHandler gathering =
         new EagerContentHandler(
             workers, new RetainedContentLoaderFactory(limits.gatheredBytes(), -1, false));

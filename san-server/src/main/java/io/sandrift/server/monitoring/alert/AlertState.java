@@ -3,8 +3,8 @@ package io.sandrift.server.monitoring.alert;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
-import io.sandrift.server.monitoring.audit.Entries;
-import io.sandrift.server.monitoring.audit.Kind;
+import io.sandrift.server.monitoring.audit.AuditJson;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *
  * @param events entries for the audit log, the oldest first
  */
-record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> events) {
-  static final Board EMPTY = new Board(Map.of(), List.of(), List.of());
+record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> events) {
+  static final AlertState EMPTY = new AlertState(Map.of(), List.of(), List.of());
 
   /** How many events a returning server can catch up on, besides those of the last change. */
   static final int EVENTS_KEPT = 100;
@@ -40,7 +40,7 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
    */
   record Presence(State state, long startedMillis, long sinceMillis) {}
 
-  Board {
+  AlertState {
     servers = Map.copyOf(servers);
     alerts =
         alerts.stream()
@@ -53,7 +53,7 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
   }
 
   /** These servers are registered, and no others. */
-  Board withMembers(List<Member> members, long now) {
+  AlertState withMembers(List<Member> members, long now) {
     Map<String, Presence> next = new HashMap<>();
     List<JsonNode> news = new ArrayList<>();
     members.forEach(member -> next.put(member.id().value(), present(member, now, news)));
@@ -106,7 +106,7 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
   }
 
   /** A server says that it is stopping. */
-  Board withStopped(Member member, long now) {
+  AlertState withStopped(Member member, long now) {
     String id = member.id().value();
     List<JsonNode> news = new ArrayList<>();
     Presence was = present(member, now - 1, news);
@@ -120,7 +120,7 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
   }
 
   /** These are all open alerts of a server, or of the cluster if that is empty. */
-  Board withAlerts(String server, List<Alert> open, long now) {
+  AlertState withAlerts(String server, List<Alert> open, long now) {
     List<Alert> before = alertsOf(server);
     List<JsonNode> news = new ArrayList<>();
     without(before, open).forEach(alert -> news.add(alert.cleared(now)));
@@ -134,7 +134,7 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
   /**
    * ZooKeeper was away, which can be recorded only afterwards. The first server to say so counts.
    */
-  Board withOutage(String server, long since, long now) {
+  AlertState withOutage(String server, long since, long now) {
     Alert outage =
         Alert.of(
             new Finding(
@@ -148,7 +148,7 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
             .anyMatch(
                 event ->
                     event.path("target").asText().equals(outage.name())
-                        && Entries.at(event).toEpochMilli() >= since);
+                        && AuditJson.at(event).toEpochMilli() >= since);
     return isKnown ? this : with(servers, alerts, List.of(outage.raised(), outage.cleared(now)));
   }
 
@@ -157,13 +157,13 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
   }
 
   static ObjectNode event(
-      Kind kind, long atMillis, String server, String action, String target, String summary) {
-    return Entries.event(kind, Instant.ofEpochMilli(atMillis), server, action, target, summary)
+      AuditKind kind, long atMillis, String server, String action, String target, String summary) {
+    return AuditJson.event(kind, Instant.ofEpochMilli(atMillis), server, action, target, summary)
         .put("id", String.join("/", Long.toString(atMillis), server, action, target));
   }
 
   private static JsonNode serverEvent(long atMillis, String id, String action, String words) {
-    return event(Kind.SERVER, atMillis, id, "server " + action, id, "server " + id + " " + words);
+    return event(AuditKind.SERVER, atMillis, id, "server " + action, id, "server " + id + " " + words);
   }
 
   private static Stream<Alert> without(List<Alert> these, List<Alert> others) {
@@ -171,10 +171,10 @@ record Board(Map<String, Presence> servers, List<Alert> alerts, List<JsonNode> e
         .filter(alert -> others.stream().noneMatch(other -> other.name().equals(alert.name())));
   }
 
-  private Board with(
+  private AlertState with(
       Map<String, Presence> nextServers, List<Alert> nextAlerts, List<JsonNode> news) {
     int dropped = news.isEmpty() ? 0 : Math.max(0, events.size() - EVENTS_KEPT);
-    return new Board(
+    return new AlertState(
         nextServers,
         nextAlerts,
         Stream.concat(events.stream().skip(dropped), news.stream()).toList());

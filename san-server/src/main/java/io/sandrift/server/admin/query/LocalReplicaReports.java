@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What this server says of its replicas: nothing, while all is well. Doesn't block. */
-public final class OwnReports implements Supplier<Map<String, Report>> {
+public final class LocalReplicaReports implements Supplier<Map<String, Report>> {
 
   private final ServerId self;
   private final OnlineVolumes volumes;
@@ -25,7 +25,7 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
   private final ReplicaControl replicas;
   private final BooleanSupplier hasDiskFailed;
 
-  public OwnReports(
+  public LocalReplicaReports(
       ServerId self,
       OnlineVolumes volumes,
       ServedVolumes served,
@@ -50,7 +50,7 @@ public final class OwnReports implements Supplier<Map<String, Report>> {
       }
     }
     // The rate is the server's; its volumes share it by what each has left.
-    long allWeights = notable.values().stream().mapToLong(OwnReports::weight).sum();
+    long allWeights = notable.values().stream().mapToLong(LocalReplicaReports::weight).sum();
     double ratePerWeight = replicas.copiedBytesPerSecond() / Math.max(1, allWeights);
     Map<String, Report> reports = new HashMap<>();
     notable.forEach(

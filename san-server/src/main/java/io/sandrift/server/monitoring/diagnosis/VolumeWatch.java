@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * One watch of one volume at this server, from its creation to {@link #end}. Used by one thread.
  */
-final class Watch {
+final class VolumeWatch {
 
   /** Moving so many bytes is about as much work as one command. */
   private static final double BYTES_PER_COMMAND = 32 << 10;
@@ -45,7 +45,7 @@ final class Watch {
   /** Has a list for each server that is pinged. */
   private final Map<ServerId, List<Long>> roundTripNanos = new HashMap<>();
 
-  Watch(WatchedServer server, Volume watched, StoreTally store) {
+  VolumeWatch(WatchedServer server, Volume watched, StoreTally store) {
     this.server = server;
     this.volume = watched.name().value();
     this.store = store;
@@ -148,7 +148,7 @@ final class Watch {
     long loops =
         threads.keySet().stream().filter(name -> name.startsWith(ThreadTimes.EVENT_LOOPS)).count();
     Set<String> ownLoops =
-        own(done.keySet()).stream().map(Watch::threadOf).collect(Collectors.toSet());
+        own(done.keySet()).stream().map(VolumeWatch::threadOf).collect(Collectors.toSet());
     Map.Entry<String, ThreadTimes> busiest =
         threads.entrySet().stream()
             .filter(thread -> isOnTheWay(thread.getKey(), ownLoops))

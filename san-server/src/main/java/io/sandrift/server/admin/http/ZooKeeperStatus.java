@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** How this server stands with ZooKeeper. Safe for all threads. */
-public interface Coordination {
+public interface ZooKeeperStatus {
 
   /** ZooKeeper that is always there. */
-  Coordination ALWAYS =
-      new Coordination() {
+  ZooKeeperStatus ALWAYS =
+      new ZooKeeperStatus() {
         @Override
         public String connectString() {
           return "";

@@ -13,16 +13,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The JSON of the audit log's entries. All kinds have the fields of a change, if only empty. */
-public final class Entries {
+public final class AuditJson {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern VOLUME_IN_PATH =
       Pattern.compile("^\\w+ /v1/(?:volumes|snapshots)/([a-z0-9.-]{1,63})");
 
-  private Entries() {}
+  private AuditJson() {}
 
   /** An entry for something that no user asked for. */
   public static ObjectNode event(
-      Kind kind, Instant at, String server, String action, String target, String summary) {
+      AuditKind kind, Instant at, String server, String action, String target, String summary) {
     ObjectNode entry =
         JSON.createObjectNode()
             .put("at", at.toString())
@@ -44,7 +44,7 @@ public final class Entries {
    * Whether it is a change that somebody unknown asked for. A user whose role is too low is known.
    */
   public static boolean isStrangers(JsonNode entry) {
-    return Kind.of(entry) == Kind.CHANGE
+    return AuditKind.of(entry) == AuditKind.CHANGE
         && entry.path("user").asText().isEmpty()
         && entry.path("status").asInt() != 403;
   }
@@ -74,7 +74,7 @@ public final class Entries {
     }
     JsonNode body = parse(entry.path("body").asText());
     ObjectNode change = entry.deepCopy();
-    change.put("kind", Kind.CHANGE.toString()).put("summary", summary(entry, body));
+    change.put("kind", AuditKind.CHANGE.toString()).put("summary", summary(entry, body));
     volumes(entry, body).forEach(change.putArray("volumes")::add);
     return change;
   }

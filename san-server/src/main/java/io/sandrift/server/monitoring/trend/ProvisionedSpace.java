@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The space that the volumes and their copies take once they are full. Running totals: a change
  * costs the same however many volumes there are. Safe for all threads.
  */
-public final class Promises implements VolumeListener {
+public final class ProvisionedSpace implements VolumeListener {
   private final Function<VolumeId, Optional<PackedMap>> maps;
   private final Map<VolumeId, Promise> byLineage = new HashMap<>();
   private final Map<ServerId, Long> byServer = new HashMap<>();
@@ -27,7 +27,7 @@ public final class Promises implements VolumeListener {
   /**
    * @param maps of a lineage, from memory
    */
-  public Promises(Function<VolumeId, Optional<PackedMap>> maps) {
+  public ProvisionedSpace(Function<VolumeId, Optional<PackedMap>> maps) {
     this.maps = maps;
   }
 

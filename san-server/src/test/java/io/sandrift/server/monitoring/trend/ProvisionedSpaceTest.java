@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class PromisesTest {
+class ProvisionedSpaceTest {
   private static final long GIB = 1L << 30;
   private static final ServerId A = new ServerId("a");
   private static final ServerId B = new ServerId("b");
   private static final VolumeId LINEAGE = VolumeId.randomOfSecondKind();
 
   private PackedMap map = map(List.of(A), List.of(B));
-  private final Promises promises = new Promises(id -> Optional.of(map));
+  private final ProvisionedSpace promises = new ProvisionedSpace(id -> Optional.of(map));
 
   @Test
   void copiesCountAtOnceAndAtAServerOnceTheyArePlaced() {

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * What each server has of volumes and in its store, asked of that server. A server that doesn't
  * answer within {@link #PATIENCE} is left out, with the reason in words.
  */
-public final class Shares {
+public final class UsageQuery {
 
   /** The most that a request waits for other servers. */
   public static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -49,7 +49,7 @@ public final class Shares {
   }
 
   /** Answers the others from now on. */
-  public Shares(ServerStatus status, ServedVolumes served, PeerQuestions peers) {
+  public UsageQuery(ServerStatus status, ServedVolumes served, PeerQuestions peers) {
     this.status = Objects.requireNonNull(status);
     this.served = Objects.requireNonNull(served);
     this.peers = Objects.requireNonNull(peers);
