@@ -73,7 +73,7 @@ final class GroupPortals {
   }
 
   /** Takes part in holding them; this server can redirect logins by now. */
-  void start(Ground ground, Cluster cluster, OpenParts parts) throws SetupException {
+  void start(StorageStage ground, ClusterStage cluster, OpenParts parts) throws SetupException {
     for (Wanted one : wanted) {
       try {
         start(one, ground, cluster, parts);
@@ -96,7 +96,7 @@ final class GroupPortals {
         .toList();
   }
 
-  private void start(Wanted one, Ground ground, Cluster cluster, OpenParts parts)
+  private void start(Wanted one, StorageStage ground, ClusterStage cluster, OpenParts parts)
       throws IOException {
     TargetServer server = cluster.portals().server();
     HostPort forwardedTo = one.forwardedTo();

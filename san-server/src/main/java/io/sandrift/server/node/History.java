@@ -30,9 +30,9 @@ record History(
 
   static History open(
       NodeSettings settings,
-      Ground ground,
-      Cluster cluster,
-      Volumes volumes,
+      StorageStage ground,
+      ClusterStage cluster,
+      VolumeStage volumes,
       ZooKeeperStatus link,
       AuditTrail trail,
       Clock clock,

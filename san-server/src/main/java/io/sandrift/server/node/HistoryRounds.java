@@ -41,8 +41,8 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
 
   private final History history;
   private final HistorySaving saving;
-  private final Ground ground;
-  private final Volumes volumes;
+  private final StorageStage ground;
+  private final VolumeStage volumes;
   private final NodeStatus status;
   private final ZooKeeperStatus zookeeper;
   private final VolumeFindings volumeFindings;
@@ -64,8 +64,8 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   HistoryRounds(
       History history,
       AuditTrail trail,
-      Ground ground,
-      Volumes volumes,
+      StorageStage ground,
+      VolumeStage volumes,
       NodeStatus status,
       ZooKeeperStatus zookeeper,
       VolumeFindings volumeFindings,

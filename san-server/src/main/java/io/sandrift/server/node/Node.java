@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  * One running server.
  *
  * <pre>
- * start:  {@link Ground}    the data directory is locked, the store open, ZooKeeper reached
- *         {@link Cluster}   the others are known, and reach this server
- *         {@link Volumes}   the volumes are online, the portals open
- *         {@link Balance}   who is served where, and which server has what: ready
- *         {@link AdminApi}  the admin API listens
+ * start:  {@link StorageStage}    the data directory is locked, the store open, ZooKeeper reached
+ *         {@link ClusterStage}   the others are known, and reach this server
+ *         {@link VolumeStage}   the volumes are online, the portals open
+ *         {@link BalancingStage}   who is served where, and which server has what: ready
+ *         {@link AdminStage}  the admin API listens
  *         join       this server is a member, and all of it acts
  * close:  hand over what others wait for → the same backwards
  * </pre>
@@ -79,13 +79,13 @@ public final class Node implements AutoCloseable {
   }
 
   private Running open() throws SetupException {
-    InetSocketAddress address = AdminDoor.address(settings);
-    Ground ground = Ground.open(settings, parts);
-    Cluster cluster = Cluster.open(settings, ground, parts);
-    Volumes volumes = Volumes.open(settings, ground, cluster, onOnline, clock, parts);
-    Balance balance = Balance.open(settings, ground, cluster, volumes, clock, parts);
-    AdminApi admin =
-        AdminApi.open(settings, address, ground, cluster, volumes, balance, clock, parts);
+    InetSocketAddress address = AdminSetup.address(settings);
+    StorageStage ground = StorageStage.open(settings, parts);
+    ClusterStage cluster = ClusterStage.open(settings, ground, parts);
+    VolumeStage volumes = VolumeStage.open(settings, ground, cluster, onOnline, clock, parts);
+    BalancingStage balance = BalancingStage.open(settings, ground, cluster, volumes, clock, parts);
+    AdminStage admin =
+        AdminStage.open(settings, address, ground, cluster, volumes, balance, clock, parts);
     Member self = self(ground, cluster, admin);
     join(self, ground, cluster, volumes, balance);
     admin.status().registered(self, cluster.membership());
@@ -100,7 +100,7 @@ public final class Node implements AutoCloseable {
         balance.distribution());
   }
 
-  private Member self(Ground ground, Cluster cluster, AdminApi admin) {
+  private Member self(StorageStage ground, ClusterStage cluster, AdminStage admin) {
     String services = settings.get(ServerSettings.SERVER_SERVICES);
     return new Member(
         ground.self(),
@@ -117,13 +117,13 @@ public final class Node implements AutoCloseable {
   }
 
   /** Servers that name no zone fail together with those that are reached at the same host. */
-  private String zone(Cluster cluster) {
+  private String zone(ClusterStage cluster) {
     String named = settings.get(ServerSettings.SERVER_ZONE);
     return named.isEmpty() ? cluster.peers().advertised().host() : named;
   }
 
   /** The last stage. */
-  private void join(Member self, Ground ground, Cluster cluster, Volumes volumes, Balance balance)
+  private void join(Member self, StorageStage ground, ClusterStage cluster, VolumeStage volumes, BalancingStage balance)
       throws SetupException {
     NodeLoad load = volumes.load();
     Distribution distribution = balance.distribution();

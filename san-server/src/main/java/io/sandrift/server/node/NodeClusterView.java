@@ -20,7 +20,7 @@ record NodeClusterView(
     implements ClusterView {
 
   static NodeClusterView of(
-      Ground ground, Cluster cluster, Volumes volumes, Distribution distribution) {
+      StorageStage ground, ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
     NodeLoad load = volumes.load();
     Predicate<ServerId> hasLeft =
         id -> distribution.isDraining(id) && volumes.mirror().replicasAt(id) == 0;

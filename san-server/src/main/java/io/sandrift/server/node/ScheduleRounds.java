@@ -32,7 +32,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final ScheduledThreadPoolExecutor threads =
       new ScheduledThreadPoolExecutor(THREADS, new DefaultThreadFactory("schedules", true));
 
-  ScheduleRounds(Ground ground, Cluster cluster, Volumes volumes, Clock clock) {
+  ScheduleRounds(StorageStage ground, ClusterStage cluster, VolumeStage volumes, Clock clock) {
     this.self = ground.self();
     this.membership = cluster.membership();
     this.snapshots = volumes.snapshots();

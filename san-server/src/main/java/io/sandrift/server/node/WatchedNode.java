@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Shows a diagnosis this server's sessions, store and volumes. */
-record WatchedNode(Ground ground, Cluster cluster, Volumes volumes) implements WatchedServer {
+record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volumes) implements WatchedServer {
 
   @Override
   public ServerId self() {

@@ -21,9 +21,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API's address and access control, from the settings. */
-final class AdminDoor {
+final class AdminSetup {
 
-  private AdminDoor() {}
+  private AdminSetup() {}
 
   /**
    * Where the admin API is to listen.

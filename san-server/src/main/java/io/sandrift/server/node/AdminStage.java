@@ -77,15 +77,15 @@ import java.util.List;
  *
  * @param address with the port that it really has
  */
-record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
+record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
 
-  static AdminApi open(
+  static AdminStage open(
       NodeSettings settings,
       InetSocketAddress address,
-      Ground ground,
-      Cluster cluster,
-      Volumes volumes,
-      Balance balance,
+      StorageStage ground,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      BalancingStage balance,
       Clock clock,
       OpenParts parts)
       throws SetupException {
@@ -134,7 +134,7 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
     GoneServers gone = new GoneServers(ground.zookeeper(), status, redundancies, shares);
     ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
-    AuditLog audit = AdminDoor.audit(ground.directory().audit());
+    AuditLog audit = AdminSetup.audit(ground.directory().audit());
     ground
         .replacement()
         .ifPresent(words -> audit.trail().record(replaced(ground.self(), words, clock)));
@@ -223,13 +223,13 @@ record AdminApi(HostPort address, NodeStatus status, HistoryRounds history) {
             new UsersResource(users, clock));
     AdminServer server =
         parts.add(
-            AdminDoor.server(settings, address, audit, ground.self().value(), users, resources));
+            AdminSetup.server(settings, address, audit, ground.self().value(), users, resources));
     try {
       server.start();
     } catch (IOException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
-    return new AdminApi(
+    return new AdminStage(
         settings.get(ServerSettings.ADMIN_ADDRESS).withPort(server.port()), status, rounds);
   }
 

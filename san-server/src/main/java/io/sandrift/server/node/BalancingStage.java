@@ -22,18 +22,18 @@ import java.util.concurrent.CompletableFuture;
  * The fourth stage of a start: which server has what, and who is served where. Begins to act once
  * this server is a member.
  */
-record Balance(
+record BalancingStage(
     Repartitioner repartitioner,
     Reconciler reconciler,
     Distribution distribution,
     IsolationWatch isolation,
     NodeClusterView view) {
 
-  static Balance open(
+  static BalancingStage open(
       NodeSettings settings,
-      Ground ground,
-      Cluster cluster,
-      Volumes volumes,
+      StorageStage ground,
+      ClusterStage cluster,
+      VolumeStage volumes,
       Clock clock,
       OpenParts parts) {
     NodeLoad load = volumes.load();
@@ -53,7 +53,7 @@ record Balance(
                 limits(settings),
                 clock));
     NodeClusterView view = NodeClusterView.of(ground, cluster, volumes, distribution);
-    UsedStore store = new UsedStore(ground.store());
+    NodeStoreRoom store = new NodeStoreRoom(ground.store());
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
@@ -107,7 +107,7 @@ record Balance(
     cluster.units().watchDisk(isolation::hasHungForLong);
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
-    return new Balance(repartitioner, reconciler, distribution, isolation, view);
+    return new BalancingStage(repartitioner, reconciler, distribution, isolation, view);
   }
 
   /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */

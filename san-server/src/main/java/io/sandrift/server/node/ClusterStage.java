@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param longWork see {@link VolumeTargets#longWork}
  */
-record Cluster(
+record ClusterStage(
     Membership membership,
     TargetPortals portals,
     Peers peers,
@@ -31,7 +31,7 @@ record Cluster(
   /** How long the start waits for the other servers' word on the volumes' reservations. */
   private static final Duration UNITS_LIMIT = Duration.ofSeconds(15);
 
-  static Cluster open(NodeSettings settings, Ground ground, OpenParts parts) throws SetupException {
+  static ClusterStage open(NodeSettings settings, StorageStage ground, OpenParts parts) throws SetupException {
     Membership membership = parts.add(new Membership(ground.zookeeper()));
     membership.watch();
     ExecutorService longWork = VolumeTargets.longWork();
@@ -43,7 +43,7 @@ record Cluster(
             Peers.open(settings, ground.self(), ground.zookeeper(), membership, portals.server()));
     ClusterUnits units =
         new ClusterUnits(ground.self(), peers.calls(), ground.zookeeper(), ground.sessionTimeout());
-    Cluster cluster = new Cluster(membership, portals, peers, units, longWork);
+    ClusterStage cluster = new ClusterStage(membership, portals, peers, units, longWork);
     ColdResets resets =
         new ColdResets(ground.self(), () -> List.copyOf(cluster.servers()), peers.calls());
     resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));

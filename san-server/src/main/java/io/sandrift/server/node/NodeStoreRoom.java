@@ -5,7 +5,7 @@ import io.sandrift.server.store.ExtentStore;
 import java.io.IOException;
 
 /** The store's room, for those who move partitions here. */
-record UsedStore(ExtentStore store) implements StoreRoom {
+record NodeStoreRoom(ExtentStore store) implements StoreRoom {
 
   @Override
   public long capacityBytes() throws IOException {

@@ -33,7 +33,7 @@ import org.apache.curator.framework.CuratorFramework;
  * @param mirror is still loading
  * @param replacement what was lost, if this start has replaced the data directory
  */
-record Ground(
+record StorageStage(
     DataDirectory directory,
     ExtentStore store,
     Ledger ledger,
@@ -44,7 +44,7 @@ record Ground(
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
-  static Ground open(NodeSettings settings, OpenParts parts) throws SetupException {
+  static StorageStage open(NodeSettings settings, OpenParts parts) throws SetupException {
     DataDirectory directory =
         parts.add(
             DataDirectory.open(
@@ -70,7 +70,7 @@ record Ground(
         DataIdentity.verify(zookeeper, directory.serverId(), directory.dataId(), settings);
     DataIdentity.noteVersion(zookeeper, directory.serverId());
 
-    return new Ground(
+    return new StorageStage(
         directory,
         store,
         openLedger(directory, store, parts),

@@ -51,7 +51,7 @@ import java.util.function.Predicate;
  *
  * @param load measured from here on, as it counts what volumes do
  */
-record Volumes(
+record VolumeStage(
     VolumeCatalog catalog,
     CatalogMirror mirror,
     AccessLists access,
@@ -68,10 +68,10 @@ record Volumes(
     Qos qos,
     LostLogins lost) {
 
-  static Volumes open(
+  static VolumeStage open(
       NodeSettings settings,
-      Ground ground,
-      Cluster cluster,
+      StorageStage ground,
+      ClusterStage cluster,
       Consumer<Volume> onOnline,
       Clock clock,
       OpenParts parts)
@@ -215,7 +215,7 @@ record Volumes(
     schedules.start();
     load.measurements()
         .tell(ServerMetrics.SCHEDULES_FAILING, () -> schedules.failing(clock.instant()));
-    return new Volumes(
+    return new VolumeStage(
         catalog,
         mirror,
         access,
@@ -238,7 +238,7 @@ record Volumes(
    * takes no writes or is being emptied, while there are others.
    */
   private static Map<ServerId, Double> weights(
-      NodeSettings settings, ServerId self, Cluster cluster, NodeLoad load, UnresponsiveServers rollCall) {
+      NodeSettings settings, ServerId self, ClusterStage cluster, NodeLoad load, UnresponsiveServers rollCall) {
     Map<ServerId, Double> weights = new HashMap<>();
     cluster.membership().members().forEach(member -> weights.put(member.id(), member.weight()));
     weights.put(self, settings.get(ServerSettings.SERVER_WEIGHT));
@@ -259,8 +259,8 @@ record Volumes(
    * @param isDraining whether a server is being emptied
    */
   void forgetDeleted(
-      Ground ground,
-      Cluster cluster,
+      StorageStage ground,
+      ClusterStage cluster,
       Predicate<ServerId> isDraining,
       Clock clock,
       OpenParts parts) {
