@@ -42,7 +42,8 @@ final class Allocator {
   /**
    * @param policies the policy that holds for a type of service now
    */
-  Allocator(DistributionEnvironment surroundings, Function<String, ServicePolicy> policies, Clock clock) {
+  Allocator(
+      DistributionEnvironment surroundings, Function<String, ServicePolicy> policies, Clock clock) {
     this.surroundings = surroundings;
     this.policies = policies;
     this.clock = clock;
@@ -101,7 +102,11 @@ final class Allocator {
    * @param refused servers that won't take it
    */
   AllocationRequest request(
-      DistributionMessages.Who who, String volume, String service, ServerId reached, Set<ServerId> refused) {
+      DistributionMessages.Who who,
+      String volume,
+      String service,
+      ServerId reached,
+      Set<ServerId> refused) {
     SystemLoad load = surroundings.load();
     Set<ServerId> siblings = new HashSet<>();
     double expected = 0;

@@ -49,7 +49,11 @@ final class ClientLinks {
     }
   }
 
-  ClientLinks(DistributionEnvironment surroundings, GuardedThread tasks, DistributionLimits limits, Clock clock) {
+  ClientLinks(
+      DistributionEnvironment surroundings,
+      GuardedThread tasks,
+      DistributionLimits limits,
+      Clock clock) {
     this.surroundings = surroundings;
     this.tasks = tasks;
     this.limits = limits;
@@ -64,7 +68,12 @@ final class ClientLinks {
    * @param kind from the service's policy; a drained server relays no client that can follow a
    *     redirect
    */
-  LoginRoute link(DistributionMessages.Who who, ClientLink kind, ServerId to, TargetAddress address, boolean isDrained) {
+  LoginRoute link(
+      DistributionMessages.Who who,
+      ClientLink kind,
+      ServerId to,
+      TargetAddress address,
+      boolean isDrained) {
     Instant now = clock.instant();
     ClientLink link = kind == ClientLink.RELAY && isDrained ? ClientLink.AUTO : kind;
     ServerId before = redirected.get(who.session());
@@ -75,7 +84,8 @@ final class ClientLinks {
           .log("{} did not follow to {}; it is relayed from now on", who.initiator(), before);
       unwilling.put(who.initiator(), before, now.plus(DISTRUST));
     }
-    if (link == ClientLink.RELAY || (link == ClientLink.AUTO && unwilling.contains(who.initiator()))) {
+    if (link == ClientLink.RELAY
+        || (link == ClientLink.AUTO && unwilling.contains(who.initiator()))) {
       redirected.remove(who.session());
       return relay(who, to, address);
     }

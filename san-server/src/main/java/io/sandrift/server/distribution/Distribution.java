@@ -136,7 +136,8 @@ public final class Distribution
     this.served = new ServedSessions(surroundings.self());
     this.whereabouts = new SessionLocator(mesh, served::contains, clock);
     this.links = new ClientLinks(surroundings, tasks, limits, clock);
-    ServerSelector selection = new ServerSelector(surroundings, allocator, mesh, thread, limits, clock);
+    ServerSelector selection =
+        new ServerSelector(surroundings, allocator, mesh, thread, limits, clock);
     this.slave =
         new SlaveRole(
             surroundings,
@@ -167,23 +168,45 @@ public final class Distribution
             clock);
     this.directory = new SessionDirectory(surroundings, mesh);
     this.lists = new SessionLists(surroundings::members, mesh);
-    mesh.serve(DistributionMessages.RESERVE, DistributionMessages.Reservation.class, (from, asked) -> now(() -> reserve(asked)));
-    mesh.serve(DistributionMessages.MOVING, DistributionMessages.Moving.class, (from, news) -> now(() -> moving(news)));
-    mesh.serve(DistributionMessages.ARRIVED, DistributionMessages.Arrived.class, (from, news) -> now(() -> arrived(news)));
-    mesh.serve(DistributionMessages.LEFT, DistributionMessages.Which.class, (from, which) -> left(which.session()));
-    mesh.serve(DistributionMessages.MOVE, DistributionMessages.Order.class, (from, order) -> moves.carryOut(order));
+    mesh.serve(
+        DistributionMessages.RESERVE,
+        DistributionMessages.Reservation.class,
+        (from, asked) -> now(() -> reserve(asked)));
+    mesh.serve(
+        DistributionMessages.MOVING,
+        DistributionMessages.Moving.class,
+        (from, news) -> now(() -> moving(news)));
+    mesh.serve(
+        DistributionMessages.ARRIVED,
+        DistributionMessages.Arrived.class,
+        (from, news) -> now(() -> arrived(news)));
+    mesh.serve(
+        DistributionMessages.LEFT,
+        DistributionMessages.Which.class,
+        (from, which) -> left(which.session()));
+    mesh.serve(
+        DistributionMessages.MOVE,
+        DistributionMessages.Order.class,
+        (from, order) -> moves.carryOut(order));
     mesh.serve(
         DistributionMessages.LOG_IN_AGAIN,
         DistributionMessages.Which.class,
         (from, which) -> now(() -> moves.logInAgain(which.session())));
-    mesh.serve(DistributionMessages.END, DistributionMessages.End.class, (from, which) -> end(which));
+    mesh.serve(
+        DistributionMessages.END, DistributionMessages.End.class, (from, which) -> end(which));
     lists.serve(id -> now(() -> own(id)));
     mesh.serve(
         DistributionMessages.ASSIGNMENTS,
         DistributionMessages.Which.class,
         (from, which) ->
-            now(() -> new DistributionMessages.Assignments(log.newest(which.session(), which.most()))));
-    mesh.serve(DistributionMessages.SELECT, DistributionMessages.Select.class, (from, asked) -> master.select(asked));
+            now(
+                () ->
+                    new DistributionMessages.Assignments(
+                        log.newest(which.session(), which.most()))));
+    mesh.serve(
+        DistributionMessages.SELECT,
+        DistributionMessages.Select.class,
+        (from, asked) -> master.select(asked));
   }
 
   /** Takes part from now on. ZooKeeper need not answer yet. */
@@ -334,7 +357,8 @@ public final class Distribution
         .exceptionally(failure -> false);
   }
 
-  private CompletableFuture<LoginRoute> route(DistributionMessages.Who who, Target target, Reached reached) {
+  private CompletableFuture<LoginRoute> route(
+      DistributionMessages.Who who, Target target, Reached reached) {
     String id = who.session();
     ServerId self = surroundings.self();
     ServerId to = whereabouts.isExpected(id) ? self : whereabouts.destination(id);
@@ -368,7 +392,8 @@ public final class Distribution
         .handle((answer, failure) -> failure == null);
   }
 
-  private CompletableFuture<LoginRoute> decide(DistributionMessages.Who who, Target target, Reached reached) {
+  private CompletableFuture<LoginRoute> decide(
+      DistributionMessages.Who who, Target target, Reached reached) {
     whereabouts.giveUp(who.session());
     return slave
         .decide(who, target)
@@ -376,7 +401,10 @@ public final class Distribution
   }
 
   private LoginRoute route(
-      DistributionMessages.Who who, Target target, Reached reached, Optional<LoginDecision> decision) {
+      DistributionMessages.Who who,
+      Target target,
+      Reached reached,
+      Optional<LoginDecision> decision) {
     ServerId self = surroundings.self();
     if (decision.isEmpty()) {
       ServerLoad own = surroundings.load().find(self);
@@ -398,7 +426,8 @@ public final class Distribution
   private LoginRoute here(DistributionMessages.Who who, Assignment why) {
     // Its own reservation keeps the decision until the session begins.
     whereabouts.expect(
-        new DistributionMessages.Reservation(who, 0, 0, 0, why), clock.instant().plus(limits.arrival()));
+        new DistributionMessages.Reservation(who, 0, 0, 0, why),
+        clock.instant().plus(limits.arrival()));
     return new LoginRoute.Here(who.session(), who.tracing());
   }
 
@@ -406,7 +435,8 @@ public final class Distribution
     return surroundings.load().alive().size() > 1;
   }
 
-  private LoginRoute link(DistributionMessages.Who who, Target target, ServerId to, Reached reached) {
+  private LoginRoute link(
+      DistributionMessages.Who who, Target target, ServerId to, Reached reached) {
     if (reached.isGroup()) {
       return redirect(to, reached.portal(), who.tracing());
     }
@@ -510,14 +540,19 @@ public final class Distribution
         .whenEnded()
         .thenApply(ended -> DistributionMessages.Done.OK)
         .completeOnTimeout(
-            new DistributionMessages.Done(false, ""), LEAVING_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            new DistributionMessages.Done(false, ""),
+            LEAVING_LIMIT.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   private CompletableFuture<DistributionMessages.Done> end(DistributionMessages.End which) {
     ServedSessions.Served found = served.find(which.session());
     return found == null
         ? CompletableFuture.completedFuture(DistributionMessages.Done.OK)
-        : found.session().dropWithNotice(which.reason()).thenApply(ended -> DistributionMessages.Done.OK);
+        : found
+            .session()
+            .dropWithNotice(which.reason())
+            .thenApply(ended -> DistributionMessages.Done.OK);
   }
 
   private DistributionMessages.Done arrived(DistributionMessages.Arrived news) {
@@ -575,7 +610,12 @@ public final class Distribution
                       why == null ? "" : why.trace()),
                   surroundings.self().value());
           arrived(news);
-          mesh.askAll(others(), DistributionMessages.ARRIVED, news, DistributionMessages.Done.class, NEWS_LIMIT);
+          mesh.askAll(
+              others(),
+              DistributionMessages.ARRIVED,
+              news,
+              DistributionMessages.Done.class,
+              NEWS_LIMIT);
         });
   }
 
@@ -673,7 +713,8 @@ public final class Distribution
    */
   public CompletableFuture<Void> transfer(String session, ServerId to, String reason, Trace trace) {
     DistributionMessages.Order order =
-        new DistributionMessages.Order(session, to.value(), "request", reason, Map.of(), trace.toString());
+        new DistributionMessages.Order(
+            session, to.value(), "request", reason, Map.of(), trace.toString());
     return session(session)
         .thenComposeAsync(
             found ->

@@ -102,7 +102,12 @@ final class Drainer {
   }
 
   private void askToLogInAgain(ServerId server, String session) {
-    mesh.ask(server, DistributionMessages.LOG_IN_AGAIN, new DistributionMessages.Which(session, 1), DistributionMessages.Done.class, ANSWER_LIMIT)
+    mesh.ask(
+            server,
+            DistributionMessages.LOG_IN_AGAIN,
+            new DistributionMessages.Which(session, 1),
+            DistributionMessages.Done.class,
+            ANSWER_LIMIT)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {

@@ -118,7 +118,11 @@ final class Handover {
    * @return completes when it has arrived, or with why it hasn't; never fails
    */
   CompletableFuture<DistributionMessages.Moved> begin(
-      Session session, String volume, String service, DistributionMessages.Order order, double expected) {
+      Session session,
+      String volume,
+      String service,
+      DistributionMessages.Order order,
+      double expected) {
     String id = session.identity().id();
     ServerId to = new ServerId(order.to());
     Move before = moves.get(id);
@@ -140,10 +144,12 @@ final class Handover {
     mesh.ask(
             to,
             DistributionMessages.RESERVE,
-            new DistributionMessages.Reservation(who(session, order.tracing()), valid, expected, 0, decision),
+            new DistributionMessages.Reservation(
+                who(session, order.tracing()), valid, expected, 0, decision),
             DistributionMessages.Done.class,
             reserveLimit())
-        .exceptionally(failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
+        .exceptionally(
+            failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
         .thenAcceptAsync(
             place -> {
               if (place.ok()) {
@@ -163,7 +169,12 @@ final class Handover {
             surroundings.self().value(),
             move.to().value(),
             valid);
-    mesh.askAll(surroundings.members(), DistributionMessages.MOVING, news, DistributionMessages.Done.class, NEWS_LIMIT)
+    mesh.askAll(
+            surroundings.members(),
+            DistributionMessages.MOVING,
+            news,
+            DistributionMessages.Done.class,
+            NEWS_LIMIT)
         .thenRunAsync(() -> askForLogout(move), thread);
   }
 
@@ -283,7 +294,8 @@ final class Handover {
 
   /** The answer for a session that stays where it is. */
   static DistributionMessages.Moved conflict(String session, String why) {
-    return DistributionMessages.Moved.not(TransferException.Reason.CONFLICT, session + " can't be moved: " + why);
+    return DistributionMessages.Moved.not(
+        TransferException.Reason.CONFLICT, session + " can't be moved: " + why);
   }
 
   private static CompletableFuture<DistributionMessages.Moved> refused(String session, String why) {

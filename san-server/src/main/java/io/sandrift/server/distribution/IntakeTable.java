@@ -64,7 +64,8 @@ final class IntakeTable implements AutoCloseable {
       IntakeState now =
           state(
               Mesh.read(
-                  zookeeper.getData().storingStatIn(stat).forPath(path), DistributionMessages.IntakeNews.class));
+                  zookeeper.getData().storingStatIn(stat).forPath(path),
+                  DistributionMessages.IntakeNews.class));
       if (now.epoch() != change.before().epoch()) {
         return false;
       }

@@ -118,7 +118,8 @@ final class Intakes implements AutoCloseable {
           heard(IntakeTable.state(news));
           boolean isOwn = surroundings.self().value().equals(news.intake());
           return CompletableFuture.completedFuture(
-              new DistributionMessages.Done(isOwn && isConfirmed(news.service(), news.epoch()), ""));
+              new DistributionMessages.Done(
+                  isOwn && isConfirmed(news.service(), news.epoch()), ""));
         });
     mesh.serve(
         DistributionMessages.INTAKE_CONFIRMED,
@@ -226,7 +227,12 @@ final class Intakes implements AutoCloseable {
     if (intake == null || !asking.add(state.service())) {
       return;
     }
-    mesh.ask(intake, DistributionMessages.INTAKE, IntakeTable.news(state), DistributionMessages.Done.class, NEWS_LIMIT)
+    mesh.ask(
+            intake,
+            DistributionMessages.INTAKE,
+            IntakeTable.news(state),
+            DistributionMessages.Done.class,
+            NEWS_LIMIT)
         .whenComplete(
             (answer, failure) ->
                 thread.execute(

@@ -69,7 +69,8 @@ final class MasterRole {
     Optional<LoginDecision> decision =
         selection.select(own == null ? request : request.with(own), asked.who(), asked.reached());
     if (decision.isEmpty()) {
-      return CompletableFuture.completedFuture(new DistributionMessages.Selected("", epoch, false, null));
+      return CompletableFuture.completedFuture(
+          new DistributionMessages.Selected("", epoch, false, null));
     }
     LoginDecision made = decision.get();
     return selection
@@ -78,11 +79,13 @@ final class MasterRole {
             place -> {
               if (place.ok()) {
                 return CompletableFuture.completedFuture(
-                    new DistributionMessages.Selected(made.server().value(), epoch, true, made.assignment()));
+                    new DistributionMessages.Selected(
+                        made.server().value(), epoch, true, made.assignment()));
               }
               refused.add(made.server());
               return refused.size() >= ServerSelector.MAX_REFUSALS
-                  ? CompletableFuture.completedFuture(new DistributionMessages.Selected("", epoch, false, null))
+                  ? CompletableFuture.completedFuture(
+                      new DistributionMessages.Selected("", epoch, false, null))
                   : select(asked, epoch, refused);
             },
             thread);

@@ -61,7 +61,12 @@ final class RelayedClients {
             connection.getAddress().getHostAddress(),
             connection.getPort(),
             client.getHostAddress());
-    return mesh.ask(destination.get(), DistributionMessages.CARRIES, news, DistributionMessages.Done.class, ANSWER_LIMIT)
+    return mesh.ask(
+            destination.get(),
+            DistributionMessages.CARRIES,
+            news,
+            DistributionMessages.Done.class,
+            ANSWER_LIMIT)
         .handle((done, failure) -> null);
   }
 

@@ -47,7 +47,8 @@ final class ServerSelector {
    *
    * @param reached the server that the client has reached
    */
-  Optional<LoginDecision> select(AllocationRequest request, DistributionMessages.Who who, String reached) {
+  Optional<LoginDecision> select(
+      AllocationRequest request, DistributionMessages.Who who, String reached) {
     return allocator
         .allocate(request)
         .map(
@@ -79,7 +80,8 @@ final class ServerSelector {
    *
    * @param masterEpoch of the master that selected it; 0 when no master did
    */
-  CompletableFuture<DistributionMessages.Done> reserve(DistributionMessages.Who who, LoginDecision decision, long masterEpoch) {
+  CompletableFuture<DistributionMessages.Done> reserve(
+      DistributionMessages.Who who, LoginDecision decision, long masterEpoch) {
     double pressure = decision.assignment().numbers().getOrDefault("expected", 0.0);
     DistributionMessages.Reservation reservation =
         new DistributionMessages.Reservation(
@@ -88,8 +90,13 @@ final class ServerSelector {
         new Expected(
             who.session(), decision.server(), pressure, clock.instant().plus(limits.arrival())));
     return mesh.ask(
-            decision.server(), DistributionMessages.RESERVE, reservation, DistributionMessages.Done.class, limits.reservation())
-        .exceptionally(failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
+            decision.server(),
+            DistributionMessages.RESERVE,
+            reservation,
+            DistributionMessages.Done.class,
+            limits.reservation())
+        .exceptionally(
+            failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
         .thenApplyAsync(
             done -> {
               if (!done.ok()) {

@@ -11,5 +11,6 @@ import io.sandrift.server.distribution.policy.PolicySpec;
 public record ServicePolicy(PolicySpec spec, ClientLink link) {
 
   /** The policy of an unconfigured service. */
-  public static final ServicePolicy DEFAULT = new ServicePolicy(PolicySpec.DEFAULT, ClientLink.AUTO);
+  public static final ServicePolicy DEFAULT =
+      new ServicePolicy(PolicySpec.DEFAULT, ClientLink.AUTO);
 }

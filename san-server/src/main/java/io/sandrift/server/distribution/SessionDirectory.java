@@ -48,9 +48,14 @@ final class SessionDirectory {
    *
    * @param further decisions to put in their places among these
    */
-  CompletableFuture<List<Assignment>> assignments(DistributionMessages.Which which, List<Assignment> further) {
+  CompletableFuture<List<Assignment>> assignments(
+      DistributionMessages.Which which, List<Assignment> further) {
     return mesh.askAll(
-            surroundings.members(), DistributionMessages.ASSIGNMENTS, which, DistributionMessages.Assignments.class, ANSWER_LIMIT)
+            surroundings.members(),
+            DistributionMessages.ASSIGNMENTS,
+            which,
+            DistributionMessages.Assignments.class,
+            ANSWER_LIMIT)
         .thenApply(
             answers ->
                 Stream.concat(

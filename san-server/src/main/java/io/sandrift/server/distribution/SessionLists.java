@@ -33,7 +33,10 @@ public final class SessionLists {
   /** An id that no session has. */
   private static final String NOBODY = "-";
 
-  /** Extends {@link DistributionMessages.Which}. An older server ignores the query, and sends all sessions. */
+  /**
+   * Extends {@link DistributionMessages.Which}. An older server ignores the query, and sends all
+   * sessions.
+   */
   record Question(String session, int most, @Nullable SessionQuery query, String after) {}
 
   /**
@@ -129,7 +132,11 @@ public final class SessionLists {
   /** A number that changes when a session begins or ends anywhere. Looks at no session. */
   public CompletableFuture<Long> stamp() {
     return mesh.askAll(
-            members.get(), DistributionMessages.SESSIONS, new DistributionMessages.Which(NOBODY, 0), Answer.class, STAMP_LIMIT)
+            members.get(),
+            DistributionMessages.SESSIONS,
+            new DistributionMessages.Which(NOBODY, 0),
+            Answer.class,
+            STAMP_LIMIT)
         .thenApply(answers -> answers.values().stream().mapToLong(Answer::changes).sum());
   }
 

@@ -71,7 +71,8 @@ final class SessionLocator {
     } else if (move != null) {
       led = move.who();
     }
-    return new DistributionMessages.Who(who.session(), who.initiator(), who.isid(), who.target(), led.trace());
+    return new DistributionMessages.Who(
+        who.session(), who.initiator(), who.isid(), who.target(), led.trace());
   }
 
   /** Where a session is on its way to, or null. */
@@ -115,7 +116,8 @@ final class SessionLocator {
         .orElseGet(() -> CompletableFuture.completedFuture(who));
   }
 
-  private CompletableFuture<DistributionMessages.Who> renamedIfLeft(DistributionMessages.Who who, DistributionMessages.Moving move) {
+  private CompletableFuture<DistributionMessages.Who> renamedIfLeft(
+      DistributionMessages.Who who, DistributionMessages.Moving move) {
     return mesh.ask(
             new ServerId(move.from()),
             DistributionMessages.LEFT,
@@ -132,7 +134,9 @@ final class SessionLocator {
     return who.initiator() + " " + who.target();
   }
 
-  private static DistributionMessages.Who renamed(DistributionMessages.Who who, DistributionMessages.Who earlier) {
-    return new DistributionMessages.Who(earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
+  private static DistributionMessages.Who renamed(
+      DistributionMessages.Who who, DistributionMessages.Who earlier) {
+    return new DistributionMessages.Who(
+        earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
   }
 }

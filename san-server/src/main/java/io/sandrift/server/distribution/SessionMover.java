@@ -32,7 +32,12 @@ final class SessionMover {
 
   /** Has the server that serves the session move it; from any thread. */
   CompletableFuture<Void> order(DistributionMessages.Order order, ServerId from) {
-    return mesh.ask(from, DistributionMessages.MOVE, order, DistributionMessages.Moved.class, handover.limit().plusSeconds(5))
+    return mesh.ask(
+            from,
+            DistributionMessages.MOVE,
+            order,
+            DistributionMessages.Moved.class,
+            handover.limit().plusSeconds(5))
         .handle(
             (moved, failure) -> {
               if (failure != null) {
@@ -79,7 +84,8 @@ final class SessionMover {
   }
 
   /** A host with several paths goes on with the others, and logs in where it likes. */
-  private CompletableFuture<DistributionMessages.Moved> leaveToHost(ServedSessions.Served found, DistributionMessages.Order order) {
+  private CompletableFuture<DistributionMessages.Moved> leaveToHost(
+      ServedSessions.Served found, DistributionMessages.Order order) {
     if (!order.policy().equals(Drainer.POLICY)) {
       return CompletableFuture.completedFuture(
           Handover.conflict(

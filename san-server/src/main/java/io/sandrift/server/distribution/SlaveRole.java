@@ -83,7 +83,10 @@ final class SlaveRole {
 
   /** Makes sure that there is a place; selects again where there is none. */
   private CompletableFuture<Optional<LoginDecision>> reserved(
-      DistributionMessages.Who who, Target target, Optional<LoginDecision> decision, Set<ServerId> refused) {
+      DistributionMessages.Who who,
+      Target target,
+      Optional<LoginDecision> decision,
+      Set<ServerId> refused) {
     if (decision.isEmpty()
         || decision.get().isReserved()
         || decision.get().server().equals(surroundings.self())) {
@@ -110,7 +113,8 @@ final class SlaveRole {
             thread);
   }
 
-  private Optional<LoginDecision> decideHere(DistributionMessages.Who who, Target target, Set<ServerId> refused) {
+  private Optional<LoginDecision> decideHere(
+      DistributionMessages.Who who, Target target, Set<ServerId> refused) {
     reviewIntake.accept(target.service());
     return selection.select(
         allocator.request(who, target.alias(), target.service(), surroundings.self(), refused),
@@ -119,7 +123,8 @@ final class SlaveRole {
   }
 
   /** Asks the master, and decides by itself when it doesn't answer in time. */
-  private CompletableFuture<Optional<LoginDecision>> askMaster(DistributionMessages.Who who, Target target) {
+  private CompletableFuture<Optional<LoginDecision>> askMaster(
+      DistributionMessages.Who who, Target target) {
     Optional<MasterElection.Master> known = mastership.current();
     if (known.isEmpty() || !surroundings.isAlive(known.get().server())) {
       return CompletableFuture.completedFuture(decideHere(who, target, Set.of()));
@@ -134,7 +139,12 @@ final class SlaveRole {
     DistributionMessages.Select question =
         new DistributionMessages.Select(
             who, target.alias(), target.service(), surroundings.self().value(), Set.of(), sample);
-    return mesh.ask(master, DistributionMessages.SELECT, question, DistributionMessages.Selected.class, limits.masterAnswer())
+    return mesh.ask(
+            master,
+            DistributionMessages.SELECT,
+            question,
+            DistributionMessages.Selected.class,
+            limits.masterAnswer())
         .handleAsync(
             (selected, failure) -> {
               Assignment decision = selected == null ? null : selected.decision();

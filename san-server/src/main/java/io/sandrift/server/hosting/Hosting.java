@@ -111,7 +111,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.online = online;
     DeletedVolumes deleted = new DeletedVolumes(store, catalog, opener::freed);
     this.lineages = new LineageLifecycle(opener, catalog, online, deleted, keptOpen);
-    this.life = new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
+    this.life =
+        new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
         new CatalogFollower(catalog, watchOfLineages, life, lineages, online, deleted, lookEvery);
   }

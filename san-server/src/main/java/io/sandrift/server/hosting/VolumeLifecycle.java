@@ -21,7 +21,8 @@ import org.slf4j.event.Level;
 
 /**
  * What happens to a volume at this server: it comes online, is opened and closed, changes while it
- * is in use, has snapshots published, is rolled back, and goes. On {@link CatalogFollower}'s thread.
+ * is in use, has snapshots published, is rolled back, and goes. On {@link CatalogFollower}'s
+ * thread.
  */
 final class VolumeLifecycle {
 

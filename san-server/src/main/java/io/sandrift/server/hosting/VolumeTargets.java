@@ -57,7 +57,8 @@ public final class VolumeTargets implements LunPresenter {
    */
   static final Duration UNIT_LIMIT = Duration.ofSeconds(5);
 
-  private record Presented(PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
+  private record Presented(
+      PublishedLun online, Function<PublishedLun, CompletableFuture<?>> opener) {
 
     CompletableFuture<?> open() {
       return opener.apply(online);
@@ -308,7 +309,10 @@ public final class VolumeTargets implements LunPresenter {
    */
   public Map<ServerId, Long> operations(String target, String nexus, ServerId self) {
     Route route =
-        online(target).flatMap(PublishedLun::opened).flatMap(open -> open.route(nexus)).orElse(null);
+        online(target)
+            .flatMap(PublishedLun::opened)
+            .flatMap(open -> open.route(nexus))
+            .orElse(null);
     if (route == null) {
       return Map.of();
     }

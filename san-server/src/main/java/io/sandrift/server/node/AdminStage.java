@@ -38,8 +38,8 @@ import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.AccessResource;
-import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.LimitsResource;
+import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.RecoveryResource;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.admin.volumes.VolumeDefaultsResource;
@@ -160,7 +160,8 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     Qos qos = volumes.qos();
     VolumeUse use = new VolumeUse(qos, cluster::servers, questions);
     VolumeWatches watches =
-        parts.add(new VolumeWatches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
+        parts.add(
+            new VolumeWatches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
     watches.start();
     List<AdminResource> resources =
         List.of(

@@ -31,7 +31,8 @@ record ClusterStage(
   /** How long the start waits for the other servers' word on the volumes' reservations. */
   private static final Duration UNITS_LIMIT = Duration.ofSeconds(15);
 
-  static ClusterStage open(NodeSettings settings, StorageStage ground, OpenParts parts) throws SetupException {
+  static ClusterStage open(NodeSettings settings, StorageStage ground, OpenParts parts)
+      throws SetupException {
     Membership membership = parts.add(new Membership(ground.zookeeper()));
     membership.watch();
     ExecutorService longWork = VolumeTargets.longWork();

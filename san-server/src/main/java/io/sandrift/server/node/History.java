@@ -24,7 +24,11 @@ import java.util.stream.Stream;
 
 /** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
 record History(
-    Trends trends, ProvisionedSpace promises, Capacity capacity, Alerts alerts, Membership membership) {
+    Trends trends,
+    ProvisionedSpace promises,
+    Capacity capacity,
+    Alerts alerts,
+    Membership membership) {
   /** The ability of a server that keeps trends and raises alerts. */
   static final String ABILITY = "history-1";
 

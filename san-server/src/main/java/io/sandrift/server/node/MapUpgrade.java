@@ -38,7 +38,8 @@ final class MapUpgrade implements AutoCloseable {
           1, new DefaultThreadFactory("maps", true), new DiscardPolicy());
   private final Rounds retries;
 
-  MapUpgrade(StorageStage ground, ClusterStage cluster, VolumeStage volumes, KnownVersions versions) {
+  MapUpgrade(
+      StorageStage ground, ClusterStage cluster, VolumeStage volumes, KnownVersions versions) {
     this.self = ground.self();
     this.membership = cluster.membership();
     this.migration = new MapMigration(ground.zookeeper(), volumes.catalog());

@@ -123,7 +123,12 @@ public final class Node implements AutoCloseable {
   }
 
   /** The last stage. */
-  private void join(Member self, StorageStage ground, ClusterStage cluster, VolumeStage volumes, BalancingStage balance)
+  private void join(
+      Member self,
+      StorageStage ground,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      BalancingStage balance)
       throws SetupException {
     NodeLoad load = volumes.load();
     Distribution distribution = balance.distribution();

@@ -16,7 +16,8 @@ import java.util.Optional;
 /** This server's scrub and mending, with their metrics. */
 record NodeScrub(Scrubber scrubber, BlockRepairer mender) {
 
-  static NodeScrub start(NodeSettings settings, StorageStage ground, VolumeStage volumes, OpenParts parts) {
+  static NodeScrub start(
+      NodeSettings settings, StorageStage ground, VolumeStage volumes, OpenParts parts) {
     Scrubber scrubber = ground.store().scrubber();
     scrubber.start(
         settings.get(ServerSettings.STORE_SCRUB_INTERVAL),

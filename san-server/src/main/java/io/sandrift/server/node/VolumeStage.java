@@ -129,7 +129,8 @@ record VolumeStage(
                 replication::isDiskOut,
                 clock));
     parts.add(replication).start();
-    UnresponsiveServers rollCall = new UnresponsiveServers(ground.self(), cluster.peers().calls(), System::nanoTime);
+    UnresponsiveServers rollCall =
+        new UnresponsiveServers(ground.self(), cluster.peers().calls(), System::nanoTime);
     VolumeOpener opener =
         new VolumeOpener(
             ground.self(),
@@ -205,7 +206,8 @@ record VolumeStage(
                 cluster.peers().calls()));
     snapshots.guardBy(rewind::beforeCollecting);
     snapshots.start();
-    BlockRepairer mender = parts.add(new BlockRepairer(ground.store(), online, replication, catalog));
+    BlockRepairer mender =
+        parts.add(new BlockRepairer(ground.store(), online, replication, catalog));
     portals.server().inPortalGroup(PortalGroup.of(ground.self()));
     qos.start();
     mirror.watch(qos);
@@ -238,7 +240,11 @@ record VolumeStage(
    * takes no writes or is being emptied, while there are others.
    */
   private static Map<ServerId, Double> weights(
-      NodeSettings settings, ServerId self, ClusterStage cluster, NodeLoad load, UnresponsiveServers rollCall) {
+      NodeSettings settings,
+      ServerId self,
+      ClusterStage cluster,
+      NodeLoad load,
+      UnresponsiveServers rollCall) {
     Map<ServerId, Double> weights = new HashMap<>();
     cluster.membership().members().forEach(member -> weights.put(member.id(), member.weight()));
     weights.put(self, settings.get(ServerSettings.SERVER_WEIGHT));

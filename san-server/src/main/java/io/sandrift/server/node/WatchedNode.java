@@ -19,7 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Shows a diagnosis this server's sessions, store and volumes. */
-record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volumes) implements WatchedServer {
+record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volumes)
+    implements WatchedServer {
 
   @Override
   public ServerId self() {

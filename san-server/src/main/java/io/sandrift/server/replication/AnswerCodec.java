@@ -8,8 +8,8 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.List;
 
 /**
- * An {@link Answer} on the wire: one byte for its kind, then its {@link WireFields}. DONE, the usual
- * one, has no bytes at all.
+ * An {@link Answer} on the wire: one byte for its kind, then its {@link WireFields}. DONE, the
+ * usual one, has no bytes at all.
  */
 final class AnswerCodec {
   private static final byte[] DONE = new byte[0];

@@ -1,13 +1,13 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.LineageGates;
-import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Reply;
+import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -122,7 +122,9 @@ public final class LineageReplicas {
       // The ledger drops the records of a volume that the store has forgotten in a power cut.
       store.extents().recordWithNextFlush();
       custodies =
-          IntStream.range(0, by.size()).mapToObj(p -> new ReplicaLifecycle(this, site, p, by)).toList();
+          IntStream.range(0, by.size())
+              .mapToObj(p -> new ReplicaLifecycle(this, site, p, by))
+              .toList();
     }
   }
 
@@ -276,7 +278,10 @@ public final class LineageReplicas {
   /** Whether all replicas here may be closed. */
   public CompletableFuture<CloseReadiness> readiness() {
     return CompletableFuture.supplyAsync(
-        () -> custodies.stream().map(ReplicaLifecycle::readiness).reduce(CloseReadiness.READY, CloseReadiness::worse),
+        () ->
+            custodies.stream()
+                .map(ReplicaLifecycle::readiness)
+                .reduce(CloseReadiness.READY, CloseReadiness::worse),
         site.loop()::soon);
   }
 

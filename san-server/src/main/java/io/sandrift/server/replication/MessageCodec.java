@@ -145,14 +145,18 @@ final class MessageCodec {
               in.readLong(),
               WireFields.ids(in));
       case COMPLETE ->
-          new Message.Complete(partition, WireFields.link(in), WireFields.entry(in), WireFields.ids(in));
+          new Message.Complete(
+              partition, WireFields.link(in), WireFields.entry(in), WireFields.ids(in));
       case CLEAR ->
-          new Message.Clear(partition, WireFields.link(in), STEPS.get(in.readByte()), in.readLong());
+          new Message.Clear(
+              partition, WireFields.link(in), STEPS.get(in.readByte()), in.readLong());
       case RELEASE ->
-          new Message.Release(partition, WireFields.link(in), WireFields.entry(in), in.readBoolean());
+          new Message.Release(
+              partition, WireFields.link(in), WireFields.entry(in), in.readBoolean());
       case ASK_STANDING -> new Message.AskStanding(partition, WireFields.entry(in));
       case ASK_SALVAGE ->
-          new Message.AskSalvage(partition, WireFields.link(in), WireFields.range(in), in.readLong());
+          new Message.AskSalvage(
+              partition, WireFields.link(in), WireFields.range(in), in.readLong());
       case ASK_MENDING -> new Message.AskMending(partition, WireFields.range(in), in.readLong());
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));
       default -> throw new IllegalArgumentException("there is no message of kind " + kind);

@@ -5,14 +5,14 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.NexusGate;
-import io.sandrift.server.block.Stage;
 import io.sandrift.server.block.RetryToken;
+import io.sandrift.server.block.Stage;
 import io.sandrift.server.replication.protocol.PrimaryRole;
-import io.sandrift.server.replication.protocol.RequestOutcome;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestId;
+import io.sandrift.server.replication.protocol.RequestOutcome;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +157,8 @@ final class ReplicatedPartition implements Stage {
   }
 
   private void changed(BlockRequest request, RequestOutcome outcome) {
-    boolean isInDoubt = outcome == RequestOutcome.MOVED || (outcome == RequestOutcome.DONE && !hasEnoughCopies());
+    boolean isInDoubt =
+        outcome == RequestOutcome.MOVED || (outcome == RequestOutcome.DONE && !hasEnoughCopies());
     endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
     underWay--;
     if (underWay == 0 && whenDrained != null) {

@@ -3,8 +3,8 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.ledger.Ledger;
@@ -127,7 +127,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** Takes up a volume, or finds it again. Blocks on the disk. */
   public LineageReplicas open(
-      Volume volume, PartitionMap map, LineageStore extents, LineageGates owned, NexusEpochs epochs) {
+      Volume volume,
+      PartitionMap map,
+      LineageStore extents,
+      LineageGates owned,
+      NexusEpochs epochs) {
     LineageReplicas opened =
         volumes.computeIfAbsent(
             volume.id(),

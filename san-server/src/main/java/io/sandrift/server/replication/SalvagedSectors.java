@@ -16,7 +16,8 @@ record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRa
   /** Throws as {@link WireFields} does. */
   static SalvagedSectors read(ByteBuf in) {
     return new SalvagedSectors(
-        in.readLong(), new ReadableSectors(ByteBuffer.wrap(counted(in)), BitSet.valueOf(counted(in))));
+        in.readLong(),
+        new ReadableSectors(ByteBuffer.wrap(counted(in)), BitSet.valueOf(counted(in))));
   }
 
   private static byte[] counted(ByteBuf in) {

@@ -176,7 +176,8 @@ final class StoredCopy implements LocalCopy {
   }
 
   private static boolean isWholeSectors(Range range) {
-    return range.offset() % ReadableSectors.BYTES == 0 && range.length() % ReadableSectors.BYTES == 0;
+    return range.offset() % ReadableSectors.BYTES == 0
+        && range.length() % ReadableSectors.BYTES == 0;
   }
 
   @Override

@@ -136,7 +136,8 @@ final class WireFields {
   }
 
   static PartitionEntry entry(ByteBuf in) {
-    return new PartitionEntry(in.readLong(), list(in, WireFields::server), list(in, WireFields::server));
+    return new PartitionEntry(
+        in.readLong(), list(in, WireFields::server), list(in, WireFields::server));
   }
 
   private static void putServer(ByteBuf out, ServerId server) {

@@ -51,7 +51,8 @@ public final class DiskTimes {
   IoCompletion followCopy(IoCompletion completion) {
     long began = System.nanoTime();
     return status -> {
-      listeners.forEach(listener -> listener.copied(BlockMasks.PIECE_BYTES, System.nanoTime() - began));
+      listeners.forEach(
+          listener -> listener.copied(BlockMasks.PIECE_BYTES, System.nanoTime() - began));
       completion.done(status);
     };
   }

@@ -405,8 +405,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   /** Whether a part of a slot may be written: on a full disk, what takes no more of it. */
-  boolean mayWrite(SlotPool slots, long slot, int offset, int length, long now)
-      throws IOException {
+  boolean mayWrite(SlotPool slots, long slot, int offset, int length, long now) throws IOException {
     return space.hasRoom(now)
         || slots.isSolid(slot, offset, length)
         || (!slots.hasHoles() && space.hasHalfTheReserve(now));

@@ -37,7 +37,8 @@ final class HistoryReader {
         unit,
         () -> {
           if (!first.isBase() && !records.merges().isPinned(unit)) {
-            throw new IoStatusException(IoStatus.UNAVAILABLE); // layers may have merged since the last part
+            throw new IoStatusException(
+                IoStatus.UNAVAILABLE); // layers may have merged since the last part
           }
           try {
             PieceHistory part = readPart(first);

@@ -131,8 +131,10 @@ final class HistoryRestorer {
               .salvage(records.home(unit), slot, run.offset(), found.nioBuffer(0, run.length()));
       int unequal = 0;
       for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
-        boolean isGood = damaged == null || !BlockChecksum.isDamaged(damaged[at / BlockMasks.BYTES]);
-        if (!isGood || !isWanted(found.nioBuffer(at, BlockMasks.BYTES), run.offset() + at, content)) {
+        boolean isGood =
+            damaged == null || !BlockChecksum.isDamaged(damaged[at / BlockMasks.BYTES]);
+        if (!isGood
+            || !isWanted(found.nioBuffer(at, BlockMasks.BYTES), run.offset() + at, content)) {
           unequal |= BlockMasks.at(run.offset() + at);
         }
       }

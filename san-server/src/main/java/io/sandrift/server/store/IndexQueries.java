@@ -67,7 +67,8 @@ final class IndexQueries {
       for (int rest = changed.data() | changed.zeros(); rest != 0; rest &= rest - 1) {
         int offset =
             piece * BlockMasks.PIECE_BYTES + Integer.numberOfTrailingZeros(rest) * BlockMasks.BYTES;
-        ranges.add(start + offset, BlockMasks.BYTES, (changed.zeros() & BlockMasks.at(offset)) != 0);
+        ranges.add(
+            start + offset, BlockMasks.BYTES, (changed.zeros() & BlockMasks.at(offset)) != 0);
       }
     }
   }

@@ -317,7 +317,11 @@ public final class LineageStore implements Stage, ExtentUsage {
    * @param view gives null once the view is gone; then nothing is done
    */
   public void mend(
-      Supplier<@Nullable View> view, long unit, int offset, ReadableSectors good, IoCompletion completion) {
+      Supplier<@Nullable View> view,
+      long unit,
+      int offset,
+      ReadableSectors good,
+      IoCompletion completion) {
     later(
         store.ioThreads(),
         () ->

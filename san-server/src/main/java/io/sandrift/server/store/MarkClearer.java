@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that keeps small what a power cut takes: it clears the {@link StaleChecksumMap} of what
- * wasn't written for a minute, and makes durable what was found damaged. It also has pending layers
- * flushed, for hosts that never flush, and unused maps dropped. It sleeps while there is none of
- * that.
+ * The thread that keeps small what a power cut takes: it clears the {@link StaleChecksumMap} of
+ * what wasn't written for a minute, and makes durable what was found damaged. It also has pending
+ * layers flushed, for hosts that never flush, and unused maps dropped. It sleeps while there is
+ * none of that.
  */
 final class MarkClearer implements AutoCloseable {
 

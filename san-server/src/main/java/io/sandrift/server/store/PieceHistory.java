@@ -61,7 +61,8 @@ public final class PieceHistory {
       int block = BlockMasks.at(offset);
       return (damaged & block) == 0
           ? BlockChecksum.NONE
-          : BlockChecksum.damaged(sums.getInt(Integer.bitCount(damaged & (block - 1)) * Integer.BYTES));
+          : BlockChecksum.damaged(
+              sums.getInt(Integer.bitCount(damaged & (block - 1)) * Integer.BYTES));
     }
 
     /** As {@link VolumeSlots#salvage} gives it. */

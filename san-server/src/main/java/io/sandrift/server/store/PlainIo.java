@@ -19,7 +19,8 @@ final class PlainIo {
     this.slots = records.slots();
   }
 
-  ReadResult read(long unit, int offset, ByteBuffer destination, boolean mayWait) throws IOException {
+  ReadResult read(long unit, int offset, ByteBuffer destination, boolean mayWait)
+      throws IOException {
     long home = records.home(unit);
     int slot = home == UnitMap.NONE ? Patch.NO_SLOT : Patch.HOME;
     return slots.read(home, slot, offset, destination, mayWait);

@@ -1,7 +1,7 @@
 package io.sandrift.server.store;
 
-import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.ResolvedUnit;
 import io.sandrift.server.store.layer.UnitLayers;
@@ -61,7 +61,8 @@ final class UnitDamage {
           boolean goesOn =
               numbers.equals(readers.get(new Place(place.slot, place.offset - BlockMasks.BYTES)));
           int start = goesOn ? ranges.remove(ranges.size() - 1).offset() : place.offset;
-          ranges.add(new DamagedRange(unit, start, place.offset + BlockMasks.BYTES - start, numbers));
+          ranges.add(
+              new DamagedRange(unit, start, place.offset + BlockMasks.BYTES - start, numbers));
         });
     return ranges;
   }
@@ -92,14 +93,17 @@ final class UnitDamage {
   private int read(int slot, int offset, ByteBuffer block) {
     try {
       long[] damaged = slots.salvage(home, slot, offset, block.clear());
-      return damaged == null ? 0 : BlockChecksum.lostSectors(damaged[0], BlockChecksum.crc(block, 0));
+      return damaged == null
+          ? 0
+          : BlockChecksum.lostSectors(damaged[0], BlockChecksum.crc(block, 0));
     } catch (IOException e) {
       return BlockChecksum.ALL_SECTORS; // a disk replaces a bad sector when it is written
     }
   }
 
   /** With the lock held alone. */
-  void mend(@Nullable View view, int offset, ReadableSectors good) throws IOException, RocksDBException {
+  void mend(@Nullable View view, int offset, ReadableSectors good)
+      throws IOException, RocksDBException {
     if (view == null) {
       return;
     }

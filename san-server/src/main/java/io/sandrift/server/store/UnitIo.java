@@ -87,8 +87,8 @@ final class UnitIo {
   }
 
   /**
-   * Whether a write would begin in a region that has its {@link StaleChecksumMap mark}. Asked without
-   * the lock.
+   * Whether a write would begin in a region that has its {@link StaleChecksumMap mark}. Asked
+   * without the lock.
    */
   boolean isPrepared(BlockRequest write) {
     return records.slots().isPrepared(records.home(write.unit()), likelySlot(write));
@@ -165,7 +165,12 @@ final class UnitIo {
 
   /** A first attempt is what an event loop would do, and is timed; the second one waits. */
   private @Nullable IoStatus attempt(
-      IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination, boolean isFirst) {
+      IoDispatcher gate,
+      View view,
+      long unit,
+      int offset,
+      ByteBuffer destination,
+      boolean isFirst) {
     if (isRetired) {
       return IoStatus.UNAVAILABLE;
     }

@@ -51,8 +51,16 @@ class HandoverTest {
   void freeze() {
     thread.freezeTime();
     for (ServerId server : List.of(SELF, B, C)) {
-      peers.answer(server, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> DistributionMessages.Done.OK);
-      peers.answer(server, DistributionMessages.MOVING, DistributionMessages.Moving.class, news -> DistributionMessages.Done.OK);
+      peers.answer(
+          server,
+          DistributionMessages.RESERVE,
+          DistributionMessages.Reservation.class,
+          asked -> DistributionMessages.Done.OK);
+      peers.answer(
+          server,
+          DistributionMessages.MOVING,
+          DistributionMessages.Moving.class,
+          news -> DistributionMessages.Done.OK);
     }
   }
 
@@ -74,14 +82,16 @@ class HandoverTest {
             session.session,
             "v",
             "gold",
-            new DistributionMessages.Order(session.id(), to.value(), "request", "a test", Map.of(), ""),
+            new DistributionMessages.Order(
+                session.id(), to.value(), "request", "a test", Map.of(), ""),
             0.1);
     thread.runPendingTasks();
     return outcome;
   }
 
   /** What came of a move that is over by now. */
-  private static DistributionMessages.Moved ended(CompletableFuture<DistributionMessages.Moved> outcome) {
+  private static DistributionMessages.Moved ended(
+      CompletableFuture<DistributionMessages.Moved> outcome) {
     assertThat(outcome).isDone();
     return outcome.join();
   }
@@ -100,7 +110,9 @@ class HandoverTest {
     assertThat(peers.calls.get(0)).isEqualTo(DistributionMessages.RESERVE + " " + B);
     assertThat(peers.calls.subList(1, 4))
         .containsExactlyInAnyOrder(
-            DistributionMessages.MOVING + " " + SELF, DistributionMessages.MOVING + " " + B, DistributionMessages.MOVING + " " + C);
+            DistributionMessages.MOVING + " " + SELF,
+            DistributionMessages.MOVING + " " + B,
+            DistributionMessages.MOVING + " " + C);
     assertThat(session.wasTold()).isTrue();
     assertThat(outcome).isNotDone();
     assertThat(handover.destination(session.id())).isEqualTo(B);
@@ -115,7 +127,10 @@ class HandoverTest {
   @Tag("M5")
   void whereNoPlaceIsKeptTheSessionStaysUndisturbed() {
     peers.answer(
-        B, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> new DistributionMessages.Done(false, "b is full"));
+        B,
+        DistributionMessages.RESERVE,
+        DistributionMessages.Reservation.class,
+        asked -> new DistributionMessages.Done(false, "b is full"));
     SessionOfTest session = session();
     DistributionMessages.Moved outcome = ended(move(session, B));
     assertThat(outcome.detail()).contains("can't be moved").contains("b is full");
@@ -196,7 +211,8 @@ class HandoverTest {
   void whatAServerOfAnotherVersionSaysOfAFailedMoveIsUnderstood(
       String answer, TransferException.Reason reason) {
     TransferException failure =
-        Mesh.read(answer.getBytes(StandardCharsets.UTF_8), DistributionMessages.Moved.class).failure();
+        Mesh.read(answer.getBytes(StandardCharsets.UTF_8), DistributionMessages.Moved.class)
+            .failure();
     assertThat(failure.reason()).isEqualTo(reason);
     assertThat(failure).hasMessage("d");
   }

@@ -103,7 +103,9 @@ class IntakesTest {
         .orSetData()
         .creatingParentsIfNeeded()
         .forPath(IntakeTable.INTAKES + "/gold", data);
-    peers.ask(intake, DistributionMessages.INTAKE, IntakeTable.news(state)).get(30, TimeUnit.SECONDS);
+    peers
+        .ask(intake, DistributionMessages.INTAKE, IntakeTable.news(state))
+        .get(30, TimeUnit.SECONDS);
   }
 
   /** Time passes, in which this server looks again and again, and the rules are asked. */
@@ -129,17 +131,26 @@ class IntakesTest {
     // By identifier server-c comes first, and has its time.
     pass(2);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", SELF, 5));
-    assertThat(peers.calls).contains(DistributionMessages.INTAKE + " " + C, DistributionMessages.INTAKE_CONFIRMED + " " + B);
+    assertThat(peers.calls)
+        .contains(
+            DistributionMessages.INTAKE + " " + C, DistributionMessages.INTAKE_CONFIRMED + " " + B);
   }
 
   @Test
   @Tag("I7")
   void anIntakeThatAnswersIsNeverReplacedHoweverLateItsMessagesAre() throws Exception {
-    peers.answer(B, DistributionMessages.INTAKE, DistributionMessages.IntakeNews.class, news -> new DistributionMessages.Done(false, ""));
+    peers.answer(
+        B,
+        DistributionMessages.INTAKE,
+        DistributionMessages.IntakeNews.class,
+        news -> new DistributionMessages.Done(false, ""));
     announced(B, 4);
     pass(120);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", B, 4));
-    assertThat(peers.calls.stream().filter(call -> call.equals(DistributionMessages.INTAKE + " " + B)).count())
+    assertThat(
+            peers.calls.stream()
+                .filter(call -> call.equals(DistributionMessages.INTAKE + " " + B))
+                .count())
         .as("asked after each silence, and not all the time")
         .isBetween(5L, 20L);
   }
@@ -161,7 +172,11 @@ class IntakesTest {
     surroundings.isRunning = true;
     announced(B, 4);
     pass(15);
-    peers.answer(B, DistributionMessages.INTAKE, DistributionMessages.IntakeNews.class, news -> new DistributionMessages.Done(false, ""));
+    peers.answer(
+        B,
+        DistributionMessages.INTAKE,
+        DistributionMessages.IntakeNews.class,
+        news -> new DistributionMessages.Done(false, ""));
     pass(1);
     peers.silence(B, DistributionMessages.INTAKE);
     pass(15);
@@ -187,7 +202,8 @@ class IntakesTest {
         .thenCompose(done -> done)
         .get(30, TimeUnit.SECONDS);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", B, 5));
-    assertThat(peers.calls).contains(DistributionMessages.INTAKE + " " + B, DistributionMessages.INTAKE + " " + C);
+    assertThat(peers.calls)
+        .contains(DistributionMessages.INTAKE + " " + B, DistributionMessages.INTAKE + " " + C);
   }
 
   @Test

@@ -24,7 +24,8 @@ class MoveMethodTest {
     "Windows,             iqn.1991-05.com.microsoft:host.example.com, 400001370000, LOGOUT_REQUEST",
     "QEMU,                iqn.2008-11.org.linux-kvm:guest,            801234567890, LOGOUT_REQUEST"
   })
-  void anInitiatorIsAskedInTheWayThatItBears(String kind, String name, String isid, MoveMethod how) {
+  void anInitiatorIsAskedInTheWayThatItBears(
+      String kind, String name, String isid, MoveMethod how) {
     assertThat(MoveMethod.to(session(name, Long.parseLong(isid, 16)), Set.of()))
         .as(kind)
         .isEqualTo(how);

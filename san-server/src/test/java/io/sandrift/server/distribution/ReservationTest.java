@@ -119,9 +119,12 @@ class ReservationTest {
             "a test",
             Map.of(),
             "");
-    DistributionMessages.Who who = new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
+    DistributionMessages.Who who =
+        new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
     byte[] answer =
-        line.ask(DistributionMessages.RESERVE, Mesh.bytes(new DistributionMessages.Reservation(who, 10_000, 0.1, epoch, decision)));
+        line.ask(
+            DistributionMessages.RESERVE,
+            Mesh.bytes(new DistributionMessages.Reservation(who, 10_000, 0.1, epoch, decision)));
     return Mesh.read(answer, DistributionMessages.Done.class);
   }
 

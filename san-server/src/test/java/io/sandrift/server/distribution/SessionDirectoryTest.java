@@ -14,7 +14,10 @@ class SessionDirectoryTest {
     ServerId silent = new ServerId("server-b");
     ScriptedPeers peers = new ScriptedPeers();
     peers.answer(
-        Alone.SELF, DistributionMessages.SESSIONS, DistributionMessages.Which.class, which -> new DistributionMessages.Sessions(List.of()));
+        Alone.SELF,
+        DistributionMessages.SESSIONS,
+        DistributionMessages.Which.class,
+        which -> new DistributionMessages.Sessions(List.of()));
     SessionSurvey survey =
         new SessionDirectory(new Alone(silent), new Mesh(peers, Runnable::run)).survey("").join();
     assertThat(survey).isEqualTo(new SessionSurvey(List.of(), List.of(silent)));

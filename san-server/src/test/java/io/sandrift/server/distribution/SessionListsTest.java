@@ -77,7 +77,9 @@ class SessionListsTest {
         .serve(
             DistributionMessages.SESSIONS,
             DistributionMessages.Which.class,
-            (from, which) -> CompletableFuture.completedFuture(new DistributionMessages.Sessions(sessionsAt(B))));
+            (from, which) ->
+                CompletableFuture.completedFuture(
+                    new DistributionMessages.Sessions(sessionsAt(B))));
 
     SessionPage page = lists.page(query("s007", "-id"), "", 0, 2).join();
 
@@ -147,7 +149,10 @@ class SessionListsTest {
                 .handle(self, request)
                 .whenComplete(
                     (answer, failure) ->
-                        answerSizes.add(Mesh.read(answer, DistributionMessages.Sessions.class).sessions().size()));
+                        answerSizes.add(
+                            Mesh.read(answer, DistributionMessages.Sessions.class)
+                                .sessions()
+                                .size()));
           }
 
           @Override

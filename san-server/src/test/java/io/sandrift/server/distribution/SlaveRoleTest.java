@@ -26,7 +26,8 @@ class SlaveRoleTest {
   private static final ServerId B = new ServerId("server-b");
   private static final ServerId C = new ServerId("server-c");
   private static final DistributionMessages.Who WHO =
-      new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", SessionOfTest.TARGET, "");
+      new DistributionMessages.Who(
+          "s", "iqn.2026-11.com.example:c", "800000000001", SessionOfTest.TARGET, "");
   private static final Target TARGET =
       new Target(
           SessionOfTest.TARGET,
@@ -85,7 +86,11 @@ class SlaveRoleTest {
             LIMITS,
             log);
     for (ServerId server : List.of(SELF, B, C)) {
-      peers.answer(server, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> DistributionMessages.Done.OK);
+      peers.answer(
+          server,
+          DistributionMessages.RESERVE,
+          DistributionMessages.Reservation.class,
+          asked -> DistributionMessages.Done.OK);
     }
   }
 
@@ -94,7 +99,9 @@ class SlaveRoleTest {
         B,
         DistributionMessages.SELECT,
         DistributionMessages.Select.class,
-        asked -> new DistributionMessages.Selected(server.value(), epoch, true, decision(asked, server)));
+        asked ->
+            new DistributionMessages.Selected(
+                server.value(), epoch, true, decision(asked, server)));
   }
 
   private static Assignment decision(DistributionMessages.Select asked, ServerId to) {
@@ -132,7 +139,9 @@ class SlaveRoleTest {
     masterSelects(C, 7);
     assertThat(decided()).isEqualTo(C);
     assertThat(decided()).isEqualTo(C);
-    assertThat(peers.calls).containsExactly(DistributionMessages.SELECT + " " + B, DistributionMessages.SELECT + " " + B);
+    assertThat(peers.calls)
+        .containsExactly(
+            DistributionMessages.SELECT + " " + B, DistributionMessages.SELECT + " " + B);
     assertThat(log.newest("s", 9)).hasSize(2);
   }
 
@@ -188,10 +197,15 @@ class SlaveRoleTest {
     decided();
     for (ServerId full : List.of(B, C)) {
       peers.answer(
-          full, DistributionMessages.RESERVE, DistributionMessages.Reservation.class, asked -> new DistributionMessages.Done(false, "full"));
+          full,
+          DistributionMessages.RESERVE,
+          DistributionMessages.Reservation.class,
+          asked -> new DistributionMessages.Done(false, "full"));
     }
     assertThat(decide()).isEmpty();
-    assertThat(peers.calls).containsExactly(DistributionMessages.RESERVE + " " + B, DistributionMessages.RESERVE + " " + C);
+    assertThat(peers.calls)
+        .containsExactly(
+            DistributionMessages.RESERVE + " " + B, DistributionMessages.RESERVE + " " + C);
   }
 
   @Test

@@ -41,7 +41,8 @@ class CodecTest {
   private static final SalvagedSectors SALVAGE =
       new SalvagedSectors(
           18,
-          new ReadableSectors(ByteBuffer.allocate(1024).put(3, (byte) 1), BitSet.valueOf(new long[] {2})));
+          new ReadableSectors(
+              ByteBuffer.allocate(1024).put(3, (byte) 1), BitSet.valueOf(new long[] {2})));
 
   static List<Message> messages() {
     RequestIds.Known ids = new RequestIds.Known(9, List.of(ID));

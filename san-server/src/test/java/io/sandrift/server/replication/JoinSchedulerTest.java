@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class JoinSchedulerTest {
   private static final VolumeId VOLUME = VolumeId.random();
   private final EmbeddedChannel time = new EmbeddedChannel();
-  private final JoinScheduler turns = new JoinScheduler(new ReplicaLoop(time.eventLoop(), Optional::empty));
+  private final JoinScheduler turns =
+      new JoinScheduler(new ReplicaLoop(time.eventLoop(), Optional::empty));
   private final List<Integer> begun = new ArrayList<>();
   private final List<Consumer<Content>> ends = new ArrayList<>();
 

@@ -131,7 +131,8 @@ class LayerModelTest {
                 Operation.ZERO,
                 Operation.OR,
                 Operation.COMPARE_AND_WRITE));
-    int grain = any(List.of(512, 512, BlockMasks.BYTES, BlockMasks.BYTES, BlockMasks.BYTES, unitBytes));
+    int grain =
+        any(List.of(512, 512, BlockMasks.BYTES, BlockMasks.BYTES, BlockMasks.BYTES, unitBytes));
     int at = random.nextInt(SIZE / grain) * grain;
     int length =
         Math.min(

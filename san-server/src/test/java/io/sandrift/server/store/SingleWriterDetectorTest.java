@@ -28,7 +28,8 @@ class SingleWriterDetectorTest {
 
   @Test
   void aFlushIsHandedOverNowAndThen() {
-    assertThat(writeDurably(SingleWriterDetector.PROBE_EVERY)).isEqualTo(SingleWriterDetector.PROBE_EVERY - 1);
+    assertThat(writeDurably(SingleWriterDetector.PROBE_EVERY))
+        .isEqualTo(SingleWriterDetector.PROBE_EVERY - 1);
   }
 
   @Test

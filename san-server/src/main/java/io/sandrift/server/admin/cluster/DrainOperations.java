@@ -59,7 +59,8 @@ final class DrainOperations implements OperationSource {
     if (draining.isEmpty()) {
       return List.of();
     }
-    Map<ServerId, Integer> sessions = DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions =
+        DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
     return draining.entrySet().stream()
         .map(
             each ->

@@ -32,7 +32,8 @@ public final class GoneServers {
   private final RedundancyQuery redundancies;
   private final @Nullable UsageQuery shares;
 
-  public GoneServers(CuratorFramework zookeeper, ServerStatus status, RedundancyQuery redundancies) {
+  public GoneServers(
+      CuratorFramework zookeeper, ServerStatus status, RedundancyQuery redundancies) {
     this(zookeeper, status, redundancies, null);
   }
 

@@ -11,9 +11,9 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.ServerStatus;
-import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
@@ -63,7 +63,8 @@ public final class ServersResource implements AdminResource {
   }
 
   private void list(Exchange exchange) {
-    Map<ServerId, Integer> sessions = DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
+    Map<ServerId, Integer> sessions =
+        DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT);
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     var servers = view.putArray("servers");
     status.members().forEach(member -> servers.add(view(member, sessions)));

@@ -22,7 +22,10 @@ public record Gathered(List<JsonNode> views, ArrayNode missing) {
       ServerStatus status, PeerQuestions peers, String topic, JsonNode question) {
     return from(
         peers.askAll(
-            status.members().stream().map(Member::id).toList(), topic, question, UsageQuery.PATIENCE));
+            status.members().stream().map(Member::id).toList(),
+            topic,
+            question,
+            UsageQuery.PATIENCE));
   }
 
   public static Gathered from(Map<ServerId, PeerQuestions.Reply> replies) {

@@ -40,7 +40,8 @@ public final class DisconnectResource implements AdminResource {
                             + Exchange.shortened(id)
                             + "'; 'sandrift session list' shows the ids"));
     String reason = "disconnected by " + exchange.caller().name();
-    if (DistributionCalls.within(distribution.end(List.of(session), reason), QUESTION_LIMIT).isEmpty()) {
+    if (DistributionCalls.within(distribution.end(List.of(session), reason), QUESTION_LIMIT)
+        .isEmpty()) {
       throw new Problem(
           409,
           "not-disconnected",

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -42,7 +42,10 @@ public final class SchedulesResource implements AdminResource {
   private final InstantSource clock;
 
   public SchedulesResource(
-      VolumeCatalog catalog, Schedules schedules, ZooKeeperStatus coordination, InstantSource clock) {
+      VolumeCatalog catalog,
+      Schedules schedules,
+      ZooKeeperStatus coordination,
+      InstantSource clock) {
     this.catalog = catalog;
     this.schedules = schedules;
     this.coordination = coordination;

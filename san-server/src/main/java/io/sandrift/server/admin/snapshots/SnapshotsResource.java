@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
-import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.hosting.ServedVolumes;
@@ -190,14 +190,14 @@ public final class SnapshotsResource implements AdminResource {
     return snapshot;
   }
 
-  private SnapshotViews views(Exchange exchange) {
+  private SnapshotAnswers views(Exchange exchange) {
     boolean hasSizes = exchange.parameter("sizes").isEmpty() || exchange.flag("sizes");
-    return new SnapshotViews(served, hasSizes ? sizes.round() : null);
+    return new SnapshotAnswers(served, hasSizes ? sizes.round() : null);
   }
 
   /** As it is now, without sizes. */
   private ObjectNode brief(SnapshotName name) {
-    return new SnapshotViews(served, null).of(families.snapshot(name.toString()));
+    return new SnapshotAnswers(served, null).of(families.snapshot(name.toString()));
   }
 
   private static List<SnapshotName> names(RequestBody body) {

@@ -174,7 +174,9 @@ public final class AbandonedLogins {
    * @param areLost the answers so far, so that each server is asked once
    */
   private CompletableFuture<Void> readAndEnd(
-      HostedLineage volume, NexusScope scope, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
+      HostedLineage volume,
+      NexusScope scope,
+      Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope::contains)
         .thenCompose(
             logins ->

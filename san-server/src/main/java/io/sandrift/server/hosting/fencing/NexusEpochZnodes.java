@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting.fencing;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;

@@ -55,7 +55,8 @@ final class LineageClosing {
   private final Mesh mesh;
   private final Predicate<ClosableLineage> isIdle;
 
-  LineageClosing(Hosting hosting, OnlineVolumes volumes, Mesh mesh, Predicate<ClosableLineage> isIdle) {
+  LineageClosing(
+      Hosting hosting, OnlineVolumes volumes, Mesh mesh, Predicate<ClosableLineage> isIdle) {
     this.hosting = hosting;
     this.volumes = volumes;
     this.mesh = mesh;
@@ -87,7 +88,8 @@ final class LineageClosing {
                       all.apply(Step.PAUSE)
                           .thenCompose(
                               paused ->
-                                  all.apply(paused == CloseReadiness.READY ? Step.CLOSE : Step.RESUME));
+                                  all.apply(
+                                      paused == CloseReadiness.READY ? Step.CLOSE : Step.RESUME));
                 });
   }
 
@@ -97,7 +99,8 @@ final class LineageClosing {
             answers ->
                 answers.size() < servers.size()
                     ? CloseReadiness.BUSY
-                    : answers.values().stream().reduce(CloseReadiness.READY, CloseReadiness::worse));
+                    : answers.values().stream()
+                        .reduce(CloseReadiness.READY, CloseReadiness::worse));
   }
 
   private CompletableFuture<CloseReadiness> carryOut(Order order, ClosableLineage volume) {
@@ -117,7 +120,9 @@ final class LineageClosing {
               .closeLineage(volume.volume().id())
               .thenCompose(
                   isClosed ->
-                      isClosed ? completedFuture(CloseReadiness.READY) : each(volume, Replica::resume));
+                      isClosed
+                          ? completedFuture(CloseReadiness.READY)
+                          : each(volume, Replica::resume));
     };
   }
 
@@ -127,7 +132,8 @@ final class LineageClosing {
         : completedFuture(CloseReadiness.BUSY);
   }
 
-  private static CompletableFuture<CloseReadiness> each(ClosableLineage volume, Consumer<Replica> step) {
+  private static CompletableFuture<CloseReadiness> each(
+      ClosableLineage volume, Consumer<Replica> step) {
     return volume.replicas().forEachReplica(step).thenApply(done -> CloseReadiness.READY);
   }
 }

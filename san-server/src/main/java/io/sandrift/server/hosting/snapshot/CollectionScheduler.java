@@ -69,7 +69,9 @@ final class CollectionScheduler {
     }
 
     KnownLineage closed = lineages.volumes().known().find(id).orElse(null);
-    if (closed == null || closed.extents().isEmpty() || CollectionTimes.ended(closed.lineage()) == 0) {
+    if (closed == null
+        || closed.extents().isEmpty()
+        || CollectionTimes.ended(closed.lineage()) == 0) {
       return false;
     }
     if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {

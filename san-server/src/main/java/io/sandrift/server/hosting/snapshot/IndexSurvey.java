@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.store.LineageStore;
@@ -118,7 +118,8 @@ final class IndexSurvey {
     }
     SnapshotGate gate = owned.lineageGate();
     if (gate.lineage().version() < share.version()) {
-      RetryableSnapshotException.await(gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
+      RetryableSnapshotException.await(
+          gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
     }
     return gate.lineage().views();
   }

@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the {@link IndexSurvey} of each primary of a lineage. Blocks; throws {@link RetryableSnapshotException}. */
+/**
+ * Asks the {@link IndexSurvey} of each primary of a lineage. Blocks; throws {@link
+ * RetryableSnapshotException}.
+ */
 final class IndexSurveyCalls {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
@@ -29,7 +32,8 @@ final class IndexSurveyCalls {
   /**
    * @param to the number of a point, or of a volume's branch
    */
-  ChangedRanges changes(Lineage lineage, @Nullable Point since, long to, long sizeBytes, long offset) {
+  ChangedRanges changes(
+      Lineage lineage, @Nullable Point since, long to, long sizeBytes, long offset) {
     Primaries primaries = primaries(lineage);
     int enough = 1 + IndexSurvey.PAGE_RANGES / primaries.servers().size();
     Long sinceNumber = since == null ? null : since.number();

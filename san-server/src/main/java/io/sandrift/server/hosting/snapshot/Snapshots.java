@@ -16,9 +16,9 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.lineage.PendingCut;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
-import io.sandrift.volume.lineage.PendingCut;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -121,7 +121,8 @@ public final class Snapshots implements AutoCloseable {
   public void start() {
     new WriteHolds(hosted, timer).serve(mesh);
     new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
-    CollectionScheduler collector = new CollectionScheduler(hosted, guard, () -> !collecting.isShutdown());
+    CollectionScheduler collector =
+        new CollectionScheduler(hosted, guard, () -> !collecting.isShutdown());
     hosted.volumes().known().watch(collector::changed);
     for (Rounds rounds :
         List.of(

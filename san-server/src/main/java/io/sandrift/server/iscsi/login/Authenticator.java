@@ -83,7 +83,8 @@ final class Authenticator {
    * @return why the login fails, or null when it goes on
    * @throws MalformedTextException when a value is not what its key takes
    */
-  @Nullable LoginRefusal receive(TextPairs text, TextPairs.Builder reply) throws MalformedTextException {
+  @Nullable LoginRefusal receive(TextPairs text, TextPairs.Builder reply)
+      throws MalformedTextException {
     String methods = text.get(TextKey.AUTH_METHOD);
     if (methods != null) {
       LoginRefusal refusal = chooseMethod(Arrays.asList(methods.split(",", -1)), reply);

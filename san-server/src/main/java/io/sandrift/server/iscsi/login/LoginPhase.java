@@ -190,7 +190,8 @@ public final class LoginPhase {
       try {
         targetName = IscsiName.parse(TextKey.TARGET_NAME.wireName(), target);
       } catch (MalformedTextException e) {
-        return fail(request, new LoginRefusal(LoginStatus.NOT_FOUND, String.valueOf(e.getMessage())));
+        return fail(
+            request, new LoginRefusal(LoginStatus.NOT_FOUND, String.valueOf(e.getMessage())));
       }
     }
     LoginQuery query =
@@ -222,7 +223,8 @@ public final class LoginPhase {
       return settle(was.request, was.query, was.text, lookup);
     } catch (MalformedTextException e) {
       return fail(
-          was.request, new LoginRefusal(LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage())));
+          was.request,
+          new LoginRefusal(LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage())));
     }
   }
 

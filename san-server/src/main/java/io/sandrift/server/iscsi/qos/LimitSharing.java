@@ -38,7 +38,8 @@ final class LimitSharing {
   private final Rounds rounds;
   private long roundsDone;
 
-  LimitSharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, ScheduledExecutorService thread) {
+  LimitSharing(
+      PeerCalls peers, Supplier<List<ServerId>> otherServers, ScheduledExecutorService thread) {
     this.mesh = new Mesh(peers, thread);
     this.otherServers = otherServers;
     this.thread = thread;

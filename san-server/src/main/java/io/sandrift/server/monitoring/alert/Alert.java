@@ -53,7 +53,8 @@ public record Alert(
 
   private JsonNode event(long atMillis, String action, String words) {
     ObjectNode entry =
-        AlertState.event(AuditKind.ALERT, atMillis, server, action, name, words).put("severity", severity);
+        AlertState.event(AuditKind.ALERT, atMillis, server, action, name, words)
+            .put("severity", severity);
     volumes.forEach(entry.putArray("volumes")::add);
     return entry;
   }

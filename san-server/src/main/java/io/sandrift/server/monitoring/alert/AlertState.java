@@ -163,7 +163,8 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   }
 
   private static JsonNode serverEvent(long atMillis, String id, String action, String words) {
-    return event(AuditKind.SERVER, atMillis, id, "server " + action, id, "server " + id + " " + words);
+    return event(
+        AuditKind.SERVER, atMillis, id, "server " + action, id, "server " + id + " " + words);
   }
 
   private static Stream<Alert> without(List<Alert> these, List<Alert> others) {

@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link AlertState} in ZooKeeper: watched, and changed by compare-and-set. Safe for all threads.
+ * The {@link AlertState} in ZooKeeper: watched, and changed by compare-and-set. Safe for all
+ * threads.
  */
 final class AlertStateZnode implements AutoCloseable {
   static final String PATH = "/sandrift/alerts";

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.AuditTrail;
-import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -152,7 +152,10 @@ public final class Alerts implements AutoCloseable {
     Set<String> before =
         copied != null
             ? copied
-            : ids(trail.newest(AuditQuery.newest(3 * AlertState.EVENTS_KEPT, AuditKind.SERVER, AuditKind.ALERT)));
+            : ids(
+                trail.newest(
+                    AuditQuery.newest(
+                        3 * AlertState.EVENTS_KEPT, AuditKind.SERVER, AuditKind.ALERT)));
     List<JsonNode> events = board.known().events();
     events.stream()
         .filter(event -> !before.contains(event.path("id").asText()))

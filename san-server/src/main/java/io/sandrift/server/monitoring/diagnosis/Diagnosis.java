@@ -180,7 +180,8 @@ public final class Diagnosis {
   /**
    * Gives others their part of the time at a resource, and the volume's own part to {@code own}.
    */
-  private void divide(double share, Usage usage, String resource, Observation server, CauseShare own) {
+  private void divide(
+      double share, Usage usage, String resource, Observation server, CauseShare own) {
     double total = usage.total();
     if (total == 0) {
       add(own, share);

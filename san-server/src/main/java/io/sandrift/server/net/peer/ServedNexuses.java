@@ -9,8 +9,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.net.DataShare;
 import io.sandrift.server.net.Trace;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,8 @@ final class ServedNexuses {
         gate -> sender.later(() -> opened(open, from, volume, gate)));
   }
 
-  private void opened(OpenFrame open, ServerId from, LineageGates volume, @Nullable NexusGate gate) {
+  private void opened(
+      OpenFrame open, ServerId from, LineageGates volume, @Nullable NexusGate gate) {
     if (gate == null && volume.isRetired() && !isStopped) {
       sender.send(AnswerFrame.of(open.id(), IoStatus.UNAVAILABLE));
     } else if (gate == null) {

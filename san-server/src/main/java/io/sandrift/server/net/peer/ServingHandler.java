@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection from another server: lets it in, and hands what it asks to {@link ServedNexuses}
- * and {@link TopicHandlers}. Confined to its event loop, which is the one of the {@linkplain Lanes lane}
- * that the peer names, from READY on; requests end on any thread and come back to it.
+ * and {@link TopicHandlers}. Confined to its event loop, which is the one of the {@linkplain Lanes
+ * lane} that the peer names, from READY on; requests end on any thread and come back to it.
  *
  * <pre>
  *   GREETING ──HELLO──▶ PROVING ──PROOF──▶ JOINING ──▶ SERVING ──▶ CLOSED

@@ -13,7 +13,7 @@ final class GroupCommit {
   private final Runnable wake;
 
   /** Guarded by this. */
-  private final Set<PendingChange> waiting = new LinkedHashSet<>();
+  private final Set<TableChange> waiting = new LinkedHashSet<>();
 
   GroupCommit(LedgerTable table, Runnable wake) {
     this.table = table;
@@ -21,7 +21,7 @@ final class GroupCommit {
   }
 
   /** For any thread. */
-  void submit(PendingChange change) {
+  void submit(TableChange change) {
     if (add(change)) {
       wake.run();
     }
@@ -33,8 +33,8 @@ final class GroupCommit {
    */
   void run() throws IOException {
     IOException failure = null;
-    List<PendingChange> staged = new ArrayList<>();
-    for (PendingChange change : takeWaiting()) {
+    List<TableChange> staged = new ArrayList<>();
+    for (TableChange change : takeWaiting()) {
       try {
         change.stage(table);
         staged.add(change);
@@ -49,23 +49,23 @@ final class GroupCommit {
       staged.forEach(this::fail);
       throw e;
     }
-    staged.forEach(PendingChange::committed);
+    staged.forEach(TableChange::committed);
     if (failure != null) {
       throw failure;
     }
   }
 
-  private void fail(PendingChange change) {
+  private void fail(TableChange change) {
     add(change);
     change.failed();
   }
 
-  private synchronized boolean add(PendingChange change) {
+  private synchronized boolean add(TableChange change) {
     return waiting.add(change);
   }
 
-  private synchronized List<PendingChange> takeWaiting() {
-    List<PendingChange> taken = List.copyOf(waiting);
+  private synchronized List<TableChange> takeWaiting() {
+    List<TableChange> taken = List.copyOf(waiting);
     waiting.clear();
     return taken;
   }

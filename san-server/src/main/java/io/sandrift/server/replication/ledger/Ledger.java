@@ -38,7 +38,10 @@ public final class Ledger implements AutoCloseable {
   public record Store(String id, Set<VolumeId> volumes, BooleanSupplier isHealthy) {}
 
   private Ledger(
-      LedgerFiles files, LedgerTables tables, LedgerWriter writer, Map<VolumeId, LineageLedger> volumes) {
+      LedgerFiles files,
+      LedgerTables tables,
+      LedgerWriter writer,
+      Map<VolumeId, LineageLedger> volumes) {
     this.files = files;
     this.tables = tables;
     this.writer = writer;
@@ -59,7 +62,8 @@ public final class Ledger implements AutoCloseable {
       LedgerTables tables = LedgerTables.open(files, store.id());
       RunRow run = RunRow.running(bootId);
       LedgerWriter writer = new LedgerWriter(tables, run.boot(), store.isHealthy());
-      Map<VolumeId, LineageLedger> volumes = new LedgerRecovery(tables, writer, store.volumes()).run(run);
+      Map<VolumeId, LineageLedger> volumes =
+          new LedgerRecovery(tables, writer, store.volumes()).run(run);
       writer.start();
       return new Ledger(files, tables, writer, volumes);
     } catch (IOException | RuntimeException e) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.function.IntConsumer;
 
 /** A partition's record on its way to the disk. Its lock is never held while the disk works. */
-final class PartitionRecord implements PendingChange {
+final class PartitionRecord implements TableChange {
 
   private final PartitionKey key;
   private final GroupCommit commits;

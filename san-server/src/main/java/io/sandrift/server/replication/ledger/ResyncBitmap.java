@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A partition's marks, shared by its replica and the ledger's thread. The lock is never held during
  * a write or a sync, and a piece that is marked already takes none.
  */
-final class ResyncBitmap implements PendingChange {
+final class ResyncBitmap implements TableChange {
 
   private static final Span[] NO_SPANS = {};
 

@@ -30,7 +30,8 @@ final class Candidacy {
   boolean mayLead(long now) {
     PartitionEntry entry = replica.entry();
     ReplicaRecord record = replica.copy().record();
-    if (!entry.inSync().contains(replica.self()) && replica.rules().has(SafetyRule.ONLY_MEMBERS_LEAD)) {
+    if (!entry.inSync().contains(replica.self())
+        && replica.rules().has(SafetyRule.ONLY_MEMBERS_LEAD)) {
       return false;
     }
     if (record.isNone()) {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets an answer go once it is certain that no other server has taken over since the request came:
- * by the leases of all members, or, where clocks can't be relied on, by {@link LeaseRenewals} that were
- * asked for later.
+ * by the leases of all members, or, where clocks can't be relied on, by {@link LeaseRenewals} that
+ * were asked for later.
  */
 final class LeaseCheck {
 

@@ -38,7 +38,8 @@ final class LeaseRenewals {
   /**
    * @param replicas all of this server; maintained by the caller
    */
-  LeaseRenewals(ServerId self, ReplicaEnvironment around, Leases leases, Map<PartitionId, Replica> replicas) {
+  LeaseRenewals(
+      ServerId self, ReplicaEnvironment around, Leases leases, Map<PartitionId, Replica> replicas) {
     this.self = self;
     this.around = around;
     this.leases = leases;

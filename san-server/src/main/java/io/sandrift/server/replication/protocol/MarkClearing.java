@@ -30,7 +30,8 @@ final class MarkClearing {
 
   private long clearedAt;
 
-  MarkClearing(Replica replica, PrimaryRole leading, ReplicaSet membership, ReplicatedWrites writes) {
+  MarkClearing(
+      Replica replica, PrimaryRole leading, ReplicaSet membership, ReplicatedWrites writes) {
     this.replica = replica;
     this.leading = leading;
     this.membership = membership;

@@ -106,7 +106,9 @@ public final class PrimaryRole {
                 member ->
                     !member.isLost
                         && member.step
-                            == (member.isCounted ? SecondaryLink.Step.COMPLETE : SecondaryLink.Step.OPENING));
+                            == (member.isCounted
+                                ? SecondaryLink.Step.COMPLETE
+                                : SecondaryLink.Step.OPENING));
   }
 
   void clearMarks() {
@@ -214,7 +216,8 @@ public final class PrimaryRole {
           boolean isDone = id != null && replica.ids().contains(id);
           if (isDone || !replica.ids().reachesBackTo(first)) {
             ranges.release(hold);
-            assurance.whenSure(() -> request.end(isDone ? RequestOutcome.DONE : RequestOutcome.UNKNOWN));
+            assurance.whenSure(
+                () -> request.end(isDone ? RequestOutcome.DONE : RequestOutcome.UNKNOWN));
             return;
           }
           read(request, hold, change.view(), there -> change(request, hold, change, there, id));
@@ -266,7 +269,8 @@ public final class PrimaryRole {
     }
   }
 
-  private void write(Request request, RangeLocks.Hold hold, Content content, @Nullable RequestId id) {
+  private void write(
+      Request request, RangeLocks.Hold hold, Content content, @Nullable RequestId id) {
     if (isOver) {
       return;
     }
@@ -323,7 +327,8 @@ public final class PrimaryRole {
   private void flush(Request request, long epoch) {
     if (epoch < grownAt) {
       request.end(RequestOutcome.MOVED);
-    } else if (membership.isGrowing() && replica.rules().has(SafetyRule.FLUSHES_WAIT_FOR_ADDITIONS)) {
+    } else if (membership.isGrowing()
+        && replica.rules().has(SafetyRule.FLUSHES_WAIT_FOR_ADDITIONS)) {
       flushes.add(() -> flush(request, epoch));
     } else {
       long renewal = assurance.askFromNow();

@@ -24,7 +24,13 @@ final class RangeRepair {
    * @param reply DONE if reading again is worth it, FAILED if no copy has all of it, BUSY if one
    *     couldn't be asked
    */
-  RangeRepair(Replica replica, PrimaryRole leading, ReplicatedWrites writes, Range range, long view, Reply reply) {
+  RangeRepair(
+      Replica replica,
+      PrimaryRole leading,
+      ReplicatedWrites writes,
+      Range range,
+      long view,
+      Reply reply) {
     this.replica = replica;
     this.leading = leading;
     this.writes = writes;
@@ -51,14 +57,16 @@ final class RangeRepair {
             view,
             own -> {
               if (own == null) {
-                reply.end(RequestOutcome.DONE); // no rot, but a store that fails: the next read tells
+                reply.end(
+                    RequestOutcome.DONE); // no rot, but a store that fails: the next read tells
               } else {
                 gather(part, own, List.copyOf(leading.membership().members()).iterator(), true);
               }
             });
   }
 
-  private void gather(Range part, SalvagedRange soFar, Iterator<SecondaryLink> members, boolean haveAllTold) {
+  private void gather(
+      Range part, SalvagedRange soFar, Iterator<SecondaryLink> members, boolean haveAllTold) {
     if (leading.isOver()) {
       reply.end(RequestOutcome.MOVED);
       return;

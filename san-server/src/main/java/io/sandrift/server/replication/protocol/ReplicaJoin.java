@@ -27,7 +27,12 @@ final class ReplicaJoin {
   private final ReplicatedWrites writes;
   private final boolean isResumed;
 
-  ReplicaJoin(Replica replica, PrimaryRole leading, RangeLocks ranges, ReplicatedWrites writes, boolean isResumed) {
+  ReplicaJoin(
+      Replica replica,
+      PrimaryRole leading,
+      RangeLocks ranges,
+      ReplicatedWrites writes,
+      boolean isResumed) {
     this.replica = replica;
     this.leading = leading;
     this.ranges = ranges;
@@ -175,7 +180,10 @@ final class ReplicaJoin {
   }
 
   private void copy(
-      SecondaryLink member, Range range, @Nullable Content after, Consumer<@Nullable Content> ended) {
+      SecondaryLink member,
+      Range range,
+      @Nullable Content after,
+      Consumer<@Nullable Content> ended) {
     if (member.isClosed()) {
       ended.accept(null);
       return;

@@ -91,7 +91,8 @@ final class ReplicaSet {
   /** A member of the set, or one that wants to join, gets a new link. */
   SecondaryLink open(ServerId server, boolean isCounted) {
     SecondaryLink member =
-        new SecondaryLink(server, new LinkId(leading.since(), ++links), isCounted, replica.around());
+        new SecondaryLink(
+            server, new LinkId(leading.since(), ++links), isCounted, replica.around());
     members.put(server, member);
     return member;
   }
@@ -201,7 +202,9 @@ final class ReplicaSet {
       return entry.without(gone);
     }
     SecondaryLink.Step whole =
-        replica.rules().has(SafetyRule.MEMBERS_ARE_WHOLE) ? SecondaryLink.Step.COMPLETE : SecondaryLink.Step.COPYING;
+        replica.rules().has(SafetyRule.MEMBERS_ARE_WHOLE)
+            ? SecondaryLink.Step.COMPLETE
+            : SecondaryLink.Step.COPYING;
     for (SecondaryLink member : members.values()) {
       if (member.step.compareTo(whole) >= 0 && !entry.inSync().contains(member.server)) {
         if (replica.rules().has(SafetyRule.AN_ADDITION_COUNTS_ONCE_SENT)) {

@@ -38,7 +38,8 @@ public final class Replicas {
     Leases leases = new Leases(process, rules);
     LeaseRenewals renewals = new LeaseRenewals(self, around, leases, replicas);
     this.host =
-        new ReplicaHost(self, process, around, leases, renewals, hasLeases, clearEvery.toNanos(), rules);
+        new ReplicaHost(
+            self, process, around, leases, renewals, hasLeases, clearEvery.toNanos(), rules);
   }
 
   /**

@@ -87,7 +87,8 @@ final class ReplicatedWrites {
    * @param members the servers that the primary has links to; maintained by the primary
    * @param lost told of a member that refuses a write, or fails to carry it out
    */
-  ReplicatedWrites(Replica replica, Collection<SecondaryLink> members, Consumer<SecondaryLink> lost) {
+  ReplicatedWrites(
+      Replica replica, Collection<SecondaryLink> members, Consumer<SecondaryLink> lost) {
     this.replica = replica;
     this.members = members;
     this.lost = lost;

@@ -81,7 +81,8 @@ final class SecondaryRole {
             reply.accept(Answer.Plain.REFUSED);
             return;
           }
-          following = new FollowedPrimary(new ServerRun(from, open.process()), open.link(), open.cleared());
+          following =
+              new FollowedPrimary(new ServerRun(from, open.process()), open.link(), open.cleared());
           replica.ids().beginAt(0);
           replica.ids().add(open.ids());
           replica.follow(from);
@@ -196,7 +197,8 @@ final class SecondaryRole {
    */
   void flush(long epoch, Reply reply) {
     if (following == null
-        || (epoch < following.link.since() && replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED))) {
+        || (epoch < following.link.since()
+            && replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED))) {
       reply.end(RequestOutcome.MOVED);
       return;
     }

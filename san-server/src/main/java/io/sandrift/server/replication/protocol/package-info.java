@@ -5,9 +5,9 @@
  *
  * <p>State and rules only. {@link io.sandrift.server.replication.protocol.Replicas} is driven from
  * outside: requests, messages and ticks come in, messages, operations on the local copy and changes
- * of entries go out through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and {@link
- * io.sandrift.server.replication.protocol.LocalCopy}. One thread at a time. Knows neither sockets
- * nor files nor ZooKeeper; imports the entries of {@code volume.partition}.
+ * of entries go out through {@link io.sandrift.server.replication.protocol.ReplicaEnvironment} and
+ * {@link io.sandrift.server.replication.protocol.LocalCopy}. One thread at a time. Knows neither
+ * sockets nor files nor ZooKeeper; imports the entries of {@code volume.partition}.
  *
  * <p>One invariant carries everything: whatever was acknowledged, or could be read, is on every
  * member of the set.

@@ -14,7 +14,8 @@ import java.util.Set;
  * @param overdue the servers that have been away for too long
  * @param moves of the plans that run, by lineage
  */
-public record ReconcileInputs(Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves) {
+public record ReconcileInputs(
+    Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves) {
 
   /** Until the servers are known: nothing can be done. */
   public static final ReconcileInputs NONE =

@@ -107,7 +107,8 @@ final class Reconciliation {
       // Its session with ZooKeeper has ended: what it knows of the others can't be trusted.
       return false;
     }
-    outlook = new ReconcileInputs(servers, absences.overdueAmong(servers.away(), now), orders.all());
+    outlook =
+        new ReconcileInputs(servers, absences.overdueAmong(servers.away(), now), orders.all());
     Round round = new Round(now);
     known.values().forEach(volume -> lookAt(volume, round));
     orders.tell(round.statuses);
@@ -234,7 +235,8 @@ final class Reconciliation {
               volume.bytes(partition, round.now),
               build.cause().isUrgent(),
               orders.rate(volume.map().volume()));
-      ReplicaBuilder.Wish wish = new ReplicaBuilder.Wish(volume.volume(), partition, led, build, transfer, copies);
+      ReplicaBuilder.Wish wish =
+          new ReplicaBuilder.Wish(volume.volume(), partition, led, build, transfer, copies);
       round.wishes.add(wish);
       hasNoRoom = builds.destination(wish).isEmpty();
       round.withoutRoom += hasNoRoom && build.cause().isUrgent() ? 1 : 0;

@@ -119,7 +119,8 @@ final class CopyRateControl {
   }
 
   /** A pace for restoring missing copies. It backs off less, and always starts at full speed. */
-  static CopyRateControl ofRepairs(Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
+  static CopyRateControl ofRepairs(
+      Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
     return new CopyRateControl(foreground, nanoTime, clock, true);
   }
 

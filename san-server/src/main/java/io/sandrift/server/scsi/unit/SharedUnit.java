@@ -188,7 +188,7 @@ public final class SharedUnit {
         && (held.process() != process || !nexuses.isHere(held.nexus()));
   }
 
-  /** Makes a change on all servers; see {@link UnitDiff#submit}. */
+  /** Makes a change on all servers; see {@link UnitChanges#submit}. */
   public <R> void change(UnitChange<R> change, UnitChanges.Listener<R> listener) {
     changes.submit(this, change, listener);
   }

@@ -6,7 +6,7 @@
  * io.sandrift.server.scsi.unit.UnitRules} has the pure changes of it. {@link
  * io.sandrift.server.scsi.unit.SharedUnit} is one server's copy: it answers the hot path's question
  * and delivers what others have brought about. How servers come to an agreement is the business of
- * whoever implements the port {@link io.sandrift.server.scsi.unit.UnitDiff}; neither ZooKeeper
+ * whoever implements the port {@link io.sandrift.server.scsi.unit.UnitChanges}; neither ZooKeeper
  * nor other servers are known here. Called by the disk's nexuses, from any thread.
  */
 @NullMarked

@@ -50,7 +50,11 @@ public final class CheckedFile implements ExtentFile {
   private final Object[] locks = new Object[LOCKS];
 
   CheckedFile(
-      Path path, ExtentFile data, ChecksumFile sums, StaleChecksumMap marks, BooleanSupplier hasRoom) {
+      Path path,
+      ExtentFile data,
+      ChecksumFile sums,
+      StaleChecksumMap marks,
+      BooleanSupplier hasRoom) {
     this.path = path;
     this.data = data;
     this.sums = sums;
@@ -146,7 +150,8 @@ public final class CheckedFile implements ExtentFile {
     for (int done = from; done < length; ) {
       int count = lengthInSpan(position + done, length - done) / BLOCK_BYTES;
       for (long sum : sums.get(blockAt(position + done), count)) {
-        if (sum != BlockChecksum.NONE && sum != BlockChecksum.of(BlockChecksum.crc(blocks, start + done), 0)) {
+        if (sum != BlockChecksum.NONE
+            && sum != BlockChecksum.of(BlockChecksum.crc(blocks, start + done), 0)) {
           return done;
         }
         done += BLOCK_BYTES;
@@ -235,7 +240,9 @@ public final class CheckedFile implements ExtentFile {
     int first = blockAt(position);
     long[] expected = sums.get(first, scratch.capacity() / BLOCK_BYTES);
     boolean isSuspect = damage.isAnyIn(first, expected.length);
-    if (!isSuspect && BlockChecksum.fitAHole(expected) && data.isHole(position, scratch.capacity())) {
+    if (!isSuspect
+        && BlockChecksum.fitAHole(expected)
+        && data.isHole(position, scratch.capacity())) {
       return false;
     }
     try {
@@ -424,7 +431,8 @@ public final class CheckedFile implements ExtentFile {
   private boolean isBlank(long from, long to) throws IOException {
     for (long at = from; at < to; at += lengthInSpan(at, to - at)) {
       if (sums.hasPage(spanAt(at))
-          && !BlockChecksum.fitAHole(sums.get(blockAt(at), lengthInSpan(at, to - at) / BLOCK_BYTES))) {
+          && !BlockChecksum.fitAHole(
+              sums.get(blockAt(at), lengthInSpan(at, to - at) / BLOCK_BYTES))) {
         return false;
       }
     }

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link BlockChecksum}s of one extent file: 8 bytes a block, in a sparse file. Each call stays within
- * one page of it. Any thread may read; one at a time changes a page.
+ * The {@link BlockChecksum}s of one extent file: 8 bytes a block, in a sparse file. Each call stays
+ * within one page of it. Any thread may read; one at a time changes a page.
  *
  * <p>Two more system calls would cost a write a fifth of its time, so the file is mapped. A store
  * into a mapping can't report a full disk but by SIGBUS. So a page gets its space by a plain write
@@ -24,7 +24,8 @@ final class ChecksumFile implements Closeable {
 
   static final int BLOCKS_PER_PAGE = PAGE_BYTES / Long.BYTES;
 
-  private static final int PAGES = (int) (FileLayer.FILE_BYTES / BlockChecksum.BLOCK_BYTES / BLOCKS_PER_PAGE);
+  private static final int PAGES =
+      (int) (FileLayer.FILE_BYTES / BlockChecksum.BLOCK_BYTES / BLOCKS_PER_PAGE);
 
   private static final int NOT_LOOKED_AT = 0;
   private static final int HOLE = 1;

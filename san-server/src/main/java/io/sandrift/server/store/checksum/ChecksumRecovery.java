@@ -10,7 +10,8 @@ import java.util.BitSet;
  */
 public final class ChecksumRecovery {
 
-  private static final int PAGES_PER_REGION = StaleChecksumMap.REGION_BYTES / CheckedFile.SPAN_BYTES;
+  private static final int PAGES_PER_REGION =
+      StaleChecksumMap.REGION_BYTES / CheckedFile.SPAN_BYTES;
 
   /** Makes the extent file durable. */
   public interface DataSync {
@@ -28,7 +29,8 @@ public final class ChecksumRecovery {
   /**
    * @param awaitWrites returns when the writes under way have ended
    */
-  ChecksumRecovery(ChecksumFile sums, StaleChecksumMap marks, DamagedBlocks damage, Runnable awaitWrites) {
+  ChecksumRecovery(
+      ChecksumFile sums, StaleChecksumMap marks, DamagedBlocks damage, Runnable awaitWrites) {
     this.sums = sums;
     this.marks = marks;
     this.damage = damage;

@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The blocks of one extent file that are known to be unreadable. Safe for all threads. */
 public final class DamagedBlocks {
 
-  private static final int BLOCKS_PER_REGION = StaleChecksumMap.REGION_BYTES / BlockChecksum.BLOCK_BYTES;
+  private static final int BLOCKS_PER_REGION =
+      StaleChecksumMap.REGION_BYTES / BlockChecksum.BLOCK_BYTES;
 
   /** Guarded by this. */
   private final BitSet blocks = new BitSet();

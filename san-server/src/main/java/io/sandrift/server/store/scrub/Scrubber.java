@@ -1,9 +1,9 @@
 package io.sandrift.server.store.scrub;
 
-import io.sandrift.server.store.checksum.CheckedFile;
-import io.sandrift.server.store.checksum.StaleChecksumMap;
-import io.sandrift.server.store.checksum.SealedSector;
 import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.checksum.CheckedFile;
+import io.sandrift.server.store.checksum.SealedSector;
+import io.sandrift.server.store.checksum.StaleChecksumMap;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileLayer.ExtentFile;
 import io.sandrift.server.store.file.Threads;

@@ -1,9 +1,9 @@
 package io.sandrift.server.store.slot;
 
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.checksum.ChecksumException;
-import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.file.FileLayer;
 import java.io.Closeable;
 import java.io.IOException;
@@ -260,7 +260,9 @@ public final class SlotPool implements Closeable {
     CheckedFile file = files.get(fileIndexOf(slot));
     return file != null
         && file.damage()
-            .isAnyIn((int) ((position(slot) + offset) / BlockChecksum.BLOCK_BYTES), length / BlockChecksum.BLOCK_BYTES);
+            .isAnyIn(
+                (int) ((position(slot) + offset) / BlockChecksum.BLOCK_BYTES),
+                length / BlockChecksum.BLOCK_BYTES);
   }
 
   /** Whether a write to the slot would need no sync. */

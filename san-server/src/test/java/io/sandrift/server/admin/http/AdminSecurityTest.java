@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.server.admin.cluster.UsersResource;
 import io.sandrift.server.admin.http.connection.RequestLimits;
+import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import io.sandrift.server.monitoring.audit.AuditTrail;
-import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.net.Trace;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -193,7 +193,9 @@ class AdminSecurityTest {
     List<Socket> viewers = new ArrayList<>();
     try {
       // Four times as many as there are threads; none of them reads more than the first line.
-      for (int i = 0; i < RequestAuthenticator.MOST_STREAMS / RequestAuthenticator.MOST_STREAMS_OF_USER; i++) {
+      for (int i = 0;
+          i < RequestAuthenticator.MOST_STREAMS / RequestAuthenticator.MOST_STREAMS_OF_USER;
+          i++) {
         watch(create("viewer-" + i, "viewer"), RequestAuthenticator.MOST_STREAMS_OF_USER, viewers);
       }
       String another = create("ann", "viewer");

@@ -52,7 +52,8 @@ class PlacementNeedsTest {
       String overdue,
       String draining,
       boolean needsWork) {
-    ReconcileInputs outlook = new ReconcileInputs(servers(present, draining), Set.copyOf(ids(overdue)), Map.of());
+    ReconcileInputs outlook =
+        new ReconcileInputs(servers(present, draining), Set.copyOf(ids(overdue)), Map.of());
 
     assertThat(new PlacementNeeds(outlook).needsWork(map(replicas, set), wanted))
         .isEqualTo(needsWork);

@@ -1,7 +1,6 @@
 package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.admin.http.RequestAuthenticator;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -331,12 +330,12 @@ final class SimulatedCluster {
     }
 
     @Override
-    public CompletableFuture<Optional<RequestAuthenticator>> read(UnitName name) {
+    public CompletableFuture<Optional<Entry>> read(UnitName name) {
       return ask(
           () ->
               kept == null
                   ? Optional.empty()
-                  : Optional.of(new RequestAuthenticator(kept.content(), kept.changedAt())));
+                  : Optional.of(new Entry(kept.content(), kept.changedAt())));
     }
 
     @Override

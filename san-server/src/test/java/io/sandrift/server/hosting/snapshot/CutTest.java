@@ -7,8 +7,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.block.LineageGates;
+import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.VolumeId;
@@ -145,7 +145,9 @@ class CutTest {
   }
 
   private void assertFails(String cause) {
-    assertThatThrownBy(this::cut).isInstanceOf(RetryableSnapshotException.class).hasMessageContaining(cause);
+    assertThatThrownBy(this::cut)
+        .isInstanceOf(RetryableSnapshotException.class)
+        .hasMessageContaining(cause);
   }
 
   private void cut() {

@@ -186,7 +186,9 @@ class DiagnosisTest {
 
   private void assertMain(Cause cause, String subject, double share) {
     CauseShare main = main(Limits.NONE);
-    assertThat(main).extracting(CauseShare::cause, CauseShare::subject).containsExactly(cause, subject);
+    assertThat(main)
+        .extracting(CauseShare::cause, CauseShare::subject)
+        .containsExactly(cause, subject);
     assertThat(main.share()).isCloseTo(share, within(0.01));
   }
 

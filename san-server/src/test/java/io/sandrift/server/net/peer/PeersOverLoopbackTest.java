@@ -19,15 +19,15 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.HoldingReplica;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.block.ValidLogins;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.NexusEpochs;
-import io.sandrift.server.block.LineageGates;
-import io.sandrift.server.block.RemotePrimary;
 import io.sandrift.server.block.ProbeRequest;
+import io.sandrift.server.block.RemotePrimary;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Route;
+import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -561,7 +561,8 @@ class PeersOverLoopbackTest {
   }
 
   private PeerPrimary owner(PeerLinks by, long epoch) {
-    return new PeerPrimary(by, loop, B, volume, new NexusLogin("n", epoch, 0, new Trace(7)), epochs);
+    return new PeerPrimary(
+        by, loop, B, volume, new NexusLogin("n", epoch, 0, new Trace(7)), epochs);
   }
 
   private Route routed() {

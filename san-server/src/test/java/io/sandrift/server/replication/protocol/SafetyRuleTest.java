@@ -31,7 +31,9 @@ class SafetyRuleTest {
   @EnumSource(SafetyRule.class)
   void dataGoWrongWithoutTheRuleAndNotWithIt(SafetyRule rule) {
     Schedule schedule = against(rule);
-    assertThat(schedule.violation(SafetyRule.Book.without(rule))).as("without %s", rule).isPresent();
+    assertThat(schedule.violation(SafetyRule.Book.without(rule)))
+        .as("without %s", rule)
+        .isPresent();
     assertThat(schedule.violation(SafetyRule.Book.ALL)).as("with %s", rule).isEmpty();
   }
 
@@ -62,12 +64,15 @@ class SafetyRuleTest {
       case A_NEW_PROCESS_PROMISES -> scene(2, SafetyRuleTest::aSecondaryRestartsWithinItsLease);
       case LEASES_NAME_WHAT_WAS_LEFT -> scene(2, SafetyRuleTest::aReplacedPrimaryRenewsItsLease);
       case A_RESTART_IS_A_TAKEOVER -> scene(2, SafetyRuleTest::aPrimaryRestartsInTheMiddleOfAWrite);
-      case REQUESTS_BELONG_TO_A_REIGN -> scene(2, SafetyRuleTest::anOldAttemptArrivesWhenTheLeadIsBack);
+      case REQUESTS_BELONG_TO_A_REIGN ->
+          scene(2, SafetyRuleTest::anOldAttemptArrivesWhenTheLeadIsBack);
       case MARKS_OF_BOTH_SIDES_COUNT -> scene(3, SafetyRuleTest::theOnlyCopyWithAWriteReturns);
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
-      case LATE_RELEASES_ARE_VOID -> scene(2, SafetyRuleTest::aReleaseArrivesWhenItsSenderLeadsAgain);
-      case ONLY_WHOLE_COPIES_SETTLE -> scene(4, SafetyRuleTest::twoPrimariesDieBeforeAWriteIsEverywhere);
+      case LATE_RELEASES_ARE_VOID ->
+          scene(2, SafetyRuleTest::aReleaseArrivesWhenItsSenderLeadsAgain);
+      case ONLY_WHOLE_COPIES_SETTLE ->
+          scene(4, SafetyRuleTest::twoPrimariesDieBeforeAWriteIsEverywhere);
     };
   }
 

@@ -186,7 +186,8 @@ final class Scene {
         leading(at).since(),
         PIECE,
         (outcome, content) -> {
-          if (outcome == RequestOutcome.DONE && !read.end(((SimulatedCopy.Values) content).values()[0])) {
+          if (outcome == RequestOutcome.DONE
+              && !read.end(((SimulatedCopy.Values) content).values()[0])) {
             check.fail("%s was read at %s, it may be %s", content, at.id, read);
           }
           world.touch(PARTITION);

@@ -258,7 +258,8 @@ final class SimulatedClient {
     private final BiConsumer<RequestOutcome, Content> done;
     private long current;
 
-    Attempts(PartitionId partition, String what, Begin begin, BiConsumer<RequestOutcome, Content> done) {
+    Attempts(
+        PartitionId partition, String what, Begin begin, BiConsumer<RequestOutcome, Content> done) {
       this.partition = partition;
       this.what = what;
       this.begin = begin;
@@ -291,9 +292,12 @@ final class SimulatedClient {
           server, entry.epoch(), (outcome, content) -> answered(server, attempt, outcome, content));
     }
 
-    private void answered(SimulatedServer server, long attempt, RequestOutcome outcome, Content content) {
+    private void answered(
+        SimulatedServer server, long attempt, RequestOutcome outcome, Content content) {
       boolean isAnswer =
-          outcome == RequestOutcome.DONE || outcome == RequestOutcome.MISCOMPARE || outcome == RequestOutcome.UNKNOWN;
+          outcome == RequestOutcome.DONE
+              || outcome == RequestOutcome.MISCOMPARE
+              || outcome == RequestOutcome.UNKNOWN;
       if (world.happens(0.01)) {
         world.say(() -> "client " + number + "  gets no answer: " + what);
       } else if (attempt == current && isAnswer) {

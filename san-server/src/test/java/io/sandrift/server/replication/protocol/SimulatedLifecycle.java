@@ -51,7 +51,8 @@ final class SimulatedLifecycle {
    */
   void reopenAfter(World world, long time) {
     Replica closed = replica;
-    if (closed == null || (closed.copy().hasFailed() && closed.readiness() == CloseReadiness.BUSY)) {
+    if (closed == null
+        || (closed.copy().hasFailed() && closed.readiness() == CloseReadiness.BUSY)) {
       return;
     }
     long run = server.run();

@@ -305,7 +305,8 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   /** Reads as a primary does: first the store, then the question whether it may answer. */
-  void read(PartitionId partition, long epoch, Range range, BiConsumer<RequestOutcome, Content> then) {
+  void read(
+      PartitionId partition, long epoch, Range range, BiConsumer<RequestOutcome, Content> then) {
     PrimaryRole leading = leading(partition);
     if (!leading.covers(epoch)) {
       then.accept(RequestOutcome.MOVED, null);

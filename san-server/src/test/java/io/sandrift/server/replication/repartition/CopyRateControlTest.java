@@ -44,7 +44,9 @@ class CopyRateControlTest {
     double before = pace.rate();
     slowdown = 3;
     copied(10);
-    assertThat(pace.rate()).isLessThan(before / 10).isGreaterThanOrEqualTo(CopyRateControl.LEAST_RATE);
+    assertThat(pace.rate())
+        .isLessThan(before / 10)
+        .isGreaterThanOrEqualTo(CopyRateControl.LEAST_RATE);
     slowdown = 1;
     copied(60);
     assertThat(pace.rate()).isGreaterThan(before * 0.9);
@@ -149,7 +151,8 @@ class CopyRateControlTest {
       long skew = i * 300;
       queue.add(
           new Source(
-              new CopyRateControl(clients, () -> now, () -> Instant.ofEpochMilli(now / 1_000_000 + skew)),
+              new CopyRateControl(
+                  clients, () -> now, () -> Instant.ofEpochMilli(now / 1_000_000 + skew)),
               TimeUnit.SECONDS.toNanos(17L * i)));
     }
     double bytes = 0;

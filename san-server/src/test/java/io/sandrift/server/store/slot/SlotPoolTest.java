@@ -27,8 +27,7 @@ class SlotPoolTest {
 
   private SlotPool family(int... owned) throws Exception {
     SlotPool family =
-        new SlotPool(
-            VolatileFiles.checked(files), VolatileFiles.idleWriteback(), directory, SLOT);
+        new SlotPool(VolatileFiles.checked(files), VolatileFiles.idleWriteback(), directory, SLOT);
     family.begin(slots(owned));
     return family;
   }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  *     └──────── rests, so that another wins ◀──┘
  * </pre>
  *
- * <p>It is sure while ZooKeeper confirms it, or else its {@link GroupPortalCalls} do. Two holders for a
- * moment harm no data: both only redirect.
+ * <p>It is sure while ZooKeeper confirms it, or else its {@link GroupPortalCalls} do. Two holders
+ * for a moment harm no data: both only redirect.
  *
  * <p>The thread {@code group-election} waits for ZooKeeper, and {@code group-portal} owns address
  * and socket, so that neither a lost ZooKeeper nor a slow hook holds up the other.
@@ -81,7 +81,8 @@ public final class GroupPortal implements AutoCloseable {
     this.address = address;
     this.listener = listener;
     this.witnesses = new GroupPortalCalls(name, self, peers, members);
-    this.election = new HolderElection(zookeeper, name, self, witnesses::isUnreachable, System::nanoTime);
+    this.election =
+        new HolderElection(zookeeper, name, self, witnesses::isUnreachable, System::nanoTime);
   }
 
   /** Takes part from now on. Waits a moment, so that a vacant portal answers when this returns. */

@@ -52,7 +52,8 @@ class ResponseQueueTest {
   private final SlowCaller caller = new SlowCaller();
   private final ResponseQueue.Letter letter = outbox.new Letter(null, caller);
 
-  private static CompletableFuture<Void> write(ResponseQueue.Letter letter, boolean last, String text) {
+  private static CompletableFuture<Void> write(
+      ResponseQueue.Letter letter, boolean last, String text) {
     CompletableFuture<Void> written = new CompletableFuture<>();
     letter.write(
         last, ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), Callback.from(written));

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshots of one answer as JSON. Used by one thread. */
-final class SnapshotViews {
+final class SnapshotAnswers {
 
   private final ServedVolumes served;
   private final @Nullable Function<Volume, SnapshotSizes.Counted> sizes;
@@ -27,7 +27,7 @@ final class SnapshotViews {
   /**
    * @param sizes null to leave them out
    */
-  SnapshotViews(ServedVolumes served, @Nullable Function<Volume, SnapshotSizes.Counted> sizes) {
+  SnapshotAnswers(ServedVolumes served, @Nullable Function<Volume, SnapshotSizes.Counted> sizes) {
     this.served = served;
     this.sizes = sizes;
   }
