@@ -45,11 +45,11 @@ public final class UnitMap {
     /** Unguarded: a lost update costs one load. */
     int age;
 
-    public long get(long unit) {
+    long get(long unit) {
       return entries.get((int) unit & (PAGE_UNITS - 1)) - 1;
     }
 
-    public void put(long unit, long value) {
+    void put(long unit, long value) {
       entries.set((int) unit & (PAGE_UNITS - 1), value + 1);
     }
   }
