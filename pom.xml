@@ -59,6 +59,11 @@
     <nullaway.version>0.12.12</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
+    <!-- The tags of the system tests that are left out; the profile "long" clears this. -->
+    <it.excludedTags>long</it.excludedTags>
+    <!-- A test that is chosen by name is in one module only, so the others must not fail for its lack. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Set by JaCoCo before the tests run; empty so that they also run without it. -->
     <argLine/>
     <!-- Test classes that run side by side, each in a process of its own: much of their time they wait. -->
@@ -415,6 +420,7 @@
             <forkCount>${test.forks}</forkCount>
             <!-- The same on all machines, so that no long test begins last by chance. -->
             <runOrder>alphabetical</runOrder>
+            <excludedGroups>${it.excludedTags}</excludedGroups>
             <argLine>@{argLine} ${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -481,7 +487,7 @@
               <goals>
                 <goal>check</goal>
               </goals>
-              <phase>process-sources</phase>
+              <phase>verify</phase>
             </execution>
           </executions>
         </plugin>
@@ -523,10 +529,6 @@
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
@@ -535,12 +537,35 @@
 
   <profiles>
     <profile>
+      <!-- Adds the system tests that are tagged "long". A system test that is chosen by name runs whatever its tags. -->
+      <id>long</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.excludedTags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Writes each module's target/site/jacoco. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Breaks the classes of one package on purpose, one place at a time, and reports what no unit test noticed: see CONTRIBUTING.md. -->
       <id>mutation</id>
       <properties>
         <mutate>io.sandrift</mutate>
         <mutate.tests>${mutate}</mutate.tests>
-        <jacoco.skip>true</jacoco.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
