@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Backups as administrators make them: of volumes that are closed to all, and through pipes. */
 @Tag("S11")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class BackupIT {
 
   private static final int MIB = 1 << 20;

@@ -73,6 +73,7 @@ class BitRotIT {
   }
 
   @Test
+  @Tag("long")
   void aScrubMendsWhatOnlyASnapshotShowsAtPrimaryAndSecondary() throws Exception {
     fill("past");
     snapshot("past:sunday");
@@ -89,6 +90,7 @@ class BitRotIT {
   }
 
   @Test
+  @Tag("long")
   void rotInAnOnlyCopyIsNamedAndStaysAMediumErrorInANewCopyUntilItIsWritten() throws Exception {
     int offset = Copies.UNIT_BYTES + BLOCK;
     byte[] image = fill("once");

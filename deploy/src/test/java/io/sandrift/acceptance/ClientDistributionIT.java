@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("long")
 class ClientDistributionIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);

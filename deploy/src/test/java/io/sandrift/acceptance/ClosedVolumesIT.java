@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S11")
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ClosedVolumesIT {
   private static final Duration SOON = Duration.ofSeconds(90);
   private static final int UNIT_BYTES = 1 << 20;

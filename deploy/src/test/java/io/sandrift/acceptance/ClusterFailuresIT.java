@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S1")
 @Timeout(300)
+@Tag("long")
 class ClusterFailuresIT {
 
   private static final String VOLUME = "failures";

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S1")
 @Timeout(300)
+@Tag("long")
 class EnsembleIT {
 
   private static final Duration SOON = Duration.ofSeconds(120);

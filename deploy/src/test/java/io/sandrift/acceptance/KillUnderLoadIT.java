@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * acknowledged is there after the restart.
  */
 @Tag("S11")
+@Tag("long")
 class KillUnderLoadIT {
 
   private static final int ROUNDS = Integer.getInteger("sandrift.kill.rounds", 100);

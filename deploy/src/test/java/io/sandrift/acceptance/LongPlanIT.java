@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No request ends a server, however little memory that has. */
 @Tag("security")
+@Tag("long")
 class LongPlanIT {
 
   private static final int BODY_BYTES = 15_000_000;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S1")
 @Timeout(300)
+@Tag("long")
 class MemoryIT {
 
   private static final String VOLUME = "memory";

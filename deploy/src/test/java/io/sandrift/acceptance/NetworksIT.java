@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * forwarded port.
  */
 @Timeout(180)
+@Tag("long")
 class NetworksIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -158,6 +158,7 @@ class QosIT {
   }
 
   @Test
+  @Tag("long")
   void aHostThatSendsLittleIsNamed() throws Exception {
     read("db", 1, 1, 100);
 
@@ -165,6 +166,7 @@ class QosIT {
   }
 
   @Test
+  @Tag("long")
   void aSlowDiskIsNamed() throws Exception {
     disks.get("server-2").slowDown();
     read("db", 1, 8, 0);
@@ -173,6 +175,7 @@ class QosIT {
   }
 
   @Test
+  @Tag("long")
   void aBusyNeighbourIsNamed() throws Exception {
     disks.get("server-2").slowDown();
     read("batch", 2, 16, 0);
@@ -182,6 +185,7 @@ class QosIT {
   }
 
   @Test
+  @Tag("long")
   void aSlowNetworkIsNamed() throws Exception {
     read("db", 1, 1, 0);
     cluster.delayLinks(Duration.ofMillis(25));

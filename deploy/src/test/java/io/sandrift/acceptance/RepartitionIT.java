@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Partitions move between servers while the volume is written and read, and servers are killed. */
 @Tag("S12")
 @Tag("S3")
+@Tag("long")
 class RepartitionIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Tag("S3")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ReplicaPlacementIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server starts with a copy of ZooKeeper that is older than its store. */
 @Tag("S11")
+@Tag("long")
 class RestoredZooKeeperIT {
   @TempDir private static Path directory;
   private static NodeHere server;

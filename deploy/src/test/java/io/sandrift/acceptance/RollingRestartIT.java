@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * 30 s.
  */
 @Timeout(900)
+@Tag("long")
 class RollingRestartIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfEnvironmentVariable(named = "SANDRIFT_PREVIOUS", matches = ".+")
 @Tag("S12")
 @Timeout(900)
+@Tag("long")
 class RollingUpgradeIT {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Timeout(600)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ServerLossIT {
 
   private static final long SEED = Long.getLong("sandrift.seed", System.nanoTime());

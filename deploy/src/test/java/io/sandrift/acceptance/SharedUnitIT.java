@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("S11")
 @Tag("S13")
 @Timeout(600)
+@Tag("long")
 class SharedUnitIT {
 
   private static final Duration DEADLINE = Duration.ofMinutes(4);

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("S12")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class SnapshotFaultsIT {
 
   private static final long SEED = Long.getLong("sandrift.seed", System.nanoTime());

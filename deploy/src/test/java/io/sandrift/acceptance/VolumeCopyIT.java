@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Disks come in from another target, tgt, and go out to it again. */
 @Tag("S12")
+@Tag("long")
 class VolumeCopyIT {
 
   private static final int MIB = 1 << 20;

@@ -60,6 +60,7 @@ class DemoIT {
   }
 
   @Test
+  @Tag("long")
   void itStartsAgainWhereAKilledOneEnded() throws Exception {
     Process first = demo();
     urlOf(first);
@@ -68,6 +69,7 @@ class DemoIT {
   }
 
   @Test
+  @Tag("long")
   void aSecondOneOnTheSameDirectoryIsToldWhoHasIt() throws Exception {
     Process first = demo();
     urlOf(first);

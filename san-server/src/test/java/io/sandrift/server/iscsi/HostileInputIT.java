@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("S11")
 @Timeout(120)
+@Tag("long")
 class HostileInputIT {
 
   private static final int MAX_LOGINS = 16;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * killed on the way, and the next one has to go on from there.
  */
 @Tag("S11")
+@Tag("long")
 class DeletedTerabyteIT {
 
   private static final int UNIT = 1 << 20;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * one store. Each first looks whether any volume shows what another has written.
  */
 @Tag("S11")
+@Tag("long")
 class KilledWhileFreeingIT {
 
   private static final int UNIT = 64 * 1024;
