@@ -537,6 +537,39 @@
 
   <profiles>
     <profile>
+      <!-- Runs a unit test soon after an edit: no static checks, and only changed files are compiled. -->
+      <id>quick</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <test.forks>1</test.forks>
+      </properties>
+      <build>
+        <!-- Its own directory, or the next full build would take unchecked classes for up to date. -->
+        <directory>${project.basedir}/target/quick</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+              <proc>none</proc>
+              <annotationProcessorPaths combine.self="override"/>
+              <compilerArgs combine.self="override"/>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Adds the system tests that are tagged "long". A system test that is chosen by name runs whatever its tags. -->
       <id>long</id>
       <activation>
