@@ -23,7 +23,11 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      # The whole gate; it installs the programs that the tests drive.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      # ESLint, and mvn verify with the long tests. It installs the programs that the tests drive.
       - run: .ci/run
       - uses: actions/upload-artifact@v4
         with:
