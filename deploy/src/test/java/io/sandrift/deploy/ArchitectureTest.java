@@ -6,11 +6,18 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.List;
+import java.util.Timer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 
 /** Enforces which packages may use which. */
 @AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -172,6 +179,34 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("io.javalin..");
 
+  /**
+   * The exceptions bound their queues and threads, or must interrupt calls that hang. The client
+   * library can't use load-monitor.
+   */
+  @ArchTest
+  static final ArchRule backgroundWorkRunsOnAWorker =
+      noClasses()
+          .that(
+              areNot(
+                  "Worker",
+                  "JscsiBlockDevice",
+                  "AdminForwarder",
+                  "GossipBench",
+                  "ServiceListener",
+                  "RequestThreads",
+                  "PeerQuestions",
+                  "PeerAddressResolver",
+                  "VolumeTargets",
+                  "ExtentStore",
+                  "StoreLayers"))
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(
+              Executors.class,
+              ThreadPoolExecutor.class,
+              ScheduledThreadPoolExecutor.class,
+              Timer.class);
+
   @ArchTest
   static final ArchRule nativeCallsAreJudgedByTheirResults =
       noMethods()
@@ -194,4 +229,12 @@ class ArchitectureTest {
           .haveSimpleNameEndingWith("Helper")
           .orShould()
           .haveSimpleNameEndingWith("Utils");
+
+  /** All classes but these, and those nested in them. */
+  private static DescribedPredicate<JavaClass> areNot(String... names) {
+    List<String> exceptions = List.of(names);
+    return DescribedPredicate.describe(
+        "are none of " + exceptions,
+        type -> !exceptions.contains(type.getName().replaceAll(".*\\.|\\$.*", "")));
+  }
 }

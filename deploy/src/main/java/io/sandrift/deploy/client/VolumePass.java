@@ -4,11 +4,10 @@ import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.task.Worker;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.VolumeAddress;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * Temporary credentials that let a command log in to a volume without an access list entry. They
@@ -22,20 +21,14 @@ final class VolumePass implements AutoCloseable {
 
   private final VolumeAddress volume;
   private final String initiator;
-  private final ScheduledExecutorService renewal =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "pass");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final Worker renewal = new Worker("pass");
   private volatile InitiatorOptions options;
 
   VolumePass(VolumeAddress volume, VolumeAddress.Pass first, InitiatorOptions usual) {
     this.volume = volume;
     this.initiator = first.initiator();
     this.options = with(usual, first);
-    renewal.scheduleWithFixedDelay(this::renew, RENEWAL_MINUTES, RENEWAL_MINUTES, TimeUnit.MINUTES);
+    renewal.every(Duration.ofMinutes(RENEWAL_MINUTES), this::renew);
   }
 
   /** What the next login is made with. */
@@ -59,6 +52,6 @@ final class VolumePass implements AutoCloseable {
 
   @Override
   public void close() {
-    renewal.shutdownNow();
+    renewal.close();
   }
 }

@@ -1,18 +1,16 @@
 package io.sandrift.load.gossip;
 
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SampleFormatException;
 import io.sandrift.load.sample.SampleJson;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -71,13 +69,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private final Consumer<Sample> listener;
   private final PersistentWatcher watcher;
   private final ConnectionStateListener onConnectionState = this::connectionChanged;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "load-gossip");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("load-gossip");
 
   /** The next sample to write; a newer one takes its place. */
   private final AtomicReference<@Nullable Sample> outgoing = new AtomicReference<>();
@@ -112,7 +104,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     this.self = self;
     this.pace = pace;
     this.listener = listener;
-    this.reading = new Rounds(thread, () -> pace.get().shortest(), this::round);
+    this.reading = thread.whileNeeded(() -> pace.get().shortest(), this::round);
     this.watcher = new PersistentWatcher(zookeeper, LOADS, true);
   }
 
@@ -134,14 +126,13 @@ public final class ZooKeeperGossip implements AutoCloseable {
             reading.wake();
           }
         });
-    thread.scheduleWithFixedDelay(
-        this::listAgain, RELIST_SECONDS, RELIST_SECONDS, TimeUnit.SECONDS);
+    thread.every(Duration.ofSeconds(RELIST_SECONDS), this::listAgain);
   }
 
   /** Writes a sample as soon as may be; if an earlier one still waits, it is dropped. */
   public void say(Sample sample) {
     if (outgoing.getAndSet(sample) == null) {
-      submit(this::write);
+      thread.execute(this::write);
     }
   }
 
@@ -166,7 +157,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     closed = true;
     zookeeper.getConnectionStateListenable().removeListener(onConnectionState);
     watcher.close();
-    thread.shutdownNow();
+    thread.close();
     if (zookeeper.getZookeeperClient().isConnected()) {
       try {
         zookeeper.delete().inBackground().forPath(path(self));
@@ -311,14 +302,6 @@ public final class ZooKeeperGossip implements AutoCloseable {
     failures.increment();
     if (!closed) {
       LOG.warn("{}: {}; it is tried again", what, e.toString());
-    }
-  }
-
-  private void submit(Runnable task) {
-    try {
-      thread.execute(task);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("closed; nothing is written any more");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.sandrift.load.membership;
 
+import io.sandrift.load.task.Worker;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -7,9 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
@@ -63,13 +62,7 @@ public final class Membership implements AutoCloseable {
   private final Map<ServerId, Member> members = new ConcurrentSkipListMap<>();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final ConnectionStateListener onConnectionState = this::connectionChanged;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "membership");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("membership");
   private volatile boolean closed;
 
   /**
@@ -162,7 +155,7 @@ public final class Membership implements AutoCloseable {
     }
     closed = true;
     zookeeper.getConnectionStateListenable().removeListener(onConnectionState);
-    thread.shutdownNow();
+    thread.close();
     cache.close();
     if (self == null) {
       return;
@@ -265,23 +258,18 @@ public final class Membership implements AutoCloseable {
   }
 
   private void reregister(long delayMillis) {
-    try {
-      thread.schedule(
-          () -> {
-            try {
-              register();
-            } catch (MembershipException e) {
-              if (!closed) {
-                log.warn("Not registered: {}; trying again", e.getMessage());
-                reregister(RETRY_MILLIS);
-              }
+    thread.after(
+        Duration.ofMillis(delayMillis),
+        () -> {
+          try {
+            register();
+          } catch (MembershipException e) {
+            if (!closed) {
+              log.warn("Not registered: {}; trying again", e.getMessage());
+              reregister(RETRY_MILLIS);
             }
-          },
-          delayMillis,
-          TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      log.debug("Closed; not registering again");
-    }
+          }
+        });
   }
 
   private void put(ChildData node) {

@@ -9,6 +9,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
+import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.LoadTrend;
@@ -22,9 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -68,13 +66,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   private final WritingRule rule = new WritingRule();
   private final ZooKeeperGossip gossip;
   private final List<Consumer<Sample>> listeners = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "load-monitor");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("load-monitor");
 
   /** Confined to {@code load-monitor}. */
   private @Nullable Instant lastWindow;
@@ -115,8 +107,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   /** Begins to measure and to talk. */
   public void start() {
     gossip.start();
-    thread.scheduleAtFixedRate(
-        this::window, WINDOW.toMillis(), WINDOW.toMillis(), TimeUnit.MILLISECONDS);
+    thread.atRate(WINDOW, this::window);
   }
 
   /** The load of the system as it is known here now. */
@@ -153,7 +144,7 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   /** Measures no longer, and takes back what it said. May be called twice. */
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     gossip.close();
   }
 

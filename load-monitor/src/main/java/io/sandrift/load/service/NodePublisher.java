@@ -1,10 +1,8 @@
 package io.sandrift.load.service;
 
+import io.sandrift.load.task.Worker;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -31,13 +29,7 @@ public final class NodePublisher implements AutoCloseable {
   private final CuratorFramework zookeeper;
   private final NodeBook book;
   private final Clock clock;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "node-publish");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("node-publish");
 
   /** Confined to {@code node-publish}. */
   private @Nullable NodeReport published;
@@ -53,13 +45,13 @@ public final class NodePublisher implements AutoCloseable {
 
   /** Begins to publish. */
   public void start() {
-    thread.scheduleWithFixedDelay(this::publish, 0, LOOK.toMillis(), TimeUnit.MILLISECONDS);
+    thread.every(Duration.ZERO, LOOK, this::publish);
   }
 
   /** Publishes no longer; the znode goes with the session. May be called twice. */
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 
   private void publish() {

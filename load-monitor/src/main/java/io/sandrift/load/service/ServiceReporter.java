@@ -1,5 +1,6 @@
 package io.sandrift.load.service;
 
+import io.sandrift.load.task.Worker;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -7,9 +8,6 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +30,7 @@ public final class ServiceReporter implements AutoCloseable {
 
   private final InetSocketAddress monitor;
   private final Supplier<Optional<ServiceMessage>> messages;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "node-report");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("node-report");
 
   private volatile @Nullable NodeReport report;
   private volatile @Nullable Socket socket;
@@ -60,7 +52,7 @@ public final class ServiceReporter implements AutoCloseable {
 
   /** Begins to send. */
   public void start() {
-    thread.scheduleWithFixedDelay(this::send, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    thread.every(Duration.ZERO, INTERVAL, this::send);
   }
 
   /** The node as its control process saw it last; empty while none answers. */
@@ -75,26 +67,21 @@ public final class ServiceReporter implements AutoCloseable {
    *     within a few seconds, on {@code node-report}, and never fails
    */
   public CompletableFuture<Optional<NodeReport>> ask(IntakeClaim claim) {
-    CompletableFuture<Optional<NodeReport>> answer = new CompletableFuture<>();
-    try {
-      thread.execute(
-          () -> {
-            send(claim);
-            answer.complete(report());
-          });
-    } catch (RejectedExecutionException e) {
-      answer.complete(Optional.empty());
-    }
-    // What still waits when this is closed is never done.
-    return answer.completeOnTimeout(
-        Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    return thread
+        .submit(
+            () -> {
+              send(claim);
+              return report();
+            })
+        .exceptionally(closed -> Optional.empty())
+        .completeOnTimeout(Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Sends no longer. May be called twice. */
   @Override
   public void close() {
     closed = true;
-    thread.shutdownNow();
+    thread.close();
     disconnect();
   }
 

@@ -1,9 +1,10 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.server.distribution.policy.SessionMove;
 import io.sandrift.server.net.Trace;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ final class Balancer {
   private final Allocator allocator;
   private final MasterElection mastership;
   private final DistributionEnvironment surroundings;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move;
 
   /**
@@ -39,7 +39,7 @@ final class Balancer {
       Allocator allocator,
       MasterElection mastership,
       DistributionEnvironment surroundings,
-      ScheduledExecutorService thread,
+      Worker thread,
       BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move) {
     this.allocator = allocator;
     this.mastership = mastership;
@@ -50,8 +50,7 @@ final class Balancer {
 
   void start() {
     Rounds windows =
-        new Rounds(
-            thread,
+        thread.whileNeeded(
             WINDOW,
             () -> {
               window();

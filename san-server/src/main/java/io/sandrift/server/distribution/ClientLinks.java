@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.LoginRoute;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,7 +24,7 @@ final class ClientLinks {
   private static final Duration DISTRUST = Duration.ofHours(1);
 
   private final DistributionEnvironment surroundings;
-  private final GuardedThread tasks;
+  private final Worker thread;
   private final DistributionLimits limits;
   private final Clock clock;
 
@@ -50,12 +51,9 @@ final class ClientLinks {
   }
 
   ClientLinks(
-      DistributionEnvironment surroundings,
-      GuardedThread tasks,
-      DistributionLimits limits,
-      Clock clock) {
+      DistributionEnvironment surroundings, Worker thread, DistributionLimits limits, Clock clock) {
     this.surroundings = surroundings;
-    this.tasks = tasks;
+    this.thread = thread;
     this.limits = limits;
     this.clock = clock;
     this.redirected = new ExpiringMap<>(clock);
@@ -99,7 +97,7 @@ final class ClientLinks {
     Relayed relay = new Relayed(who.initiator(), to);
     relayed.put(who.session(), relay);
     return new LoginRoute.Relay(
-        address, () -> tasks.execute(() -> relayed.remove(who.session(), relay)), who.tracing());
+        address, () -> thread.execute(() -> relayed.remove(who.session(), relay)), who.tracing());
   }
 
   /** A session has begun somewhere. */

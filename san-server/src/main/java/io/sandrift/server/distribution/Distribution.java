@@ -1,9 +1,9 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.iscsi.text.TargetAddress;
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.NodeIntake;
+import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Availability;
 import io.sandrift.load.view.Expected;
 import io.sandrift.load.view.ServerLoad;
@@ -34,9 +34,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -84,9 +81,9 @@ public final class Distribution
   private final PresentedTargets targets;
   private final DistributionLimits limits;
   private final Clock clock;
-  private final ScheduledExecutorService thread = daemon("distribution");
-  private final GuardedThread tasks = new GuardedThread(thread);
-  private final ScheduledExecutorService waiting = daemon("distribution-zk");
+  private final Worker thread = new Worker("distribution");
+
+  private final Worker waiting = new Worker("distribution-zk");
   private final Mesh mesh;
   private final PolicyTable policies;
   private final DrainFlags drains;
@@ -135,7 +132,7 @@ public final class Distribution
         new Intakes(surroundings, allocator, zookeeper, mesh, thread, waiting, designations, clock);
     this.served = new ServedSessions(surroundings.self());
     this.whereabouts = new SessionLocator(mesh, served::contains, clock);
-    this.links = new ClientLinks(surroundings, tasks, limits, clock);
+    this.links = new ClientLinks(surroundings, thread, limits, clock);
     ServerSelector selection =
         new ServerSelector(surroundings, allocator, mesh, thread, limits, clock);
     this.slave =
@@ -212,7 +209,7 @@ public final class Distribution
   /** Takes part from now on. ZooKeeper need not answer yet. */
   public void start() throws Exception {
     policies.start();
-    drains.onSet(new Rounds(thread, Duration.ofSeconds(1), draining::goOn)::wake);
+    drains.onSet(thread.whileNeeded(Duration.ofSeconds(1), draining::goOn)::wake);
     drains.start();
     designations.start();
     intakes.start();
@@ -227,25 +224,26 @@ public final class Distribution
   public void leave() {
     isLeaving = true;
     try {
-      CompletableFuture.supplyAsync(intakes::leave, thread)
+      thread
+          .submit(intakes::leave)
           .thenCompose(left -> left)
           .get(LEAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+    } catch (ExecutionException | TimeoutException e) {
       LOG.info("the others will take over by themselves what this server is the intake of: {}", e);
     }
   }
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     mastership.close();
     intakes.close();
     designations.close();
     drains.close();
     policies.close();
-    waiting.shutdownNow();
+    waiting.close();
   }
 
   // ---- Logins.
@@ -286,27 +284,27 @@ public final class Distribution
             Trace.begin().toString());
     CompletableFuture<LoginRoute> route = new CompletableFuture<>();
     LoginRoute here = new LoginRoute.Here(who.session(), who.tracing());
-    try {
-      thread.execute(
-          () -> {
-            try {
-              whereabouts
-                  .recognise(who)
-                  .thenComposeAsync(
-                      known -> route(whereabouts.traced(known), target, reached), thread)
-                  .whenComplete(
-                      (found, failure) -> {
-                        if (failure != null) {
-                          LOG.error("no decision for {}", who, failure);
-                        }
-                        route.complete(failure == null ? found : here);
-                      });
-            } catch (RuntimeException e) {
-              LOG.error("no decision for {}", who, e);
-              route.complete(here);
-            }
-          });
-    } catch (RejectedExecutionException e) {
+    boolean isTaken =
+        thread.offer(
+            () -> {
+              try {
+                whereabouts
+                    .recognise(who)
+                    .thenComposeAsync(
+                        known -> route(whereabouts.traced(known), target, reached), thread)
+                    .whenComplete(
+                        (found, failure) -> {
+                          if (failure != null) {
+                            LOG.error("no decision for {}", who, failure);
+                          }
+                          route.complete(failure == null ? found : here);
+                        });
+              } catch (RuntimeException e) {
+                LOG.error("no decision for {}", who, e);
+                route.complete(here);
+              }
+            });
+    if (!isTaken) {
       route.complete(new LoginRoute.Unavailable("the server stops"));
     }
     return route;
@@ -471,7 +469,7 @@ public final class Distribution
   }
 
   private void policyChanged(String service) {
-    tasks.execute(() -> intakes.policyChanged(service));
+    thread.execute(() -> intakes.policyChanged(service));
   }
 
   private void elected(Optional<MasterElection.Master> before, MasterElection.Master now) {
@@ -590,7 +588,7 @@ public final class Distribution
 
   @Override
   public void began(Session session) {
-    tasks.execute(
+    thread.execute(
         () -> {
           SessionIdentity identity = session.identity();
           Target target = targets.find(String.valueOf(identity.targetName()));
@@ -621,7 +619,7 @@ public final class Distribution
 
   @Override
   public void ended(Session session) {
-    tasks.execute(
+    thread.execute(
         () -> {
           if (served.remove(session)) {
             lists.changed();
@@ -816,15 +814,6 @@ public final class Distribution
 
   private <T> CompletableFuture<T> now(Supplier<T> answer) {
     return CompletableFuture.supplyAsync(answer, thread);
-  }
-
-  private static ScheduledExecutorService daemon(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        task -> {
-          Thread worker = new Thread(task, name);
-          worker.setDaemon(true);
-          return worker;
-        });
   }
 
   /** The system's load as decisions see it. */

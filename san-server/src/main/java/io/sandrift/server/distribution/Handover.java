@@ -1,6 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Expected;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
@@ -12,8 +13,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +50,7 @@ final class Handover {
 
   private final DistributionEnvironment surroundings;
   private final Mesh mesh;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final DistributionLimits limits;
   private final AssignmentLog log;
   private final Clock clock;
@@ -72,7 +71,7 @@ final class Handover {
   Handover(
       DistributionEnvironment surroundings,
       Mesh mesh,
-      ScheduledExecutorService thread,
+      Worker thread,
       DistributionLimits limits,
       AssignmentLog log,
       Clock clock) {
@@ -188,22 +187,22 @@ final class Handover {
       return;
     }
     session.requestLogout(limits.logout());
-    thread.schedule(
+    thread.after(
+        limits.logout(),
         () -> {
           if (!session.whenEnded().isDone()) {
             LOG.info("session {} is dropped: it did not log out in time", session.identity().id());
             session.dropWithNotice("it was asked to log out, and did not in time");
           }
-        },
-        limits.logout().toMillis(),
-        TimeUnit.MILLISECONDS);
+        });
   }
 
   private void askForLogout(Move move) {
     Session session = move.session();
     line(move).log("session {} is asked to log in again", session.identity().id());
     askForLogout(session);
-    thread.schedule(
+    thread.after(
+        limits.logout().plus(limits.arrival()),
         () -> {
           if (moves.containsValue(move)) {
             unheard.put(session.identity().initiatorName(), clock.instant());
@@ -219,9 +218,7 @@ final class Handover {
                       + " within "
                       + limits.logout().plus(limits.arrival()).toSeconds()
                       + " s"));
-        },
-        limits.logout().plus(limits.arrival()).toMillis(),
-        TimeUnit.MILLISECONDS);
+        });
   }
 
   /** A session has arrived somewhere; perhaps one that left here. */

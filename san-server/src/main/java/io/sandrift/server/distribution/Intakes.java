@@ -1,9 +1,10 @@
 package io.sandrift.server.distribution;
 
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.distribution.policy.IntakeChange;
 import io.sandrift.server.distribution.policy.IntakeList;
 import io.sandrift.server.distribution.policy.IntakePolicy;
@@ -23,8 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledExecutorService;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,8 +61,8 @@ final class Intakes implements AutoCloseable {
   private final DistributionEnvironment surroundings;
   private final Allocator allocator;
   private final Mesh mesh;
-  private final GuardedThread thread;
-  private final ExecutorService waiting;
+  private final Worker thread;
+  private final Worker waiting;
   private final DesignationLog history;
   private final Clock clock;
   private final ListeningClock hearing;
@@ -97,19 +96,19 @@ final class Intakes implements AutoCloseable {
       Allocator allocator,
       CuratorFramework zookeeper,
       Mesh mesh,
-      ScheduledExecutorService thread,
-      ExecutorService waiting,
+      Worker thread,
+      Worker waiting,
       DesignationLog history,
       Clock clock) {
     this.surroundings = surroundings;
     this.allocator = allocator;
     this.mesh = mesh;
-    this.thread = new GuardedThread(thread);
+    this.thread = thread;
     this.waiting = waiting;
     this.history = history;
     this.clock = clock;
     this.hearing = new ListeningClock(zookeeper, clock);
-    this.looks = new Rounds(thread, LOOK, this::look);
+    this.looks = thread.whileNeeded(LOOK, this::look);
     this.board = new IntakeTable(zookeeper, state -> this.thread.execute(() -> heard(state)));
     mesh.serve(
         DistributionMessages.INTAKE,
@@ -298,12 +297,9 @@ final class Intakes implements AutoCloseable {
     changing.add(service);
     return isDue
         .thenComposeAsync(
-            due ->
-                due
-                    ? enteredInNode(change).thenComposeAsync(this::carryOut, thread.thread())
-                    : DONE,
-            thread.thread())
-        .whenCompleteAsync((done, failure) -> changing.remove(service), thread.thread())
+            due -> due ? enteredInNode(change).thenComposeAsync(this::carryOut, thread) : DONE,
+            thread)
+        .whenCompleteAsync((done, failure) -> changing.remove(service), thread)
         .exceptionally(
             failure -> {
               LOG.warn("the intake of {} can't be changed: {}", service, failure.toString());
@@ -346,7 +342,7 @@ final class Intakes implements AutoCloseable {
                   ? surroundings.hasEnded(intake)
                   : CompletableFuture.completedFuture(true);
             },
-            thread.thread());
+            thread);
   }
 
   /**
@@ -386,7 +382,7 @@ final class Intakes implements AutoCloseable {
               }
             },
             waiting)
-        .thenComposeAsync(holds -> holds ? carriedOut(change) : DONE, thread.thread());
+        .thenComposeAsync(holds -> holds ? carriedOut(change) : DONE, thread);
   }
 
   private CompletableFuture<Void> carriedOut(IntakeChange change) {

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.apache.curator.framework.CuratorFramework;
@@ -60,7 +60,7 @@ final class MasterElection implements KnownMaster, AutoCloseable {
   MasterElection(
       CuratorFramework zookeeper,
       ServerId self,
-      ExecutorService thread,
+      Executor thread,
       BiConsumer<Optional<Master>, Master> elected) {
     this.elected = elected;
     this.zookeeper = zookeeper;

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.UnreadableVolumeException;
@@ -20,10 +21,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -52,13 +49,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   private final OnlineVolumes online;
   private final DeletedVolumes deleted;
   private final Duration lookEvery;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "volumes");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("volumes");
 
   private volatile AutoCloseable lineageWatch = () -> {};
   private volatile Runnable beforeClone = () -> {};
@@ -111,13 +102,12 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     deleted.freeAllBut(volumes.stream().map(Volume::lineage).collect(Collectors.toSet()));
     catalog.watch(this);
     lineageWatch = watchOfLineages.apply(this::lineageChanged);
-    thread.scheduleWithFixedDelay(
-        guarded(this::look), lookEvery.toMillis(), lookEvery.toMillis(), TimeUnit.MILLISECONDS);
+    thread.every(lookEvery, this::look);
   }
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     try {
       lineageWatch.close();
     } catch (Exception e) {
@@ -223,22 +213,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   void submit(Runnable change) {
-    try {
-      thread.execute(guarded(change));
-    } catch (RejectedExecutionException e) {
-      log.debug("Stopping; the catalog's changes are taken up at the next start");
-    }
-  }
-
-  /** An executor swallows a task's exception and stops repeating the task. */
-  private static Runnable guarded(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (Throwable e) {
-        log.error("The volumes here may differ from the catalog until the next look", e);
-      }
-    };
+    thread.execute(change);
   }
 
   /**
@@ -375,22 +350,16 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     if (!retried.add(name)) {
       return;
     }
-    try {
-      thread.schedule(
-          guarded(
-              () -> {
-                retried.remove(name);
-                try {
-                  catalog.find(name).ifPresent(this::update);
-                } catch (CatalogException e) {
-                  retry(name);
-                }
-              }),
-          RETRY_AFTER.toMillis(),
-          TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      log.debug("Stopping; volume '{}' is presented at the next start", name);
-    }
+    thread.after(
+        RETRY_AFTER,
+        () -> {
+          retried.remove(name);
+          try {
+            catalog.find(name).ifPresent(this::update);
+          } catch (CatalogException e) {
+            retry(name);
+          }
+        });
   }
 
   private void end(Volume volume) {

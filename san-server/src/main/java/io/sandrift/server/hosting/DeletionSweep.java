@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import java.time.Duration;
@@ -8,9 +9,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -31,13 +29,7 @@ public final class DeletionSweep implements AutoCloseable {
   private final DeletionMarks marks;
   private final Supplier<Set<ServerId>> members;
   private final Predicate<ServerId> hasLeft;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "deletions");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("deletions");
 
   /** The last confirmed value; 0 if none yet. */
   private long confirmed;
@@ -60,8 +52,7 @@ public final class DeletionSweep implements AutoCloseable {
   }
 
   public void start() {
-    thread.scheduleWithFixedDelay(
-        this::round, PAUSE.toMillis(), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    thread.every(PAUSE, this::round);
   }
 
   /** Confirms, and sweeps if it is this server's turn. */
@@ -91,6 +82,6 @@ public final class DeletionSweep implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 }

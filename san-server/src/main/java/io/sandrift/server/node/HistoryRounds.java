@@ -1,10 +1,10 @@
 package io.sandrift.server.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
@@ -20,9 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,9 +43,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final NodeStatus status;
   private final ZooKeeperStatus zookeeper;
   private final VolumeFindings volumeFindings;
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(
-          1, new DefaultThreadFactory("history", true), new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread = new Worker("history");
 
   private volatile boolean isStarted;
 
@@ -94,11 +89,10 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
             });
     history.membership().addListener(this);
     membersChanged();
-    thread.scheduleWithFixedDelay(
-        guarded(this::round),
-        catalogFindings().isEmpty() ? PAUSE.toSeconds() : 0,
-        PAUSE.toSeconds(),
-        TimeUnit.SECONDS);
+    thread.every(
+        Duration.ofSeconds(catalogFindings().isEmpty() ? PAUSE.toSeconds() : 0),
+        PAUSE,
+        guarded(this::round));
   }
 
   /**
@@ -223,7 +217,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       try {
         step.run();
       } catch (Exception e) {
-        if (!thread.isShutdown()) {
+        if (!thread.isClosed()) {
           log.warn("Alerts and events are recorded later: {}", e.toString());
         }
       }
@@ -232,7 +226,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
     if (isStarted && zookeeper.awaySince().isEmpty()) {
       CompletableFuture.runAsync(guarded(() -> history.alerts().reportStop(status.self())))
           .completeOnTimeout(null, STOP_LIMIT.toSeconds(), TimeUnit.SECONDS)

@@ -1,14 +1,10 @@
 package io.sandrift.server.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.monitoring.audit.AuditTrail;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +21,7 @@ final class HistorySaving implements AutoCloseable {
   private final History history;
   private final AuditTrail trail;
   private final Clock clock;
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          new DefaultThreadFactory("history-saving", true),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread = new Worker("history-saving");
 
   HistorySaving(History history, AuditTrail trail, Clock clock) {
     this.history = history;
@@ -48,8 +40,7 @@ final class HistorySaving implements AutoCloseable {
   }
 
   private void repeat(Duration pause, Runnable step) {
-    thread.scheduleWithFixedDelay(
-        guarded(step), FIRST_AFTER.toSeconds(), pause.toSeconds(), TimeUnit.SECONDS);
+    thread.every(FIRST_AFTER, pause, guarded(step));
   }
 
   private Runnable guarded(Runnable step) {
@@ -64,7 +55,7 @@ final class HistorySaving implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
     trail.flush(Instant.MAX);
     history.trends().save();
   }

@@ -1,9 +1,9 @@
 package io.sandrift.server.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.reconcile.KnownVersions;
@@ -11,9 +11,6 @@ import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +30,7 @@ final class MapUpgrade implements AutoCloseable {
   private final CatalogMirror mirror;
   private final KnownVersions versions;
   private final AtomicBoolean isRoundAsked = new AtomicBoolean();
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(
-          1, new DefaultThreadFactory("maps", true), new DiscardPolicy());
+  private final Worker thread = new Worker("maps");
   private final Rounds retries;
 
   MapUpgrade(
@@ -46,8 +41,7 @@ final class MapUpgrade implements AutoCloseable {
     this.mirror = volumes.mirror();
     this.versions = versions;
     this.retries =
-        new Rounds(
-            thread,
+        thread.whileNeeded(
             PAUSE,
             () -> {
               round();
@@ -68,7 +62,7 @@ final class MapUpgrade implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 
   /** A new volume's first snapshot waits for it. */

@@ -1,9 +1,9 @@
 package io.sandrift.server.node;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
@@ -11,7 +11,6 @@ import io.sandrift.volume.schedule.Schedules;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 /**
  * Runs the schedules of snapshots at the first of the servers, on {@code schedules}, threads of its
@@ -29,8 +28,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final Snapshots snapshots;
   private final ScheduleRunner runner;
   private final Schedules schedules;
-  private final ScheduledThreadPoolExecutor threads =
-      new ScheduledThreadPoolExecutor(THREADS, new DefaultThreadFactory("schedules", true));
+  private final Worker threads = new Worker("schedules", THREADS);
 
   ScheduleRounds(StorageStage ground, ClusterStage cluster, VolumeStage volumes, Clock clock) {
     this.self = ground.self();
@@ -43,7 +41,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   }
 
   void start() {
-    Rounds rounds = new Rounds(threads, PAUSE, this::round);
+    Rounds rounds = threads.whileNeeded(PAUSE, this::round);
     schedules.onKnown(rounds::wake);
     rounds.wake();
   }
@@ -61,8 +59,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   /** Interrupts nothing: that might close the store's files. The next server does what is left. */
   @Override
   public void close() {
-    threads.shutdown();
-    threads.getQueue().clear();
+    threads.close();
   }
 
   private boolean round() {

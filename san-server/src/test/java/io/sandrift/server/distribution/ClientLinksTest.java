@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.LoginRoute;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,7 +39,7 @@ class ClientLinksTest {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private Instant now = Instant.EPOCH;
   private final ClientLinks links =
-      new ClientLinks(new Alone(B), new GuardedThread(thread), LIMITS, new Moved());
+      new ClientLinks(new Alone(B), new Worker(thread), LIMITS, new Moved());
 
   /** The test's time. */
   private final class Moved extends Clock {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.Mesh;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -42,7 +43,7 @@ class HandoverTest {
       new Handover(
           new Alone(B, C),
           new Mesh(peers, thread.eventLoop()),
-          thread.eventLoop(),
+          new Worker(thread.eventLoop()),
           LIMITS,
           log,
           Clock.systemUTC());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.distribution.policy.IntakeState;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import io.sandrift.server.net.peer.Mesh;
@@ -79,8 +80,8 @@ class IntakesTest {
                 clock),
             zookeeper,
             new Mesh(peers, thread),
-            thread,
-            waiting,
+            new Worker(thread),
+            new Worker(waiting),
             new DesignationLog(zookeeper, waiting),
             clock);
   }

@@ -1,5 +1,6 @@
 package io.sandrift.volume.mirror;
 
+import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
@@ -10,9 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
@@ -63,15 +61,7 @@ public final class ZnodeWatch implements AutoCloseable {
   private final List<String> roots;
   private final Reader reader;
   private final Watcher watcher = this::hear;
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          task -> {
-            Thread worker = new Thread(task, "catalog");
-            worker.setDaemon(true);
-            return worker;
-          },
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread = new Worker("catalog");
 
   /** The paths to read. Guarded by this, like the paced ones. */
   private final Set<String> urgent = new LinkedHashSet<>();
@@ -147,7 +137,7 @@ public final class ZnodeWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     ZooKeeper session = watching;
     if (session != null) {
       for (String root : roots) {
@@ -173,8 +163,7 @@ public final class ZnodeWatch implements AutoCloseable {
   }
 
   private void schedulePaced() {
-    thread.schedule(
-        () -> readInBackground(Znodes.PER_REQUEST), reader.pause().toNanos(), TimeUnit.NANOSECONDS);
+    thread.after(reader.pause(), () -> readInBackground(Znodes.PER_REQUEST));
   }
 
   /** All urgent paths, and the paced ones that have waited longest. */
@@ -231,13 +220,12 @@ public final class ZnodeWatch implements AutoCloseable {
   private void retryLater() {
     isStale.set(true);
     if (zookeeper.getState() == CuratorFrameworkState.STARTED && !isRetryDue.getAndSet(true)) {
-      thread.schedule(
+      thread.after(
+          RETRY_AFTER,
           () -> {
             isRetryDue.set(false);
             readInBackground(0);
-          },
-          RETRY_AFTER.toMillis(),
-          TimeUnit.MILLISECONDS);
+          });
     }
   }
 

@@ -3,19 +3,18 @@ package io.sandrift.server.admin.monitoring;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.EventStream;
 import io.sandrift.server.admin.http.Role;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,13 +41,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
   private @Nullable Future<?> ticks;
 
   private final Set<EventStream> listeners = ConcurrentHashMap.newKeySet();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "admin-events");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("admin-events");
 
   /**
    * @param load the load as {@code GET /v1/load} gives it
@@ -82,7 +75,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
   /** Ends all streams. */
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     listeners.forEach(EventStream::close);
     listeners.clear();
   }
@@ -93,7 +86,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
       sent.put(stream, "");
     }
     if (ticks == null) {
-      ticks = thread.scheduleWithFixedDelay(this::tell, 0, 1, TimeUnit.SECONDS);
+      ticks = thread.every(Duration.ZERO, Duration.ofSeconds(1), this::tell);
     }
     stream.onEnd(() -> leave(stream));
   }
@@ -115,8 +108,7 @@ public final class EventsResource implements AdminResource, AutoCloseable {
         stamps
             .get()
             .thenAccept(
-                now ->
-                    thread.schedule(() -> tellChanges(now), SETTLE_MILLIS, TimeUnit.MILLISECONDS));
+                now -> thread.after(Duration.ofMillis(SETTLE_MILLIS), () -> tellChanges(now)));
       }
     } catch (RuntimeException e) {
       // One second's event is lost; an exception that escapes would end all that follow.

@@ -1,6 +1,6 @@
 package io.sandrift.server.admin.snapshots;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.Volume;
@@ -11,8 +11,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,8 +35,7 @@ public final class SnapshotSizes implements AutoCloseable {
   private final Duration patience;
 
   /** Each request has at most one count waiting here. */
-  private final ExecutorService threads =
-      Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("admin-sizes", true));
+  private final Worker threads = new Worker("admin-sizes", THREADS);
 
   public SnapshotSizes(Function<Volume, Map<Long, ViewUsage>> usage) {
     this(usage, PATIENCE);
@@ -86,6 +83,6 @@ public final class SnapshotSizes implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.shutdownNow();
+    threads.close();
   }
 }

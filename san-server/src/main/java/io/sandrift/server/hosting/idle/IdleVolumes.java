@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.idle;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
@@ -23,9 +23,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -76,11 +73,7 @@ public final class IdleVolumes implements AutoCloseable {
   private final Supplier<Set<ServerId>> members;
   private final BooleanSupplier hasDiskFailed;
   private final Duration closeAfter;
-  private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          new DefaultThreadFactory("idle-volumes", true),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread = new Worker("idle-volumes");
   private final Mesh opening;
   private final LineageClosing closing;
   private final WorkBacklog backlog;
@@ -157,13 +150,12 @@ public final class IdleVolumes implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
-    thread.getQueue().clear();
+    thread.close();
   }
 
   private void roundAfter(Duration pause) {
     if (!isRoundDue.getAndSet(true)) {
-      thread.schedule(this::round, pause.toMillis(), TimeUnit.MILLISECONDS);
+      thread.after(pause, this::round);
     }
   }
 

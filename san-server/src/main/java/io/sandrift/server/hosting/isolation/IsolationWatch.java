@@ -1,8 +1,8 @@
 package io.sandrift.server.hosting.isolation;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.isolation.Isolation.Heard;
@@ -15,8 +15,6 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,9 +35,8 @@ public final class IsolationWatch implements AutoCloseable {
   private final Supplier<Set<ServerId>> servers;
   private final OnlineVolumes volumes;
   private final TargetServer targets;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("isolation", true));
-  private final Rounds rounds = new Rounds(thread, Isolation.ROUND, this::round);
+  private final Worker thread = new Worker("isolation");
+  private final Rounds rounds = thread.whileNeeded(Isolation.ROUND, this::round);
   private volatile BooleanSupplier isAlone = () -> false;
   private volatile BooleanSupplier isDiskHung = () -> false;
   private volatile boolean hasHungForLong;
@@ -116,7 +113,7 @@ public final class IsolationWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 
   private static String advice(String cause) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
@@ -17,9 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -74,7 +72,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private final LongSupplier nanoClock;
   private final long process = ThreadLocalRandom.current().nextLong();
   private final Map<VolumeId, UnitAgreement> units = new ConcurrentHashMap<>();
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private volatile Function<VolumeId, CompletableFuture<Void>> fenceWithoutUnit =
       volume -> CompletableFuture.completedFuture(null);
   private volatile BooleanSupplier isDiskHung = () -> false;
@@ -96,19 +94,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   private ClusterUnits(
       ServerId self, PeerCalls peers, UnitZnodes zookeeper, Duration sessionTimeout) {
-    this(
-        self,
-        peers,
-        zookeeper,
-        zookeeper,
-        sessionTimeout,
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread worker = new Thread(task, "units");
-              worker.setDaemon(true);
-              return worker;
-            }),
-        System::nanoTime);
+    this(self, peers, zookeeper, zookeeper, sessionTimeout, new Worker("units"), System::nanoTime);
   }
 
   ClusterUnits(
@@ -117,7 +103,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       UnitRegister register,
       ClusterMembers members,
       Duration sessionTimeout,
-      ScheduledExecutorService thread,
+      Worker thread,
       LongSupplier nanoClock) {
     this.self = self;
     this.thread = thread;
@@ -138,10 +124,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     isStarted = true;
     peers.serve(UnitMessage.FENCE_TOPIC, this::handle);
     peers.serve(UnitMessage.TOPIC, this::handle);
-    thread.scheduleWithFixedDelay(
-        repeatable(this::renewIfDue), 0, renewal.toMillis(), TimeUnit.MILLISECONDS);
-    thread.scheduleWithFixedDelay(
-        repeatable(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+    thread.every(Duration.ZERO, renewal, this::renewIfDue);
+    thread.every(TICK, this::tick);
   }
 
   /**
@@ -178,7 +162,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   /** A server has become a member, or is one no longer. Any thread. */
   public void membersChanged() {
-    run(
+    thread.execute(
         () -> {
           maySkipRenewal = false;
           listMembers();
@@ -203,7 +187,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                     thread,
                     nanoClock,
                     changeLimit));
-    run(agreement::refresh);
+    thread.execute(agreement::refresh);
     return agreement.unit();
   }
 
@@ -211,7 +195,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   public void close(VolumeId volume) {
     UnitAgreement agreement = units.remove(volume);
     if (agreement != null) {
-      run(agreement::close);
+      thread.execute(agreement::close);
     }
   }
 
@@ -242,7 +226,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   public <R> void submit(SharedUnit unit, UnitChange<R> change, Listener<R> listener) {
     Optional<UnitAgreement> agreement =
         units.values().stream().filter(known -> known.unit() == unit).findFirst();
-    if (agreement.isEmpty() || !run(() -> agreement.get().submit(change, listener))) {
+    if (agreement.isEmpty() || !thread.offer(() -> agreement.get().submit(change, listener))) {
       listener.done(new Outcome.Busy<>());
     }
   }
@@ -257,33 +241,12 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       return;
     }
     isClosed = true;
-    run(
+    thread.execute(
         () -> {
           lease.end();
           units.values().forEach(UnitAgreement::close);
         });
-    thread.shutdown();
-  }
-
-  /** An uncaught exception would silently cancel the periodic task. */
-  private static Runnable repeatable(Runnable action) {
-    return () -> {
-      try {
-        action.run();
-      } catch (Throwable e) {
-        log.error("The agreement on reservations went wrong; it goes on", e);
-      }
-    };
-  }
-
-  private boolean run(Runnable action) {
-    try {
-      thread.execute(action);
-      return true;
-    } catch (RejectedExecutionException e) {
-      log.debug("Closed");
-      return false;
-    }
+    thread.finish();
   }
 
   // ---- What other servers ask, on the event loop of calls.
@@ -363,7 +326,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         .find(self)
         .whenComplete(
             (membership, failure) ->
-                run(
+                thread.execute(
                     () -> {
                       isAsking = false;
                       if (failure == null) {
@@ -391,7 +354,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
         .list()
         .whenComplete(
             (listed, failure) ->
-                run(
+                thread.execute(
                     () -> {
                       if (failure == null) {
                         listed(listed);

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.SimpleReservation;
 import io.sandrift.server.scsi.unit.UnitChange;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -61,7 +61,7 @@ final class UnitAgreement {
   private final UnitBroadcast spreading;
   private final ClusterUptime power;
   private final MembershipLease lease;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final LongSupplier nanoClock;
   private final long limitNanos;
   private final SharedUnit unit;
@@ -89,7 +89,7 @@ final class UnitAgreement {
       UnitBroadcast spreading,
       ClusterUptime power,
       MembershipLease lease,
-      ScheduledExecutorService thread,
+      Worker thread,
       LongSupplier nanoClock,
       Duration limit) {
     this.volume = volume;
@@ -172,7 +172,7 @@ final class UnitAgreement {
                   log.info("Volume '{}': the servers don't agree yet: {}", name, reason(failure));
                   needsRefresh = true;
                   failWaiting();
-                  thread.schedule(this::pump, RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                  thread.after(RETRY_AFTER, this::pump);
                 } else {
                   pump();
                 }

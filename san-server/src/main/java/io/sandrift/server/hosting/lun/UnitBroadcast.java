@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.hosting.lun.UnitMessage.Kind;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -47,14 +46,14 @@ final class UnitBroadcast {
   private final ServerId self;
   private final PeerCalls peers;
   private final ClusterMembers members;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final LongSupplier nanoClock;
 
   UnitBroadcast(
       ServerId self,
       PeerCalls peers,
       ClusterMembers members,
-      ScheduledExecutorService thread,
+      Worker thread,
       LongSupplier nanoClock) {
     this.self = self;
     this.peers = peers;
@@ -186,8 +185,7 @@ final class UnitBroadcast {
                   outcome.completeExceptionally(
                       new UnitsException("server " + server + " has not taken it over", why));
                 } else {
-                  thread.schedule(
-                      () -> attempt(ANSWER_LIMIT), RETRY_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                  thread.after(RETRY_AFTER, () -> attempt(ANSWER_LIMIT));
                 }
               });
     }

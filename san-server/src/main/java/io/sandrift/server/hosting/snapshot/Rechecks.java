@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.sandrift.load.task.Worker;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
@@ -8,9 +8,6 @@ import io.sandrift.volume.lineage.Lineage;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,15 +24,10 @@ final class Rechecks implements VolumeListener, AutoCloseable {
   private final Consumer<VolumeId> check;
   private final Set<VolumeId> waiting = ConcurrentHashMap.newKeySet();
   private final Set<VolumeId> failed = ConcurrentHashMap.newKeySet();
-  private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          new DefaultThreadFactory("lineage-copies", true),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread = new Worker("lineage-copies");
 
   Rechecks(Consumer<VolumeId> check) {
     this.check = check;
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   void add(VolumeId lineage) {
@@ -74,13 +66,12 @@ final class Rechecks implements VolumeListener, AutoCloseable {
     } catch (RuntimeException e) {
       if (failed.add(lineage)) {
         log.warn("The copy of lineage {} is renewed later: {}", lineage, e.toString());
-        thread.schedule(
+        thread.after(
+            RETRY_AFTER,
             () -> {
               failed.remove(lineage);
               add(lineage);
-            },
-            RETRY_AFTER.toSeconds(),
-            TimeUnit.SECONDS);
+            });
       }
     }
   }
@@ -88,13 +79,9 @@ final class Rechecks implements VolumeListener, AutoCloseable {
   /** Gives the waiting checks a moment to end. */
   @Override
   public void close() {
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(CLOSE_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-        thread.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    thread.finish();
+    if (!thread.awaitEnd(CLOSE_LIMIT)) {
+      thread.close();
     }
   }
 }

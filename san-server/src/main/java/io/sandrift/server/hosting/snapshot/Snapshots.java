@@ -1,7 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.load.idle.Rounds;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.net.peer.Mesh;
@@ -26,11 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -82,11 +77,10 @@ public final class Snapshots implements AutoCloseable {
   private final IndexSurveyCalls surveys;
   private final OrphanedSnapshots orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("cuts", true));
-  private final ScheduledExecutorService surveying = threads("index-survey", 2);
-  private final ScheduledExecutorService housekeeping = threads("snapshots", 1);
-  private final ScheduledExecutorService collecting = threads("snapshots", 1);
+  private final Worker timer = new Worker("cuts");
+  private final Worker surveying = new Worker("index-survey", 2);
+  private final Worker housekeeping = new Worker("snapshots");
+  private final Worker collecting = new Worker("snapshots");
   private volatile Consumer<Volume> roomCheck = volume -> {};
   private volatile Consumer<Lineage> guard = lineage -> {};
 
@@ -110,27 +104,19 @@ public final class Snapshots implements AutoCloseable {
     this.orphans = new OrphanedSnapshots(zookeeper, lineages, volumes, beingCut::contains);
   }
 
-  private static ScheduledExecutorService threads(String name, int count) {
-    ScheduledThreadPoolExecutor threads =
-        new ScheduledThreadPoolExecutor(count, new DefaultThreadFactory(name, true));
-    threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    return threads;
-  }
-
   /** Answers other servers, and frees what was deleted, from now on. */
   public void start() {
     new WriteHolds(hosted, timer).serve(mesh);
     new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
     CollectionScheduler collector =
-        new CollectionScheduler(hosted, guard, () -> !collecting.isShutdown());
+        new CollectionScheduler(hosted, guard, () -> !collecting.isClosed());
     hosted.volumes().known().watch(collector::changed);
     for (Rounds rounds :
         List.of(
-            new Rounds(housekeeping, ROUND, orphans::round),
-            new Rounds(collecting, ROUND, collector::round))) {
+            housekeeping.whileNeeded(ROUND, orphans::round),
+            collecting.whileNeeded(ROUND, collector::round))) {
       hosted.volumes().known().watch(id -> rounds.wake());
-      housekeeping.scheduleWithFixedDelay(
-          rounds::wake, 0, ROUND_WITHOUT_CHANGE.toMillis(), TimeUnit.MILLISECONDS);
+      housekeeping.every(Duration.ZERO, ROUND_WITHOUT_CHANGE, rounds::wake);
     }
   }
 
@@ -347,16 +333,12 @@ public final class Snapshots implements AutoCloseable {
   /** Interrupts nothing: that would close the store's files. */
   @Override
   public void close() {
-    List<ExecutorService> all = List.of(timer, surveying, housekeeping, collecting);
-    all.forEach(ExecutorService::shutdown);
-    try {
-      for (ExecutorService threads : all) {
-        if (!threads.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-          LOG.warn("Work on snapshots is still under way as the server stops");
-        }
+    List<Worker> all = List.of(timer, surveying, housekeeping, collecting);
+    all.forEach(Worker::finish);
+    for (Worker worker : all) {
+      if (!worker.awaitEnd(PATIENCE)) {
+        LOG.warn("Work on snapshots is still under way as the server stops");
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.volume.catalog.VolumeId;
@@ -8,9 +9,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** A primary's part in cuts; see {@link Cut}. Never blocks. */
@@ -37,9 +35,9 @@ final class WriteHolds {
   record Hold(Map<UUID, Long> numbers, long millis) {}
 
   private final OpenLineages lineages;
-  private final ScheduledExecutorService timer;
+  private final Worker timer;
 
-  WriteHolds(OpenLineages lineages, ScheduledExecutorService timer) {
+  WriteHolds(OpenLineages lineages, Worker timer) {
     this.lineages = lineages;
     this.timer = timer;
   }
@@ -75,10 +73,8 @@ final class WriteHolds {
 
   private CompletableFuture<Boolean> hold(SnapshotGate gate, long number, long millis) {
     CompletableFuture<Boolean> held = gate.hold(number);
-    try {
-      timer.schedule(
-          () -> gate.release(number), Math.min(millis, LONGEST.toMillis()), TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException stopping) {
+    Duration limit = Duration.ofMillis(Math.min(millis, LONGEST.toMillis()));
+    if (timer.after(limit, () -> gate.release(number)).isCancelled()) {
       gate.release(number);
     }
     return held;

@@ -1,7 +1,8 @@
 package io.sandrift.server.iscsi.qos;
 
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /**
@@ -32,18 +32,17 @@ final class LimitSharing {
 
   private final Mesh mesh;
   private final Supplier<List<ServerId>> otherServers;
-  private final ScheduledExecutorService thread;
+  private final Worker thread;
   private final Map<String, Limiter> awake = new HashMap<>();
   private final Set<String> untold = new HashSet<>();
   private final Rounds rounds;
   private long roundsDone;
 
-  LimitSharing(
-      PeerCalls peers, Supplier<List<ServerId>> otherServers, ScheduledExecutorService thread) {
+  LimitSharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, Worker thread) {
     this.mesh = new Mesh(peers, thread);
     this.otherServers = otherServers;
     this.thread = thread;
-    this.rounds = new Rounds(thread, ROUND, this::round);
+    this.rounds = thread.whileNeeded(ROUND, this::round);
   }
 
   void start() {

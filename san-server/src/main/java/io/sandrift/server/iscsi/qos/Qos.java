@@ -1,7 +1,7 @@
 package io.sandrift.server.iscsi.qos;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.iscsi.SessionWatcher;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -16,9 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -34,9 +31,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
 
   private final Function<VolumeName, Optional<Volume>> volumes;
   private final ClassLimits classes;
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(
-          1, new DefaultThreadFactory("qos", true), new ThreadPoolExecutor.DiscardPolicy());
+  private final Worker thread = new Worker("qos");
   private final LimitSharing sharing;
   private final Map<String, MountedVolume> mounted = new ConcurrentHashMap<>();
   private long measuredNanos = System.nanoTime();
@@ -63,7 +58,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   @Override
   public void close() {
     classes.close();
-    thread.shutdownNow();
+    thread.close();
   }
 
   public ClassLimits classes() {

@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.diagnosis;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
@@ -16,9 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Has all servers watch a volume at the same time, and does this server's part. Safe for all
@@ -46,8 +43,7 @@ public final class VolumeWatches implements AutoCloseable {
   private final WatchedServer server;
   private final PeerCalls peers;
   private final Mesh mesh;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("diagnosis", true));
+  private final Worker thread = new Worker("diagnosis");
 
   public VolumeWatches(WatchedServer server, PeerCalls peers) {
     this.server = server;
@@ -63,7 +59,7 @@ public final class VolumeWatches implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 
   /** Blocks for so many seconds, and a few more if a server doesn't answer. */
@@ -102,17 +98,16 @@ public final class VolumeWatches implements AutoCloseable {
     VolumeWatch watch = new VolumeWatch(server, volume.get(), store);
     server.diskTimes().add(store);
     for (int i = 0; i < PINGS; i++) {
-      thread.schedule(
-          () -> watch.peers().forEach(peer -> ping(watch, peer, time)),
-          time.toMillis() * i / PINGS,
-          TimeUnit.MILLISECONDS);
+      thread.after(
+          Duration.ofMillis(time.toMillis() * i / PINGS),
+          () -> watch.peers().forEach(peer -> ping(watch, peer, time)));
     }
     return CompletableFuture.supplyAsync(
         () -> {
           server.diskTimes().remove(store);
           return watch.end();
         },
-        work -> thread.schedule(work, time.toMillis(), TimeUnit.MILLISECONDS));
+        work -> thread.after(time, work));
   }
 
   private void ping(VolumeWatch watch, ServerId peer, Duration limit) {

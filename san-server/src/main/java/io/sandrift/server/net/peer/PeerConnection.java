@@ -6,8 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.volume.catalog.VolumeId;
@@ -87,7 +88,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     this.underWay = new PendingRequests(limits);
     this.decoder = new PeerFrameDecoder(underWay, Handshake.MAX_BYTES);
     this.sender = new FrameSender(channel);
-    this.ticks = new Rounds(channel.eventLoop(), TICK, this::tick);
+    this.ticks = new Worker(channel.eventLoop()).whileNeeded(TICK, this::tick);
     this.handshakeTimer =
         channel
             .eventLoop()

@@ -1,5 +1,6 @@
 package io.sandrift.server.node.setup;
 
+import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,9 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.server.embedded.ExitHandler;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 import org.slf4j.Logger;
@@ -35,13 +33,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
 
   private final Path directory;
   private final int port;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "zookeeper-inside");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("zookeeper-inside");
 
   /** Guarded by this. */
   private ZooKeeperServerEmbedded server;
@@ -65,8 +57,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
   public static EmbeddedZooKeeper start(Path directory, int port) throws SetupException {
     ZooKeeperServerEmbedded server = run(directory, port);
     EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server);
-    started.thread.scheduleWithFixedDelay(
-        started::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+    started.thread.every(LOOK, started::look);
     return started;
   }
 
@@ -184,7 +175,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
   /** Stops it. May be called twice. */
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
     synchronized (this) {
       isClosed = true;
       server.close();

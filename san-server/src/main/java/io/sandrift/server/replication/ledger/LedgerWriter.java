@@ -1,13 +1,11 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -34,13 +32,7 @@ final class LedgerWriter {
   private final GroupCommit records;
   private final GroupCommit regions;
   private final AtomicBoolean isWoken = new AtomicBoolean();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread made = new Thread(work, "ledger");
-            made.setDaemon(true);
-            return made;
-          });
+  private final Worker thread = new Worker("ledger");
   private volatile boolean isHealthy = true;
   private boolean isStarted;
   private boolean isUsed;
@@ -72,13 +64,7 @@ final class LedgerWriter {
   }
 
   private void commitEvery(Duration pause) {
-    try {
-      var unused =
-          thread.scheduleWithFixedDelay(
-              this::commit, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      // The ledger is closed.
-    }
+    thread.every(pause, this::commit);
   }
 
   StoredPartition newPartition(PartitionKey key) {
@@ -93,21 +79,19 @@ final class LedgerWriter {
 
   /** Runs a task on the ledger's thread, where no interrupt can close a file, and waits for it. */
   void call(Task task) throws IOException {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
     try {
-      thread.execute(
-          () -> {
-            try {
-              task.run();
-              done.complete(true);
-            } catch (IOException | RuntimeException e) {
-              done.completeExceptionally(e);
-            }
-          });
-      done.orTimeout(CALL_LIMIT.toSeconds(), TimeUnit.SECONDS).join();
-    } catch (RejectedExecutionException e) {
-      throw new IOException("the ledger is closed", e);
+      thread
+          .submit(
+              () -> {
+                task.run();
+                return true;
+              })
+          .orTimeout(CALL_LIMIT.toSeconds(), TimeUnit.SECONDS)
+          .join();
     } catch (CompletionException e) {
+      if (e.getCause() instanceof RejectedExecutionException) {
+        throw new IOException("the ledger is closed", e);
+      }
       throw new IOException(e.getMessage(), e);
     }
   }
@@ -115,7 +99,7 @@ final class LedgerWriter {
   /** Makes the last commit. For the ledger's thread. */
   void stop() {
     commit();
-    thread.shutdown();
+    thread.finish();
   }
 
   /**
@@ -136,16 +120,12 @@ final class LedgerWriter {
 
   private void wake() {
     if (isWoken.compareAndSet(false, true)) {
-      try {
-        thread.execute(this::commit);
-      } catch (RejectedExecutionException e) {
-        // The ledger is closing, and retires whoever waits.
-      }
+      thread.execute(this::commit);
     }
   }
 
   private void commit() {
-    if (thread.isShutdown()) {
+    if (thread.isClosed()) {
       return;
     }
     isWoken.set(false);

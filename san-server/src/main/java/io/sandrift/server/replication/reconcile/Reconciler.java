@@ -1,13 +1,12 @@
 package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ReplicaControl;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -43,8 +42,7 @@ public final class Reconciler implements AutoCloseable {
   private final AtomicBoolean isCalled = new AtomicBoolean();
 
   /** Not the polling one: two servers may ask each other at the same time. */
-  private final ExecutorService answering =
-      Executors.newSingleThreadExecutor(task -> daemon(task, "reconcile-admit"));
+  private final Worker answering = new Worker("reconcile-admit");
 
   /** Not while an older server may still move a partition here, which no map shows. */
   private volatile boolean maySweep;
@@ -102,7 +100,7 @@ public final class Reconciler implements AutoCloseable {
     isClosed = true;
     LockSupport.unpark(polling);
     LockSupport.unpark(sweeping);
-    answering.shutdown();
+    answering.finish();
     try {
       // Not interrupted: they may be asking the store.
       polling.join(TimeUnit.SECONDS.toMillis(3));

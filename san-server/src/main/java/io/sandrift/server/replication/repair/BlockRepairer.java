@@ -1,7 +1,7 @@
 package io.sandrift.server.replication.repair;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.load.idle.Rounds;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.Replication;
@@ -20,8 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,8 +52,7 @@ public final class BlockRepairer implements AutoCloseable {
   private final HostedLineages volumes;
   private final Replication replication;
   private final VolumeCatalog catalog;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("mending", true));
+  private final Worker thread = new Worker("mending");
   private volatile Round last = Round.NONE;
 
   // Owned by the thread.
@@ -73,8 +70,7 @@ public final class BlockRepairer implements AutoCloseable {
 
   public void start() {
     Rounds looks =
-        new Rounds(
-            thread,
+        thread.whileNeeded(
             LOOK,
             () -> {
               look();
@@ -96,7 +92,7 @@ public final class BlockRepairer implements AutoCloseable {
   /** Without an interrupt, which would close the store's files. */
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
   }
 
   private Cause cause() {
@@ -135,7 +131,7 @@ public final class BlockRepairer implements AutoCloseable {
     for (HostedLineage volume : volumes.allHosted()) {
       Lineage lineage = volume.owned().lineageGate().lineage();
       for (long unit : damage.units(lineage.id())) {
-        if (thread.isShutdown()) {
+        if (thread.isClosed()) {
           return last;
         }
         for (DamagedRange left : mend(lineage, unit)) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.ExtentUsage;
@@ -32,9 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -64,13 +62,7 @@ final class PlanInputs implements AutoCloseable {
   private final Predicate<ServerId> isDraining;
   private final Duration interval;
   private final PartitionRates rates = new PartitionRates();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "repartition-survey");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("repartition-survey");
 
   /**
    * What one server says.
@@ -108,16 +100,13 @@ final class PlanInputs implements AutoCloseable {
 
   void start() {
     calls.serve(TOPIC, (from, request) -> answer());
-    thread.scheduleWithFixedDelay(
-        () -> rates.measure(volumes.allHosted(), System.nanoTime()),
-        0,
-        interval.toMillis(),
-        TimeUnit.MILLISECONDS);
+    thread.every(
+        Duration.ZERO, interval, () -> rates.measure(volumes.allHosted(), System.nanoTime()));
   }
 
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
   }
 
   /**
@@ -203,23 +192,13 @@ final class PlanInputs implements AutoCloseable {
   // ---- This server's own answer.
 
   private CompletableFuture<byte[]> answer() {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    try {
-      thread.execute(
-          () -> {
-            try {
-              answer.complete(JSON.writeValueAsBytes(encode()));
-            } catch (IOException | RuntimeException e) {
-              answer.completeExceptionally(
-                  new PeerException(
-                      PeerException.Reason.REFUSED, "server " + self + " can't say: " + e));
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      answer.completeExceptionally(
-          new PeerException(PeerException.Reason.REFUSED, "server " + self + " is stopping"));
-    }
-    return answer;
+    return thread
+        .submit(() -> JSON.writeValueAsBytes(encode()))
+        .exceptionallyCompose(
+            e ->
+                CompletableFuture.failedFuture(
+                    new PeerException(
+                        PeerException.Reason.REFUSED, "server " + self + " can't say: " + e)));
   }
 
   private ObjectNode encode() throws IOException {

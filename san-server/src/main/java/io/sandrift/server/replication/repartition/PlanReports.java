@@ -1,7 +1,8 @@
 package io.sandrift.server.replication.repartition;
 
-import io.sandrift.load.idle.Rounds;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Rounds;
+import io.sandrift.load.task.Worker;
 import io.sandrift.volume.repartition.MoveReport;
 import io.sandrift.volume.repartition.PlanRecord;
 import io.sandrift.volume.repartition.PlanRecords;
@@ -10,8 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,18 +28,12 @@ final class PlanReports implements AutoCloseable {
   private final ServerId self;
   private final PlanRecords records;
   private final Function<PlanRecord, Optional<MoveReport>> progress;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "repartition-report");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker thread = new Worker("repartition-report");
 
   /** Plans that this server has reported on. Touched by the thread only. */
   private final Set<Long> reported = new HashSet<>();
 
-  private final Rounds rounds = new Rounds(thread, INTERVAL, this::report);
+  private final Rounds rounds = thread.whileNeeded(INTERVAL, this::report);
 
   /**
    * @param progress how far this server is with a plan; empty if it has no part in it
@@ -59,7 +52,7 @@ final class PlanReports implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
   }
 
   private boolean report() {

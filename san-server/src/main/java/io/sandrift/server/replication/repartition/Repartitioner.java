@@ -2,6 +2,7 @@ package io.sandrift.server.replication.repartition;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -34,9 +35,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -93,13 +91,7 @@ public final class Repartitioner implements AutoCloseable {
   private final ServerId self;
   private final Supplier<List<Member>> members;
   private final Supplier<Optional<String>> upgrade;
-  private final ScheduledExecutorService automatic =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread worker = new Thread(task, "auto-rebalance");
-            worker.setDaemon(true);
-            return worker;
-          });
+  private final Worker automatic = new Worker("auto-rebalance");
 
   /**
    * @param members those that are registered now
@@ -163,7 +155,8 @@ public final class Repartitioner implements AutoCloseable {
    */
   public void rebalanceAlone(Duration interval) {
     AutoRebalance auto = new AutoRebalance();
-    automatic.scheduleWithFixedDelay(
+    automatic.every(
+        interval,
         () -> {
           try {
             boolean isFirst =
@@ -179,15 +172,12 @@ public final class Repartitioner implements AutoCloseable {
           } catch (RuntimeException e) {
             LOG.warn("whether partitions should move could not be found out: {}", e.getMessage());
           }
-        },
-        interval.toMillis(),
-        interval.toMillis(),
-        TimeUnit.MILLISECONDS);
+        });
   }
 
   @Override
   public void close() {
-    automatic.shutdown();
+    automatic.finish();
     agent.close();
     survey.close();
     records.close();

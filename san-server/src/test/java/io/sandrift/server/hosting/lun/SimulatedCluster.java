@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.MemoryReplica;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -236,7 +237,13 @@ final class SimulatedCluster {
       Zoo zoo = new Zoo(this);
       units =
           new ClusterUnits(
-              id, new Peers(this), zoo, zoo, SESSION_TIMEOUT, new Thread(this), () -> nowNanos);
+              id,
+              new Peers(this),
+              zoo,
+              zoo,
+              SESSION_TIMEOUT,
+              new Worker(new Thread(this)),
+              () -> nowNanos);
       unit = units.open(VOLUME, NAME, new Fence(this));
       disk =
           new DiskDeviceServer(

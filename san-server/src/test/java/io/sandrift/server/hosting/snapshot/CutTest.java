@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LineageGates;
@@ -179,7 +180,7 @@ class CutTest {
                   id, new StripeLayout(1 << 16, 2), write -> layers.add(write.view().from()), map)
               .lineageGate();
       gate.begin(stored, () -> CompletableFuture.completedFuture(stored));
-      new WriteHolds(this, clock.eventLoop()).serve(new Mesh(this, Runnable::run));
+      new WriteHolds(this, new Worker(clock.eventLoop())).serve(new Mesh(this, Runnable::run));
     }
 
     BlockRequest write() {

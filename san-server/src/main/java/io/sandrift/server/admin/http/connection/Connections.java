@@ -1,14 +1,11 @@
 package io.sandrift.server.admin.http.connection;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.sandrift.load.idle.Rounds;
+import io.sandrift.load.task.Worker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpHeader;
@@ -142,12 +139,9 @@ final class Connections implements Connection.Listener {
 
   /** Closes late connections every so often, while there are any connections. */
   LifeCycle sweeps(Duration every) {
-    ScheduledExecutorService thread =
-        Executors.newSingleThreadScheduledExecutor(
-            new DefaultThreadFactory("admin-deadlines", true));
+    Worker thread = new Worker("admin-deadlines");
     sweepSoon =
-        new Rounds(
-                thread,
+        thread.whileNeeded(
                 every,
                 () -> {
                   closeLate();
@@ -157,7 +151,7 @@ final class Connections implements Connection.Listener {
     return new AbstractLifeCycle() {
       @Override
       protected void doStop() {
-        thread.shutdownNow();
+        thread.close();
       }
     };
   }

@@ -1,7 +1,7 @@
 package io.sandrift.server.iscsi.portal.group;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerCalls;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -53,8 +51,8 @@ public final class GroupPortal implements AutoCloseable {
   private final Listener listener;
   private final HolderElection election;
   private final GroupPortalCalls witnesses;
-  private final ScheduledExecutorService electing = daemon("group-election");
-  private final ScheduledExecutorService holding = daemon("group-portal");
+  private final Worker electing = new Worker("group-election");
+  private final Worker holding = new Worker("group-portal");
 
   private volatile boolean isClosed;
   private volatile BooleanSupplier isCutOff = () -> false;
@@ -90,8 +88,8 @@ public final class GroupPortal implements AutoCloseable {
     witnesses.answer(election::holder, this::stand);
     await(stand(), HolderElection.SILENCE);
     long beat = HolderElection.BEAT.toMillis();
-    electing.scheduleWithFixedDelay(this::look, beat, beat, TimeUnit.MILLISECONDS);
-    holding.scheduleWithFixedDelay(this::follow, beat, beat, TimeUnit.MILLISECONDS);
+    electing.every(Duration.ofMillis(beat), this::look);
+    holding.every(Duration.ofMillis(beat), this::follow);
   }
 
   /**
@@ -123,8 +121,8 @@ public final class GroupPortal implements AutoCloseable {
       await(CompletableFuture.runAsync(() -> look(false), electing), HolderElection.SILENCE);
       witnesses.tellVacant();
     }
-    electing.shutdownNow();
-    holding.shutdownNow();
+    electing.close();
+    holding.close();
   }
 
   private CompletableFuture<Void> stand() {
@@ -211,9 +209,5 @@ public final class GroupPortal implements AutoCloseable {
 
   private static void await(CompletableFuture<Void> step, Duration limit) {
     step.copy().completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS).join();
-  }
-
-  private static ScheduledExecutorService daemon(String name) {
-    return Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name, true));
   }
 }

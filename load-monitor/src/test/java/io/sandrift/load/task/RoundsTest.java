@@ -1,4 +1,4 @@
-package io.sandrift.load.idle;
+package io.sandrift.load.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,13 +57,13 @@ class RoundsTest {
 
   private int roundsOf(BooleanSupplier round) throws Exception {
     rounds =
-        new Rounds(
-            thread,
-            Duration.ZERO,
-            () -> {
-              count.incrementAndGet();
-              return round.getAsBoolean();
-            });
+        new Worker(thread)
+            .whileNeeded(
+                Duration.ZERO,
+                () -> {
+                  count.incrementAndGet();
+                  return round.getAsBoolean();
+                });
     rounds.wake();
     boolean isAsleep = false;
     while (!isAsleep) {

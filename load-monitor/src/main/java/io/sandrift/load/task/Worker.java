@@ -1,0 +1,208 @@
+package io.sandrift.load.task;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A named background thread. Safe for all threads.
+ *
+ * <ul>
+ *   <li>A task that throws is logged. It affects no other task, and not its own repetition.
+ *   <li>After {@link #close}, tasks are dropped, so callers need not care whether the server stops.
+ *   <li>The thread is never interrupted, because Java would close any file that it is using.
+ * </ul>
+ */
+public final class Worker implements Executor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+
+  private final ScheduledExecutorService executor;
+  private volatile boolean isClosed;
+
+  /** One thread, which starts with the first task and runs tasks in order. */
+  public Worker(String name) {
+    this(name, 1);
+  }
+
+  /** Several threads, whose tasks may overlap. */
+  public Worker(String name, int threads) {
+    this(daemons(name, threads));
+  }
+
+  /** Runs on the given executor, such as one in virtual time, and shuts it down when closed. */
+  public Worker(ScheduledExecutorService executor) {
+    this.executor = executor;
+  }
+
+  private static ScheduledExecutorService daemons(String name, int count) {
+    AtomicInteger started = new AtomicInteger();
+    ScheduledThreadPoolExecutor executor =
+        new ScheduledThreadPoolExecutor(
+            count,
+            task -> {
+              Thread thread =
+                  new Thread(task, count == 1 ? name : name + "-" + started.incrementAndGet());
+              thread.setDaemon(true);
+              return thread;
+            });
+    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    executor.setRemoveOnCancelPolicy(true);
+    return executor;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    offer(task);
+  }
+
+  /** Queues a task, and returns false if the worker takes no more. */
+  public boolean offer(Runnable task) {
+    try {
+      executor.execute(guarded(task));
+      return true;
+    } catch (RejectedExecutionException closed) {
+      return false;
+    }
+  }
+
+  /**
+   * Queues a task for its result. The future fails with what the task throws, or with {@link
+   * RejectedExecutionException} if the worker closes first.
+   */
+  public <T> CompletableFuture<T> submit(Callable<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      executor.execute(() -> complete(result, task));
+    } catch (RejectedExecutionException closed) {
+      result.completeExceptionally(closed);
+    }
+    return result;
+  }
+
+  /** The same for a task without a result. */
+  public CompletableFuture<?> submit(Runnable task) {
+    return submit(
+        () -> {
+          task.run();
+          return true;
+        });
+  }
+
+  private <T> void complete(CompletableFuture<T> result, Callable<T> task) {
+    try {
+      if (isClosed) {
+        throw new RejectedExecutionException("the server is stopping");
+      }
+      if (!result.isCancelled()) {
+        result.complete(task.call());
+      }
+    } catch (Throwable e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  /** Runs a task once, later. The future is cancelled already if the worker takes no more. */
+  public Future<?> after(Duration delay, Runnable task) {
+    return scheduled(() -> executor.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS));
+  }
+
+  /** Repeats a task, with a pause before each run, until the future is cancelled. */
+  public Future<?> every(Duration pause, Runnable task) {
+    return every(pause, pause, task);
+  }
+
+  /** The same with another delay before the first run. */
+  public Future<?> every(Duration first, Duration pause, Runnable task) {
+    return scheduled(
+        () ->
+            executor.scheduleWithFixedDelay(
+                guarded(task), first.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS));
+  }
+
+  /** Starts a task once in each period, however long its runs take. */
+  public Future<?> atRate(Duration period, Runnable task) {
+    return scheduled(
+        () ->
+            executor.scheduleAtFixedRate(
+                guarded(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS));
+  }
+
+  /**
+   * Repeats a task only while there is work, from each {@link Rounds#wake} on.
+   *
+   * @param pause before each round
+   * @param round returns whether another is needed; one that throws is repeated
+   */
+  public Rounds whileNeeded(Duration pause, BooleanSupplier round) {
+    return whileNeeded(() -> pause, round);
+  }
+
+  /** The same with a pause that changes. */
+  public Rounds whileNeeded(Supplier<Duration> pause, BooleanSupplier round) {
+    return new Rounds(this, pause, round);
+  }
+
+  /** Whether the worker takes no more tasks. Long tasks ask this between their steps. */
+  public boolean isClosed() {
+    return executor.isShutdown();
+  }
+
+  /** Drops all tasks that have not begun. Doesn't wait for a task that is running. */
+  @Override
+  public void close() {
+    isClosed = true;
+    executor.shutdown();
+  }
+
+  /** Takes no more tasks and drops the delayed ones, but still runs those that are due. */
+  public void finish() {
+    executor.shutdown();
+  }
+
+  /** Waits for the thread's end after {@link #close} or {@link #finish}; false if it goes on. */
+  public boolean awaitEnd(Duration limit) {
+    try {
+      return executor.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static Future<?> scheduled(Supplier<Future<?>> scheduling) {
+    try {
+      return scheduling.get();
+    } catch (RejectedExecutionException closed) {
+      Future<?> never = new CompletableFuture<>();
+      never.cancel(false);
+      return never;
+    }
+  }
+
+  private Runnable guarded(Runnable task) {
+    return () -> {
+      try {
+        if (!isClosed) {
+          task.run();
+        }
+      } catch (Throwable e) {
+        if (isClosed) {
+          LOG.debug("A task failed while its thread was closing", e);
+        } else {
+          LOG.error("A task on thread {} failed", Thread.currentThread().getName(), e);
+        }
+      }
+    };
+  }
+}
