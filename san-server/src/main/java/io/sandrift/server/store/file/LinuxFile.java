@@ -5,11 +5,8 @@ import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,12 +19,6 @@ import org.slf4j.LoggerFactory;
 final class LinuxFile implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinuxFile.class);
-
-  /** Where JNA looks for its native library first. */
-  private static final String LIBRARY_PATH = "jna.boot.library.path";
-
-  /** Where it unpacks one itself, should that one not run; a directory in the home otherwise. */
-  private static final String TEMPORARY_PATH = "jna.tmpdir";
 
   /** open(2): O_RDWR and O_CLOEXEC. */
   private static final int READ_WRITE = 2 | 0x80000;
@@ -59,6 +50,10 @@ final class LinuxFile implements AutoCloseable {
   /** EPERM, ENODEV, ENOSYS and EOPNOTSUPP: what those say that have no holes, or may not. */
   private static final Set<Integer> REFUSALS = Set.of(1, 19, 38, 95);
 
+  static {
+    NativeLibraries.locateJna();
+  }
+
   private final int descriptor;
 
   /** True until the C library, the kernel or the file system turns out to lack it. */
@@ -71,42 +66,23 @@ final class LinuxFile implements AutoCloseable {
   /**
    * Opens a file that exists.
    *
-   * @param libraries where the native library that this needs is unpacked, as the temporary
-   *     directory may forbid to run anything from there
    * @return null where there is no such system or library
    */
-  static @Nullable LinuxFile open(Path file, Path libraries) {
+  static @Nullable LinuxFile open(Path file) {
     if (!Platform.isLinux() || !Platform.is64Bit()) {
       return null;
     }
     try {
-      if (System.getProperty(LIBRARY_PATH) == null) {
-        unpackLibrary(libraries);
-        System.setProperty(LIBRARY_PATH, libraries.toString());
-        System.setProperty(TEMPORARY_PATH, System.getProperty("java.io.tmpdir"));
-      }
       String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
       byte[] path = Native.toByteArray(file.toAbsolutePath().toString(), encoding);
       return new LinuxFile((int) checked(Calls.open(path, READ_WRITE)));
-    } catch (IOException | LastErrorException | LinkageError e) {
+    } catch (LastErrorException | LinkageError e) {
       LOG.warn(
           "no holes can be made in {} ({}): freed space is zeroed and used again, and not given"
               + " back to the file system",
           file,
           e.toString());
       return null;
-    }
-  }
-
-  private static void unpackLibrary(Path directory) throws IOException {
-    String name = System.mapLibraryName("jnidispatch");
-    String resource = "/com/sun/jna/" + Platform.RESOURCE_PREFIX + "/" + name;
-    try (InputStream library = Platform.class.getResourceAsStream(resource)) {
-      if (library == null) {
-        throw new IOException("JNA has no library for " + Platform.RESOURCE_PREFIX);
-      }
-      Files.createDirectories(directory);
-      Files.copy(library, directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
     }
   }
 
