@@ -158,8 +158,7 @@ public final class ExtentStore implements AutoCloseable {
    *     version wrote it; the message says what to do, and nothing has been changed
    */
   public static ExtentStore open(Path directory, StoreOptions options) throws StoreException {
-    // Beside RocksDB's native library, and for the same reason.
-    return open(directory, options, new SystemFiles(directory.resolve("index")));
+    return open(directory, options, new SystemFiles());
   }
 
   static ExtentStore open(Path directory, StoreOptions options, FileLayer layer)

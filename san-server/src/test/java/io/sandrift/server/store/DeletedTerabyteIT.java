@@ -4,7 +4,6 @@ import static io.sandrift.server.store.StoreProcess.require;
 
 import io.sandrift.server.store.index.VolumeSummary;
 import io.sandrift.volume.catalog.VolumeId;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -57,8 +56,6 @@ class DeletedTerabyteIT {
       }
       try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT)) {
         require(store.usage().reclaiming() > 0, "all is still to be reclaimed");
-        Path library = Path.of("index", System.mapLibraryName("jnidispatch"));
-        require(Files.exists(directory.resolve(library)), "what makes holes is unpacked there");
         while (store.usage().reclaiming() > 0) {
           Thread.sleep(50);
         }

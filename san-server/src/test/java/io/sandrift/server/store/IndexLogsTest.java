@@ -78,11 +78,7 @@ class IndexLogsTest {
     }
     Pause pause = new Pause();
     try (ExtentStore store =
-        new StoreOpener(
-                directory,
-                StoreOptions.DEFAULT,
-                new SystemFiles(directory.resolve("index")),
-                List.of(pause))
+        new StoreOpener(directory, StoreOptions.DEFAULT, new SystemFiles(), List.of(pause))
             .open()) {
       first.run(store);
       CompletableFuture<Void> next =

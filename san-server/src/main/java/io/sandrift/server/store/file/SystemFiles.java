@@ -18,17 +18,8 @@ public final class SystemFiles implements FileLayer {
   /** Those that write everything to new places, so that no write is without need of space. */
   private static final Set<String> NEVER_IN_PLACE = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
 
-  private final Path libraries;
-
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
-
-  /**
-   * @param libraries where native libraries may be unpacked
-   */
-  public SystemFiles(Path libraries) {
-    this.libraries = libraries;
-  }
 
   @Override
   public ExtentFile open(Path path) throws IOException {
@@ -37,7 +28,7 @@ public final class SystemFiles implements FileLayer {
             path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     try {
       boolean isInPlace = !NEVER_IN_PLACE.contains(fileSystemOf(path));
-      return new SystemFile(path, channel, LinuxFile.open(path, libraries), isInPlace);
+      return new SystemFile(path, channel, LinuxFile.open(path), isInPlace);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;

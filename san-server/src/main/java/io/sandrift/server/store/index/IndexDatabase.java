@@ -1,6 +1,7 @@
 package io.sandrift.server.store.index;
 
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.NativeLibraries;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Threads;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -120,7 +120,12 @@ public final class IndexDatabase implements AutoCloseable {
   public IndexDatabase(
       Path directory, Path recordFile, FileLayer layer, List<AbstractEventListener> listeners)
       throws StoreException {
-    loadLibrary(directory);
+    NativeLibraries.loadRocksDb();
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new StoreException("the extent index's directory can't be made: " + e, e);
+    }
     this.directory = directory;
     this.layer = layer;
     this.record = new SyncRecord(layer, recordFile);
@@ -159,39 +164,6 @@ public final class IndexDatabase implements AutoCloseable {
     try (DBOptions database = DBOptions.getDBOptionsFromProps(properties);
         ColumnFamilyOptions entries = new ColumnFamilyOptions()) {
       return new Options(database, entries);
-    }
-  }
-
-  /**
-   * Unpacks RocksDB's native library beside the index, where the next start replaces it: a process
-   * that is killed would leave its copy in the temporary directory for ever. Where nothing can be
-   * run from there, the temporary directory has to do.
-   */
-  private static void loadLibrary(Path directory) throws StoreException {
-    try {
-      Files.createDirectories(directory);
-      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-    } catch (IOException | RuntimeException e) {
-      throw new StoreException(
-          "RocksDB's native library can't be unpacked into " + directory + ": " + e.getMessage(),
-          e);
-    } catch (UnsatisfiedLinkError e) {
-      LOG.info(
-          "RocksDB's native library can't be run from {} ({}); the temporary directory is tried,"
-              + " where a server that is killed leaves a copy behind",
-          directory,
-          e.getMessage());
-    }
-    try {
-      RocksDB.loadLibrary();
-    } catch (UnsatisfiedLinkError e) {
-      throw new StoreException(
-          "RocksDB's native library can't be run from "
-              + directory
-              + " nor from the temporary directory: "
-              + e.getMessage()
-              + ". Mount either without noexec",
-          e);
     }
   }
 

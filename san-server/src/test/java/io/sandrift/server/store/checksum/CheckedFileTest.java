@@ -306,7 +306,7 @@ class CheckedFileTest {
   }
 
   private void useRealFiles() throws IOException {
-    layer = new SystemFiles(directory);
+    layer = new SystemFiles();
     open(false);
   }
 

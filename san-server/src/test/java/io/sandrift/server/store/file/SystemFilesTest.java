@@ -26,7 +26,7 @@ class SystemFilesTest {
 
   @BeforeEach
   void begin() {
-    files = new SystemFiles(directory);
+    files = new SystemFiles();
   }
 
   @Test
@@ -169,19 +169,12 @@ class SystemFilesTest {
     }
   }
 
-  /** The temporary directory may forbid to run anything, and a killed process would litter it. */
   @Test
   @EnabledOnOs(OS.LINUX)
-  void theLibraryThatMakesHolesIsUnpackedWhereItIsToldTo() throws Exception {
-    String before = System.clearProperty("jna.boot.library.path");
+  void holesAreMadeWithoutALibraryOnTheDataDisk() throws Exception {
     try (ExtentFile file = files.open(directory.resolve("file"))) {
       assertThat(file.punch(0, BLOCK)).isTrue();
-      assertThat(directory.resolve("libjnidispatch.so")).isNotEmptyFile();
-      assertThat(System.getProperty("jna.boot.library.path")).isEqualTo(directory.toString());
-    } finally {
-      if (before != null) {
-        System.setProperty("jna.boot.library.path", before);
-      }
+      assertThat(directory).isDirectoryNotContaining("glob:**.so");
     }
   }
 

@@ -185,7 +185,7 @@ class SlotPoolTest {
     }
     SlotPool family =
         new SlotPool(
-            VolatileFiles.checked(new SystemFiles(directory)),
+            VolatileFiles.checked(new SystemFiles()),
             VolatileFiles.idleWriteback(),
             directory,
             SLOT);
@@ -195,7 +195,7 @@ class SlotPoolTest {
     assertThat(Files.size(second)).isZero();
     family =
         new SlotPool(
-            VolatileFiles.checked(new SystemFiles(directory)),
+            VolatileFiles.checked(new SystemFiles()),
             VolatileFiles.idleWriteback(),
             directory,
             SLOT);
