@@ -33,6 +33,10 @@ public final class VolumeProperties {
   public static final List<VolumeProperty> ALL =
       Stream.concat(LIVE.stream(), FIXED.stream()).toList();
 
+  /** The fields that a clone can't choose: it lies in its parent's partitions. */
+  public static final List<String> OF_LINEAGE =
+      List.of("blockBytes", "stripeUnitBytes", "partitions", "replicas", "minInSync");
+
   /** The properties of a volume for which only name and size are given. */
   public static final FixedProperties DEFAULTS =
       read(FixedProperties.class, FIXED, JsonNodeFactory.instance.objectNode());

@@ -2,10 +2,10 @@ package io.sandrift.volume.lineage;
 
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.FixedProperties;
-import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException.Reason;
 import java.time.Instant;
@@ -183,15 +183,10 @@ public final class LineageRules {
               + layout.blockBytes()
               + " bytes");
     }
-    return new VolumeSpec(
+    return VolumeProperties.read(
         asked.name(),
-        new FixedProperties(
-            layout.blockBytes(),
-            layout.stripeUnitBytes(),
-            layout.partitions(),
-            asked.fixed().serviceClass()),
-        new LiveProperties(
-            size, asked.live().multipath(), parent.live().replicas(), parent.live().minInSync()));
+        VolumeProperties.write(asked)
+            .setAll(VolumeProperties.write(parent.spec()).retain(VolumeProperties.OF_LINEAGE)));
   }
 
   /** Deleted volumes take their snapshots along. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -42,6 +44,23 @@ class ClonesTest extends WithLineages {
     assertThat(catalog.find(test.name())).contains(test);
     assertThat(test.fixed()).isEqualTo(db.fixed());
     assertThat(test.lineage()).isEqualTo(db.id());
+  }
+
+  @Test
+  void aCloneTakesEveryPropertyThatIsItsOwn() {
+    ObjectNode own =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("sizeBytes", 1L << 40)
+            .put("multipath", true)
+            .put("serviceClass", "gold")
+            .put("maxIops", 500)
+            .put("minIops", 100)
+            .put("maxBytesPerSecond", 5L << 30)
+            .put("burst", "2x:60s");
+    Volume clone =
+        lineages.clone(MONDAY, VolumeProperties.read(new VolumeName("test"), own)).volume();
+    assertThat(VolumeProperties.difference(clone.spec(), own)).isEmpty();
   }
 
   @Test

@@ -132,7 +132,7 @@ public final class RepartitionResource implements AdminResource {
     view.put("movesMade", progress.movesMade())
         .put("bytesMoved", progress.bytesMoved())
         .put("currentBytesPerSecond", Math.round(progress.bytesPerSecond()));
-    long left = progress.record().plan().bytes() - progress.bytesMoved();
+    long left = Math.max(0, progress.record().plan().bytes() - progress.bytesMoved());
     if (progress.bytesPerSecond() > 0) {
       view.put("secondsLeft", Math.round(left / progress.bytesPerSecond()));
     }

@@ -16,15 +16,10 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
-import java.util.List;
 import java.util.Optional;
 
 /** Makes the volume that a request asks for: an empty one, or a clone. Blocks on ZooKeeper. */
 public final class VolumeCreation {
-
-  /** What a clone can't choose: it lies in its parent's partitions. */
-  private static final List<String> INHERITED =
-      List.of("blockBytes", "stripeUnitBytes", "partitions", "replicas", "minInSync");
 
   /** Enters clones into the catalog. */
   @FunctionalInterface
@@ -78,7 +73,7 @@ public final class VolumeCreation {
     VolumeSpec spec =
         spec(body, VolumeProperties.write(parent).put("sizeBytes", from.point().sizeBytes()));
     ObjectNode asked = body.object().deepCopy();
-    String foreign = difference(parent, asked.deepCopy().retain(INHERITED));
+    String foreign = difference(parent, asked.deepCopy().retain(VolumeProperties.OF_LINEAGE));
     if (!foreign.isEmpty()) {
       throw new Problem(
           422,

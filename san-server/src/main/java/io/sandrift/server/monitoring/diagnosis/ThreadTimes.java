@@ -49,7 +49,11 @@ record ThreadTimes(long runningNanos, long waitingNanos) {
     }
   }
 
+  /** A thread that has replaced one of the same name has counted from zero. */
   ThreadTimes minus(ThreadTimes before) {
+    if (runningNanos < before.runningNanos || waitingNanos < before.waitingNanos) {
+      return this;
+    }
     return new ThreadTimes(runningNanos - before.runningNanos, waitingNanos - before.waitingNanos);
   }
 

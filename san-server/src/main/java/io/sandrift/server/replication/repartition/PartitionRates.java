@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.repartition;
 
 import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.PartitionTraffic;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
@@ -20,7 +21,14 @@ final class PartitionRates {
 
   private record Place(VolumeId volume, int partition) {}
 
-  private record Known(PartitionTraffic traffic, PartitionRate rate) {}
+  private record Known(LineageGates opened, PartitionTraffic traffic, PartitionRate rate) {
+
+    boolean precedes(LineageGates nowOpened, PartitionTraffic now) {
+      return opened.equals(nowOpened)
+          && now.operations() >= traffic.operations()
+          && now.bytes() >= traffic.bytes();
+    }
+  }
 
   private Map<Place, Known> known = new HashMap<>();
   private long lastNanos;
@@ -38,9 +46,12 @@ final class PartitionRates {
         Place place = new Place(volume.volume().id(), p);
         PartitionTraffic traffic = volume.owned().traffic(p);
         Known before = known.get(place);
+        // The counters start again each time that the volume is opened.
         PartitionRate rate =
-            before == null ? PartitionRate.NONE : smoothed(before, traffic, seconds, weight);
-        next.put(place, new Known(traffic, rate));
+            before != null && before.precedes(volume.owned(), traffic)
+                ? smoothed(before, traffic, seconds, weight)
+                : PartitionRate.NONE;
+        next.put(place, new Known(volume.owned(), traffic, rate));
       }
     }
     known = next;

@@ -17,6 +17,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("S3")
 class PartitionRatesTest {
@@ -58,6 +60,18 @@ class PartitionRatesTest {
   void aMomentsLoadCountsLittle() {
     pass(5, 10);
     assertThat(rates.of(VOLUME.id(), 0).operationsPerSecond()).isBetween(2.0, 2.5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1000})
+  void aReopenedVolumeStartsWithoutARate(int writesSinceReopening) {
+    pass(5, 100);
+    MemoryLineage reopened = new MemoryLineage(SELF, VOLUME, MAP, () -> Optional.of(MAP));
+    for (int i = 0; i < writesSinceReopening; i++) {
+      reopened.write(0, i);
+    }
+    rates.measure(List.of(reopened), TimeUnit.SECONDS.toNanos(seconds + 5));
+    assertThat(rates.of(VOLUME.id(), 0)).isEqualTo(PartitionRate.NONE);
   }
 
   /** Time passes while a client makes so many writes of 4 bytes each second in partition 0. */
