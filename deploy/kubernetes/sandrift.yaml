@@ -57,7 +57,8 @@ spec:
       port: 8480
       targetPort: admin
 ---
-# Two servers may have both copies of a partition: no more than one is down at a time.
+# Two servers may have both copies of a partition: no more than one is down at a time. A restarted server counts as down
+# until its copies are in sync again.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -181,8 +182,9 @@ spec:
               value: $(POD_IP):3262
             - name: SANDRIFT_PEER_ADDRESS
               value: $(POD_IP):3261
+            # Probes come to the pod's address, and 'kubectl port-forward' to its loopback address.
             - name: SANDRIFT_ADMIN_ADDRESS
-              value: $(POD_IP):8480
+              value: 0.0.0.0:8480
             # TLS on every link but the initiators'. One file has the servers' certificate and its key, for all of them.
             # Asks everybody for a token.
             - name: SANDRIFT_ADMIN_ALLOW_REMOTE
@@ -233,7 +235,12 @@ spec:
               path: /health/ready
               port: admin
               scheme: HTTPS
-            periodSeconds: 5
+            # The disruption budget trusts this probe. A server that is behind must count as unready before one that has just
+            # started counts as ready.
+            periodSeconds: 3
+            timeoutSeconds: 10
+            failureThreshold: 1
+            successThreshold: 2
           livenessProbe:
             httpGet:
               path: /health/live

@@ -220,6 +220,14 @@ class ManifestsTest {
   }
 
   @Test
+  void portForwardingReachesTheAdminApi() throws Exception {
+    NodeSettings settings = accepted(environmentInKubernetes());
+    assertThat(
+            settings.get(ServerSettings.ADMIN_ADDRESS).resolve().getAddress().isAnyLocalAddress())
+        .isTrue();
+  }
+
+  @Test
   void statefulSetsAreCompleteAndAgreeWithTheirServices() throws Exception {
     for (Node set : kubernetes("StatefulSet")) {
       String name = set.map("metadata").text("name");

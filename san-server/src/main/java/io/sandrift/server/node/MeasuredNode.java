@@ -91,6 +91,7 @@ final class MeasuredNode implements MeasuredServer {
 
   @Override
   public StoreActivity storeActivity() {
+    store.checkFileSystem();
     StoreActivity activity = store.activity();
     return isDiskOut.getAsBoolean() ? activity.stalled() : activity;
   }

@@ -78,22 +78,30 @@ final class NodeStatus implements ServerStatus {
     return damage.get();
   }
 
-  /** What keeps this server from serving now; empty when it serves. */
-  List<String> obstacles() {
+  @Override
+  public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
     if (registered == null) {
       obstacles.add("the server is still starting");
     }
+    store.checkFileSystem();
     if (!store.isHealthy()) {
       obstacles.add("the store could not make data durable; check the disk, then restart");
-    }
-    if (!store.hasRoom()) {
-      obstacles.add(
-          "the disk is full but for store.reserve: reads go on, and writes that take space are"
-              + " refused; delete volumes, run fstrim on the hosts, or enlarge the disk");
+    } else if (store.hasDiskFailed()) {
+      obstacles.add("the disk or its file system has failed; check them, then restart");
     }
     isolation.get().ifPresent(obstacles::add);
     return obstacles;
+  }
+
+  /** A full server stays ready, since hosts must log in to free space. */
+  @Override
+  public List<String> warnings() {
+    return store.hasRoom()
+        ? List.of()
+        : List.of(
+            "the disk is full but for store.reserve: reads go on, and writes that take space are"
+                + " refused; delete volumes, run fstrim on the hosts, or enlarge the disk");
   }
 
   private Registered required() {

@@ -5,6 +5,7 @@ import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.file.DirectoryLock;
 import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.FileSystemProbe;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.SystemFiles;
@@ -97,6 +98,7 @@ public final class ExtentStore implements AutoCloseable {
 
   private boolean isClosed;
   private volatile boolean hasLastSyncFailed;
+  private volatile boolean hasFileSystemFailed;
 
   /** For {@link StoreOpener}, which enters what the index knows, and then starts it. */
   ExtentStore(
@@ -268,7 +270,12 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Whether flushes fail, or all reads and writes have failed lately. */
   public boolean hasDiskFailed() {
-    return !isHealthy() || failures.isTooLong();
+    return !isHealthy() || failures.isTooLong() || hasFileSystemFailed;
+  }
+
+  /** Finds a file system that has shut down, without waiting for I/O to fail. */
+  public void checkFileSystem() {
+    hasFileSystemFailed = FileSystemProbe.hasFailed(directory, "store.json");
   }
 
   /** Whether flushes can succeed; false from the first failed sync on. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,10 +15,20 @@ class NodeStatusTest {
   @TempDir Path directory;
 
   @Test
-  void aDiskThatIsFullUpToTheReserveKeepsTheServerFromBeingReady() throws Exception {
+  void aFullDiskIsAWarningAndNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 1L << 60, 2))) {
+      NodeStatus status = new NodeStatus(store, () -> 0, Optional::empty, Optional::empty);
+      assertThat(status.warnings()).singleElement().asString().startsWith("the disk is full");
+      assertThat(status.obstacles()).containsExactly("the server is still starting");
+    }
+  }
+
+  @Test
+  void anIdleStoreWhoseFilesCannotBeOpenedIsAnObstacle() throws Exception {
+    try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
+      Files.delete(directory.resolve("store.json"));
       assertThat(new NodeStatus(store, () -> 0, Optional::empty, Optional::empty).obstacles())
-          .anySatisfy(obstacle -> assertThat(obstacle).startsWith("the disk is full"));
+          .anySatisfy(obstacle -> assertThat(obstacle).contains("file system has failed"));
     }
   }
 

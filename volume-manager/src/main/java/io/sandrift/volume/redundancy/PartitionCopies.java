@@ -5,6 +5,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One partition's copies, by its entry and by what their servers say.
@@ -89,6 +90,18 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
   List<ServerId> joining() {
     return entry.replicas().stream()
         .filter(server -> isUsable(server) && !entry.inSync().contains(server) && isLed())
+        .toList();
+  }
+
+  /** The replicas that lack data which a running server has. The map speaks for silent servers. */
+  List<ServerId> behind(Set<ServerId> running) {
+    if (!canBeLed()
+        && entry.inSync().stream().noneMatch(each -> running.contains(each) && !answers(each))) {
+      return List.of();
+    }
+    return entry.replicas().stream()
+        .filter(
+            each -> answers(each) ? at(each) != CopyState.IN_SYNC : !entry.inSync().contains(each))
         .toList();
   }
 

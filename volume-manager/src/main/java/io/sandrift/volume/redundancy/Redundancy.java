@@ -285,6 +285,15 @@ public final class Redundancy {
     return reports.getOrDefault(server, Report.NOTHING).fault();
   }
 
+  /**
+   * The servers whose copy is behind, in partitions whose current copy is at a running server.
+   *
+   * @param running the registered servers, whether they answer or not
+   */
+  Set<ServerId> behind(Set<ServerId> running) {
+    return servers(lackingAmong(this::cases), each -> each.behind(running));
+  }
+
   /** The servers for which the unreachable partitions wait. */
   public Set<ServerId> awaited() {
     return servers(unreachable(), PartitionCopies::absentMembers);

@@ -24,6 +24,7 @@ import io.sandrift.volume.redundancy.Report;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,11 +74,15 @@ public final class ClusterResource implements AdminResource {
   private void show(Exchange exchange) {
     List<String> problems = new ArrayList<>();
     int mostNames = ListRequest.mostNames(exchange);
-    coordination.trouble().ifPresentOrElse(problems::add, redundancies::catchUp);
+    if (coordination.awaySince().isEmpty()) {
+      redundancies.catchUp();
+    }
     List<Member> members = status.members();
     RedundancyQuery.Survey begun = redundancies.survey();
     Map<ServerId, PeerQuestions.Reply> stores = shares.stores();
     RedundancyQuery.Survey survey = redundancies.afterHandOvers(begun);
+    Optional<String> doubt = coordination.trouble().or(survey::doubt);
+    doubt.ifPresent(problems::add);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
     ArrayNode words = answer.putArray("problems");
@@ -105,21 +110,30 @@ public final class ClusterResource implements AdminResource {
     incomplete(volumes, problems);
     unreadable(problems);
     answer.set("notes", Views.names(notes(volumes)));
-    byState(volumes, mostNames, answer);
+    byState(volumes, doubt.isEmpty(), mostNames, answer);
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
     problems.forEach(words::add);
     answer.put("health", isFailing ? "failing" : problems.isEmpty() ? "ok" : "degraded");
     exchange.answer(answer);
   }
 
-  private static void byState(List<Redundancy> volumes, int mostNames, ObjectNode answer) {
+  /** Old maps can show that copies are missing, but not that none are. */
+  private static void byState(
+      List<Redundancy> volumes, boolean isCurrent, int mostNames, ObjectNode answer) {
     ObjectNode names = answer.putObject("volumes");
     ObjectNode counts = answer.put("volumeTotal", volumes.size()).putObject("volumeCounts");
+    Map<String, List<VolumeName>> byState = new LinkedHashMap<>();
     for (Redundancy.State state : Redundancy.State.values()) {
-      List<VolumeName> found = Redundancy.names(volumes, each -> each.state() == state);
-      names.set(state.toString(), Views.names(found, mostNames));
-      counts.put(state.toString(), found.size());
+      byState.put(state.toString(), Redundancy.names(volumes, each -> each.state() == state));
     }
+    if (!isCurrent) {
+      byState.put("unconfirmed", byState.put(Redundancy.State.WHOLE.toString(), List.of()));
+    }
+    byState.forEach(
+        (state, found) -> {
+          names.set(state, Views.names(found, mostNames));
+          counts.put(state, found.size());
+        });
   }
 
   private void unreadable(List<String> problems) {

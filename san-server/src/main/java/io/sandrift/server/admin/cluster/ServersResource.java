@@ -72,7 +72,7 @@ public final class ServersResource implements AdminResource {
   }
 
   private void show(Exchange exchange) {
-    exchange.answer(view(member(exchange).id(), ListRequest.mostNames(exchange)));
+    exchange.answer(confirmedView(member(exchange).id(), ListRequest.mostNames(exchange)));
   }
 
   private void drain(Exchange exchange, boolean drains) {
@@ -87,11 +87,10 @@ public final class ServersResource implements AdminResource {
     } catch (DistributionException e) {
       throw new Problem(503, String.valueOf(e.getMessage()));
     }
-    ObjectNode view = view(server, mostNames);
     if (drains) {
-      exchange.accepted(DrainOperations.id(server), view);
+      exchange.accepted(DrainOperations.id(server), confirmedView(server, mostNames));
     } else {
-      exchange.answer(view);
+      exchange.answer(view(server, mostNames));
     }
   }
 
@@ -140,8 +139,26 @@ public final class ServersResource implements AdminResource {
     return new Problem(404, "there is no server '" + id + "'");
   }
 
-  /** One server, with the volumes that would suffer from its stop. */
+  /** For callers who decide by it whether to stop the server. */
+  private ObjectNode confirmedView(ServerId server, int mostNames) {
+    RedundancyQuery.Survey survey = redundancies.survey();
+    Optional<String> doubt = survey.doubt();
+    if (doubt.isPresent()) {
+      throw new Problem(
+          503,
+          "zookeeper-away",
+          "it isn't known which volumes depend on %s: %s".formatted(server, doubt.get()));
+    }
+    return view(server, survey, mostNames);
+  }
+
   private ObjectNode view(ServerId server, int mostNames) {
+    redundancies.catchUp();
+    return view(server, redundancies.survey(), mostNames);
+  }
+
+  /** One server, with the volumes that would suffer from its stop. */
+  private ObjectNode view(ServerId server, RedundancyQuery.Survey survey, int mostNames) {
     Optional<Member> member =
         status.members().stream().filter(each -> each.id().equals(server)).findFirst();
     if (member.isEmpty()) {
@@ -152,8 +169,6 @@ public final class ServersResource implements AdminResource {
           .put("draining", distribution.isDraining(server))
           .put("sessions", 0);
     }
-    redundancies.catchUp();
-    RedundancyQuery.Survey survey = redundancies.survey();
     ObjectNode view =
         view(member.get(), DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT));
     Map<Redundancy.Loss, List<VolumeName>> losses =

@@ -5,24 +5,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Readiness;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 
 /**
- * {@code /health/live} and {@code /health/ready}: probes for restarting hung servers and keeping
- * traffic away from servers that are not ready.
+ * {@code /health/live} and {@code /health/ready}: probes that tell an orchestrator when to restart
+ * this server, when to send it logins, and when it may stop the next one.
  */
 public final class HealthResource implements AdminResource {
 
-  private final Supplier<List<String>> obstacles;
+  private final Readiness readiness;
 
-  /**
-   * @param obstacles what keeps the server from serving initiators now, each in a sentence; empty
-   *     when it serves
-   */
-  public HealthResource(Supplier<List<String>> obstacles) {
-    this.obstacles = Objects.requireNonNull(obstacles);
+  public HealthResource(Readiness readiness) {
+    this.readiness = readiness;
   }
 
   @Override
@@ -37,12 +32,14 @@ public final class HealthResource implements AdminResource {
             "/health/ready",
             Role.ANYONE,
             exchange -> {
-              List<String> reasons = obstacles.get();
+              Readiness.Verdict verdict = readiness.now();
+              List<String> reasons = verdict.reasons();
               ObjectNode view =
                   JsonNodeFactory.instance
                       .objectNode()
                       .put("status", reasons.isEmpty() ? "ready" : "not ready");
               reasons.forEach(view.putArray("reasons")::add);
+              verdict.warnings().forEach(view.putArray("warnings")::add);
               exchange.answer(reasons.isEmpty() ? 200 : 503, view);
             });
   }

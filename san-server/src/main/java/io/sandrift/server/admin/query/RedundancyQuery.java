@@ -51,6 +51,9 @@ public final class RedundancyQuery {
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(1);
 
+  /** Long enough for a server that has just woken up to reconnect. */
+  private static final Duration CONFIRM_LIMIT = Duration.ofSeconds(3);
+
   /** An answer that would name more replicas is abridged; one volume's never is. */
   private static final int MOST_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
@@ -134,6 +137,34 @@ public final class RedundancyQuery {
       mirror.ifPresent(copy -> copy.catchUp(CATCH_UP_LIMIT));
     } catch (CatalogException e) {
       log.debug("Using the volumes as last read: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Makes sure that the maps are no older than this call. A server that has hung, or is cut off,
+   * doesn't know which copies the others have dropped meanwhile.
+   *
+   * @return why they may be old; empty if they are current
+   */
+  private Optional<String> confirm() {
+    ServerId self = status.self().id();
+    long end = System.nanoTime() + CONFIRM_LIMIT.toNanos();
+    while (true) {
+      try {
+        mirror.ifPresent(copy -> copy.catchUp(CONFIRM_LIMIT));
+        return status.members().stream().anyMatch(member -> member.id().equals(self))
+            ? Optional.empty()
+            : Optional.of(
+                "server %s has lost its registration, and its view may be old; repeat in a moment, or ask another server"
+                    .formatted(self));
+      } catch (CatalogException e) {
+        if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+          return Optional.of(
+              "server %s gets no answer from ZooKeeper, and its view may be old; repeat in a moment, or ask another server"
+                  .formatted(self));
+        }
+        LockSupport.parkNanos(LOOK_EVERY.toNanos());
+      }
     }
   }
 
@@ -306,6 +337,12 @@ public final class RedundancyQuery {
       return answers().getOrDefault(server, Map.of()).values().stream()
           .filter(report -> report.fault() == fault)
           .count();
+    }
+
+    /** Waits for the answers, and then reads the latest maps. Says why if they may be old. */
+    public Optional<String> doubt() {
+      answers();
+      return confirm();
     }
 
     public Set<ServerId> answering() {

@@ -26,6 +26,16 @@ public interface ServerStatus {
     return Optional.empty();
   }
 
+  /** What keeps this server from serving now, each in a sentence; empty when it serves. */
+  default List<String> obstacles() {
+    return List.of();
+  }
+
+  /** What restricts this server while it still serves. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /**
    * @param capacityBytes the most that volumes may take here
    * @param allocatedBytes what they take

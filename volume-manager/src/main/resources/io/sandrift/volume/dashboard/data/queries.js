@@ -73,7 +73,10 @@ export function refreshDue(changedTopics = []) {
 
 export const refreshAll = () => queries.forEach(ask);
 
-export const isNotFound = (slot) => queries.get(slot)?.error?.status === 404;
+/** Set while the last request failed; `read` may then still return an old answer. */
+export const errorOf = (slot) => queries.get(slot)?.error;
+
+export const isNotFound = (slot) => errorOf(slot)?.status === 404;
 
 /** Why what is shown may be old or incomplete. A page says itself what is not found. */
 export function troubles() {

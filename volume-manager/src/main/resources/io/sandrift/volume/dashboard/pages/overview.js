@@ -56,7 +56,9 @@ function volumesPanel({ volumeCounts }) {
   const list = read(`/v1/volumes?sort=-sessions&limit=${TOP_VOLUMES}`, ["volumes", "maps", "sessions"]);
   return panel(
     "Volumes",
-    states.map(([state, number]) => link(`#/volumes?state=${state}`, stateBadge(state, `${count(number)} `))),
+    states.map(([state, number]) =>
+      link(state === "unconfirmed" ? "#/volumes" : `#/volumes?state=${state}`, stateBadge(state, `${count(number)} `)),
+    ),
     table(VOLUME_COLUMNS, list?.volumes, {
       key: (volume) => volume.name,
       none: empty("There is no volume yet.", actionButton(createVolume)),

@@ -3,7 +3,7 @@ import { actionButton } from "../actions/dialog.js";
 import { drainServer, removeServer, stopRisks, undrainServer } from "../actions/servers.js";
 import { readCapacity, readServers, serverIds } from "../data/cluster.js";
 import { loadPoints, throughputOf } from "../data/load.js";
-import { read } from "../data/queries.js";
+import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
 import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
 import { box, make } from "../ui/dom.js";
@@ -95,7 +95,9 @@ export function serversPage() {
 }
 
 function stopPanel(id) {
-  const server = read(`/v1/servers/${id}?names=5`, ["maps", "servers"]);
+  const path = `/v1/servers/${id}?names=5`;
+  const server = read(path, ["maps", "servers"]);
+  if (errorOf(path)) return panel("If it stops", null, notice("warn", "Not known at the moment."));
   const risks = server && stopRisks(server).map((risk) => notice("warn", risk));
   return panel(
     "If it stops",

@@ -61,6 +61,7 @@ export function volumesPage() {
     slot: "volumes",
   });
   const cluster = readCluster();
+  const states = Object.keys(cluster?.volumeCounts ?? {}).filter((state) => state !== "unconfirmed");
   const none = Object.values(filters).some(Boolean)
     ? empty("No volume matches.", link("#/volumes", "Show all"))
     : empty("There is no volume yet. Create one, then say which hosts may mount it.", actionButton(createVolume));
@@ -71,7 +72,7 @@ export function volumesPage() {
       box(
         "toolbar",
         searchBox("Search by name or class"),
-        filter("state", "State", { "": "Any state", ...asChoices(Object.keys(cluster?.volumeCounts ?? {})) }),
+        filter("state", "State", { "": "Any state", ...asChoices(states) }),
         filter("class", "Service class", { "": "Any class", ...asChoices(classNames(readPolicies())) }),
         filter("server", "Server", { "": "Any server", ...asChoices(serverIds()) }),
       ),

@@ -11,6 +11,7 @@ const STATES_BY_TONE = {
     "starting",
     "opening",
     "suspect",
+    "unconfirmed",
     "silent",
     "draining",
     "drained",
