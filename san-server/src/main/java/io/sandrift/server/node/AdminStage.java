@@ -26,6 +26,7 @@ import io.sandrift.server.admin.monitoring.MetricsResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
 import io.sandrift.server.admin.query.LocalReplicaReports;
 import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.Readiness;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.sessions.DisconnectResource;
@@ -125,7 +126,10 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                 volumes.online(),
                 volumes.hosting(),
                 volumes.replication(),
-                volumes.replication()::isDiskOut),
+                () -> {
+                  ground.store().checkFileSystem();
+                  return volumes.replication().isDiskOut();
+                }),
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
     redundancies.knowRemovalsBy(distribution::isRemoved);
@@ -213,7 +217,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                 new PrometheusPage(
                     load.measurements(),
                     () -> QosGauges.addTo(RedundancyGauges.of(redundancies.all()), qos))),
-            new HealthResource(status::obstacles),
+            new HealthResource(new Readiness(status, redundancies)),
             new ClusterResource(
                     status,
                     shares,
@@ -230,8 +234,12 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     } catch (IOException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
-    return new AdminStage(
-        settings.get(ServerSettings.ADMIN_ADDRESS).withPort(server.port()), status, rounds);
+    // Nobody can connect to "all addresses", so the cluster lists the one that its peers use.
+    HostPort listed =
+        address.getAddress().isAnyLocalAddress()
+            ? cluster.peers().advertised()
+            : settings.get(ServerSettings.ADMIN_ADDRESS);
+    return new AdminStage(listed.withPort(server.port()), status, rounds);
   }
 
   private static JsonNode replaced(ServerId self, String words, Clock clock) {
