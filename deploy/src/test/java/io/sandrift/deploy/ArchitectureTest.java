@@ -1,11 +1,16 @@
 package io.sandrift.deploy;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -18,6 +23,7 @@ import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
 
 /** Enforces which packages may use which. */
 @AnalyzeClasses(packages = "io.sandrift", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -206,6 +212,33 @@ class ArchitectureTest {
               ThreadPoolExecutor.class,
               ScheduledThreadPoolExecutor.class,
               Timer.class);
+
+  /** The exceptions follow ephemeral znodes, or znodes that change in transactions. */
+  @ArchTest
+  static final ArchRule smallTablesInZooKeeperAreZnodeTables =
+      noClasses()
+          .that(
+              areNot(
+                  "ZnodeTable",
+                  "Membership",
+                  "MasterElection",
+                  "PlanRecords",
+                  "PartitionMapFollower",
+                  "ZooKeeperVolumeCatalog",
+                  "LineageZnodes"))
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(CuratorCache.class);
+
+  /** The exceptions limit what clients send, or format what commands print. */
+  @ArchTest
+  static final ArchRule thereIsOneJsonMapper =
+      noClasses()
+          .that(areNot("Json", "PlanBody", "RequestBody", "OutputFormat"))
+          .should()
+          .callConstructorWhere(target(owner(assignableTo(ObjectMapper.class))))
+          .orShould()
+          .callMethod(JsonMapper.class, "builder");
 
   @ArchTest
   static final ArchRule nativeCallsAreJudgedByTheirResults =

@@ -1,9 +1,9 @@
 package io.sandrift.deploy.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.deploy.copy.Copy;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.text.Visible;
@@ -26,8 +26,6 @@ public record BackupHeader(
     long sizeBytes,
     int blockBytes) {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   public BackupHeader {
     if (blockBytes < 512
         || Integer.bitCount(blockBytes) != 1
@@ -47,7 +45,7 @@ public record BackupHeader(
    * Of odd length, as the whole backup is then: it never passes for a raw image of whole blocks.
    */
   byte[] encode() {
-    ObjectNode node = JSON.createObjectNode();
+    ObjectNode node = Json.MAPPER.createObjectNode();
     put(node.putObject("snapshot"), snapshot);
     if (base != null) {
       put(node.putObject("base"), base);
@@ -62,7 +60,7 @@ public record BackupHeader(
 
   static BackupHeader decode(byte[] bytes) throws IOException {
     try {
-      JsonNode node = JSON.readTree(bytes);
+      JsonNode node = Json.MAPPER.readTree(bytes);
       return new BackupHeader(
           identity(node.required("snapshot")),
           node.has("base") ? identity(node.path("base")) : null,

@@ -1,7 +1,7 @@
 package io.sandrift.deploy.copy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * pair of ends, in the user's state directory.
  */
 public final class Checkpoint {
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path file;
   private final String from;
@@ -63,7 +61,7 @@ public final class Checkpoint {
       if (!Files.exists(file)) {
         return 0;
       }
-      JsonNode node = JSON.readTree(Files.readAllBytes(file));
+      JsonNode node = Json.MAPPER.readTree(Files.readAllBytes(file));
       boolean isThis =
           node.path("from").asText().equals(from)
               && node.path("to").asText().equals(to)
@@ -85,7 +83,8 @@ public final class Checkpoint {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.writeString(
         next,
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("from", from)
             .put("to", to)
             .put("bytes", bytes)

@@ -3,7 +3,8 @@
  * there, and who may see the cluster's znodes. Every Curator client of every process is made here.
  *
  * <p>Called by the node, the control process and the benches, on the thread that starts them. May
- * import Curator and ZooKeeper; knows nothing of what is kept there.
+ * import Curator and ZooKeeper; knows nothing of what is kept there. {@link
+ * io.sandrift.load.ensemble.ZnodeTable} keeps small tables for all features.
  */
 @NullMarked
 package io.sandrift.load.ensemble;

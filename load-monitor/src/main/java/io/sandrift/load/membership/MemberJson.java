@@ -1,17 +1,17 @@
 package io.sandrift.load.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.sandrift.load.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Member} as the JSON that its znode holds. Fields that a newer version added are ignored,
@@ -19,25 +19,36 @@ import java.util.UUID;
  */
 final class MemberJson {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /** The nullable fields are missing in the records of older versions. */
+  private record Stored(
+      String id,
+      UUID dataId,
+      List<String> portals,
+      @Nullable SortedSet<String> services,
+      @Nullable SortedSet<String> abilities,
+      @Nullable String zone,
+      String peer,
+      String admin,
+      @Nullable Double weight,
+      String version,
+      String started) {}
 
   private MemberJson() {}
 
   static byte[] encode(Member member) {
-    ObjectNode node =
-        JSON.createObjectNode()
-            .put("id", member.id().value())
-            .put("dataId", member.dataId().toString());
-    member.portals().forEach(node.putArray("portals")::add);
-    member.services().stream().sorted().forEach(node.putArray("services")::add);
-    member.abilities().stream().sorted().forEach(node.putArray("abilities")::add);
-    node.put("zone", member.zone());
-    node.put("peer", member.peer())
-        .put("admin", member.admin())
-        .put("weight", member.weight())
-        .put("version", member.version())
-        .put("started", member.started().toString());
-    return node.toString().getBytes(StandardCharsets.UTF_8);
+    return Json.bytes(
+        new Stored(
+            member.id().value(),
+            member.dataId(),
+            member.portals(),
+            new TreeSet<>(member.services()),
+            new TreeSet<>(member.abilities()),
+            member.zone(),
+            member.peer(),
+            member.admin(),
+            member.weight(),
+            member.version(),
+            member.started().toString()));
   }
 
   /**
@@ -45,26 +56,20 @@ final class MemberJson {
    */
   static Member decode(byte[] bytes) {
     try {
-      JsonNode node = JSON.readTree(bytes);
-      List<String> portals = new ArrayList<>();
-      node.required("portals").forEach(portal -> portals.add(portal.asText()));
-      Set<String> services = new HashSet<>();
-      node.path("services").forEach(service -> services.add(service.asText()));
-      Set<String> abilities = new HashSet<>();
-      node.path("abilities").forEach(ability -> abilities.add(ability.asText()));
+      Stored stored = Json.read(bytes, Stored.class);
       return new Member(
-          new ServerId(node.required("id").asText()),
-          UUID.fromString(node.required("dataId").asText()),
-          portals,
-          node.required("peer").asText(),
-          node.required("admin").asText(),
-          node.path("weight").asDouble(1),
-          services,
-          node.required("version").asText(),
-          Instant.parse(node.required("started").asText()),
-          abilities,
-          node.path("zone").asText());
-    } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
+          new ServerId(stored.id()),
+          requireNonNull(stored.dataId()),
+          stored.portals(),
+          requireNonNull(stored.peer()),
+          requireNonNull(stored.admin()),
+          requireNonNullElse(stored.weight(), 1.0),
+          requireNonNullElse(stored.services(), Set.of()),
+          requireNonNull(stored.version()),
+          Instant.parse(stored.started()),
+          requireNonNullElse(stored.abilities(), Set.of()),
+          requireNonNullElse(stored.zone(), ""));
+    } catch (IOException | RuntimeException e) {
       throw new MembershipException("a member's record in ZooKeeper can't be read: " + e, e);
     }
   }

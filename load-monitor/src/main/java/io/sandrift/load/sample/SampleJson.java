@@ -1,10 +1,10 @@
 package io.sandrift.load.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -27,7 +27,6 @@ public final class SampleJson {
   /** No sample is longer, and no longer one is read. */
   public static final int MAX_BYTES = 64 << 10;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final MathContext FIVE_DIGITS = new MathContext(5);
   private static final int MAX_TEXT = 256;
   private static final int MAX_LOCALITY = 64;
@@ -59,7 +58,7 @@ public final class SampleJson {
           "a sample of " + bytes.length + " bytes; at most " + MAX_BYTES + " are read");
     }
     try {
-      return decode(JSON.readTree(bytes));
+      return decode(Json.MAPPER.readTree(bytes));
     } catch (IOException e) {
       throw new SampleFormatException("a sample that is no JSON: " + e.getMessage(), e);
     }
@@ -116,7 +115,7 @@ public final class SampleJson {
   /** A sample as a part of a larger message, at most {@code maxBytes} long. */
   public static JsonNode tree(Sample sample, int maxBytes) {
     try {
-      return JSON.readTree(encode(sample, maxBytes));
+      return Json.MAPPER.readTree(encode(sample, maxBytes));
     } catch (IOException e) {
       throw new IllegalStateException("what was just encoded can't be read", e);
     }

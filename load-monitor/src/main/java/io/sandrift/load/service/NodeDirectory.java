@@ -1,17 +1,14 @@
 package io.sandrift.load.service;
 
+import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.membership.ServerId;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.framework.recipes.cache.CuratorCache;
-import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All nodes' reports, as their control processes publish them: which servers share a machine, and
@@ -23,10 +20,7 @@ public final class NodeDirectory implements AutoCloseable {
   /** Where the nodes' reports are. */
   static final String NODES = "/sandrift/nodes";
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeDirectory.class);
-
-  private final CuratorCache cache;
-  private final Map<String, NodeReport> nodes = new ConcurrentSkipListMap<>();
+  private final ZnodeTable<NodeReport> table;
 
   /** Each instance's node; made anew when a report comes or goes. */
   private volatile Map<ServerId, NodeReport> byInstance = Map.of();
@@ -35,24 +29,23 @@ public final class NodeDirectory implements AutoCloseable {
    * @param zookeeper started by the caller, and closed by it after this
    */
   public NodeDirectory(CuratorFramework zookeeper) {
-    this.cache = CuratorCache.build(zookeeper, NODES);
-    cache
-        .listenable()
-        .addListener(
-            CuratorCacheListener.builder()
-                .forCreatesAndChanges((before, now) -> put(now))
-                .forDeletes(this::remove)
-                .build());
+    this.table =
+        ZnodeTable.beneath(
+            zookeeper,
+            NODES,
+            new ZnodeTable.Format<>(
+                ServiceJson::encode, NodeDirectory::decode, IllegalStateException::new));
+    table.onChange(node -> index());
   }
 
   /** Begins to follow the nodes. ZooKeeper need not answer yet. */
   public void start() {
-    cache.start();
+    table.start();
   }
 
   /** The nodes that are known now, by name. */
   public List<NodeReport> nodes() {
-    return List.copyOf(nodes.values());
+    return List.copyOf(table.cached().values());
   }
 
   /** The node that a server is an instance of; empty if no control process reports it. */
@@ -68,40 +61,25 @@ public final class NodeDirectory implements AutoCloseable {
         .toList();
   }
 
-  /** Follows them no longer. May be called twice. */
+  /** Stops following the nodes. May be called twice. */
   @Override
   public void close() {
-    cache.close();
+    table.close();
   }
 
-  private void put(ChildData node) {
-    if (node.getPath().equals(NODES)) {
-      return;
-    }
+  private static NodeReport decode(ChildData znode) throws IOException {
     try {
-      nodes.put(name(node), ServiceJson.report(node.getData()));
-      index();
+      return ServiceJson.report(znode.getData());
     } catch (ServiceFormatException e) {
-      LOG.warn("Ignoring {}: {}", node.getPath(), e.getMessage());
-    }
-  }
-
-  private void remove(ChildData node) {
-    if (!node.getPath().equals(NODES)) {
-      nodes.remove(name(node));
-      index();
+      throw new IOException(e.getMessage(), e);
     }
   }
 
   private void index() {
     Map<ServerId, NodeReport> index = new HashMap<>();
-    for (NodeReport node : nodes.values()) {
+    for (NodeReport node : table.cached().values()) {
       node.instances().forEach(each -> index.putIfAbsent(each.instance(), node));
     }
     byInstance = Map.copyOf(index);
-  }
-
-  private static String name(ChildData node) {
-    return node.getPath().substring(NODES.length() + 1);
   }
 }

@@ -1,10 +1,10 @@
 package io.sandrift.load.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SampleFormatException;
 import io.sandrift.load.sample.SampleJson;
@@ -34,8 +34,6 @@ final class ServiceJson {
 
   /** Maximum number of intakes reported; a cluster has one per service type. */
   private static final int MAX_INTAKES = 256;
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private ServiceJson() {}
 
@@ -180,7 +178,7 @@ final class ServiceJson {
       throw new ServiceFormatException(bytes.length + " bytes; at most " + MAX_BYTES + " are read");
     }
     try {
-      return JSON.readTree(bytes);
+      return Json.MAPPER.readTree(bytes);
     } catch (IOException e) {
       throw new ServiceFormatException("no JSON: " + e.getMessage(), e);
     }

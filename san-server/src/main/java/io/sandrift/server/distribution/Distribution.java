@@ -209,8 +209,7 @@ public final class Distribution
   /** Takes part from now on. ZooKeeper need not answer yet. */
   public void start() throws Exception {
     policies.start();
-    drains.onSet(thread.whileNeeded(Duration.ofSeconds(1), draining::goOn)::wake);
-    drains.start();
+    drains.start(thread.whileNeeded(Duration.ofSeconds(1), draining::goOn)::wake);
     designations.start();
     intakes.start();
     mastership.start();

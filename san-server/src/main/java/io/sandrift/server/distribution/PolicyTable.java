@@ -1,18 +1,17 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.distribution.policy.PolicySpec;
-import io.sandrift.server.net.peer.Mesh;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.framework.recipes.cache.CuratorCache;
-import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,102 +25,74 @@ final class PolicyTable implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PolicyTable.class);
 
-  private final CuratorFramework zookeeper;
-  private final CuratorCache cache;
-  private final Map<String, ServicePolicy> policies = new ConcurrentSkipListMap<>();
-
-  /** Warnings about each service's stored values, if any. */
-  private final Map<String, List<String>> notes = new ConcurrentSkipListMap<>();
-
-  /** As it stands in the znode. */
+  /** The znode's JSON. */
   private record Written(String policy, String link, Map<String, String> values) {}
 
+  /** A policy, and warnings about its stored values. */
+  private record Entry(ServicePolicy policy, List<String> notes) {}
+
+  private final ZnodeTable<Entry> table;
+
   /**
-   * @param changed hears of a service whose policy has changed, on Curator's thread
+   * @param changed told of a service whose policy has changed; must not block
    */
   PolicyTable(CuratorFramework zookeeper, Consumer<String> changed) {
-    this.zookeeper = zookeeper;
-    this.cache = CuratorCache.build(zookeeper, POLICIES);
-    cache
-        .listenable()
-        .addListener(
-            CuratorCacheListener.builder()
-                .forCreatesAndChanges((before, now) -> put(now, changed))
-                .forDeletes(
-                    gone -> {
-                      policies.remove(service(gone));
-                      notes.remove(service(gone));
-                      changed.accept(service(gone));
-                    })
-                .build());
+    this.table =
+        ZnodeTable.beneath(
+            zookeeper,
+            POLICIES,
+            new ZnodeTable.Format<>(
+                PolicyTable::encode, PolicyTable::decode, DistributionException::new));
+    table.onChange(changed);
   }
 
   void start() {
-    cache.start();
+    table.start();
   }
 
-  /** The one that holds; the default unless one was set. */
+  /** A service's policy; the default unless one was set. */
   ServicePolicy of(String service) {
-    return policies.getOrDefault(service, ServicePolicy.DEFAULT);
+    return table.cached(service).map(Entry::policy).orElse(ServicePolicy.DEFAULT);
   }
 
-  /** Those that were set, by service. */
+  /** The policies that were set, by service. */
   SortedMap<String, ServicePolicy> all() {
-    return new TreeMap<>(policies);
+    SortedMap<String, ServicePolicy> all = new TreeMap<>();
+    table.cached().forEach((service, entry) -> all.put(service, entry.policy()));
+    return all;
   }
 
   /** Messages about invalid values in a service's stored policy. */
   List<String> notes(String service) {
-    return notes.getOrDefault(service, List.of());
+    return table.cached(service).map(Entry::notes).orElse(List.of());
   }
 
   /**
-   * Sets it for all servers.
+   * Sets a service's policy for all servers.
    *
    * @throws DistributionException if ZooKeeper doesn't take it
    */
   void set(String service, ServicePolicy policy) {
-    byte[] data =
-        Mesh.bytes(
-            new Written(policy.spec().policy(), policy.link().word(), policy.spec().values()));
-    try {
-      zookeeper.create().orSetData().creatingParentsIfNeeded().forPath(path(service), data);
-      policies.put(service, policy);
-      notes.remove(service);
-    } catch (Exception e) {
-      throw new DistributionException("the policy could not be stored in ZooKeeper: " + e, e);
-    }
+    table.put(service, new Entry(policy, List.of()));
   }
 
   @Override
   public void close() {
-    cache.close();
+    table.close();
   }
 
-  private void put(ChildData node, Consumer<String> changed) {
-    if (node.getPath().equals(POLICIES)) {
-      return;
-    }
-    String service = service(node);
-    try {
-      Written written = Mesh.read(node.getData(), Written.class);
-      List<String> said = new ArrayList<>();
-      PolicySpec spec = PolicySpec.stored(written.policy(), written.values(), said::add);
-      said.forEach(each -> LOG.warn("The policy of {}: {}; set it anew", service, each));
-      policies.put(service, new ServicePolicy(spec, ClientLink.of(written.link())));
-      notes.put(service, List.copyOf(said));
-      changed.accept(service);
-    } catch (RuntimeException e) {
-      // Perhaps a newer version's; what holds until now goes on.
-      LOG.warn("Ignoring {}: {}", node.getPath(), e.getMessage());
-    }
+  private static byte[] encode(Entry entry) {
+    ServicePolicy policy = entry.policy();
+    return Json.bytes(
+        new Written(policy.spec().policy(), policy.link().word(), policy.spec().values()));
   }
 
-  private static String path(String service) {
-    return POLICIES + "/" + service;
-  }
-
-  private static String service(ChildData node) {
-    return node.getPath().substring(node.getPath().lastIndexOf('/') + 1);
+  /** An unreadable policy may be a newer version's; the former one then stays in force. */
+  private static Entry decode(ChildData znode) throws IOException {
+    Written written = Json.read(znode.getData(), Written.class);
+    List<String> notes = new ArrayList<>();
+    PolicySpec spec = PolicySpec.stored(written.policy(), written.values(), notes::add);
+    notes.forEach(note -> LOG.warn("The policy at {}: {}; set it anew", znode.getPath(), note));
+    return new Entry(new ServicePolicy(spec, ClientLink.of(written.link())), List.copyOf(notes));
   }
 }

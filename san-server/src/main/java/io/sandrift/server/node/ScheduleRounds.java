@@ -42,7 +42,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
 
   void start() {
     Rounds rounds = threads.whileNeeded(PAUSE, this::round);
-    schedules.onKnown(rounds::wake);
+    schedules.onChange(rounds::wake);
     rounds.wake();
   }
 

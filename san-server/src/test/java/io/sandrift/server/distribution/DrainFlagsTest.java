@@ -38,9 +38,9 @@ class DrainFlagsTest {
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
     zookeeper.start();
     flags = new DrainFlags(zookeeper);
-    flags.start();
+    flags.start(() -> {});
     others = new DrainFlags(zookeeper);
-    others.start();
+    others.start(() -> {});
   }
 
   @AfterEach

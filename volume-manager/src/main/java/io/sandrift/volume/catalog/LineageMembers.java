@@ -1,8 +1,8 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +28,6 @@ public final class LineageMembers {
   /** The format of a lineage's znode that this version writes, and the newest that it reads. */
   public static final int FORMAT = 1;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private final CuratorFramework zookeeper;
   private final ChildData znode;
   private final JsonNode record;
@@ -54,7 +52,7 @@ public final class LineageMembers {
    */
   public static JsonNode parse(ChildData znode) {
     try {
-      JsonNode record = JSON.readTree(znode.getData());
+      JsonNode record = Json.MAPPER.readTree(znode.getData());
       int format = record.required("format").asInt();
       if (format > FORMAT) {
         throw new CatalogException(
@@ -123,13 +121,14 @@ public final class LineageMembers {
         .transactionOp()
         .setData()
         .withVersion(version())
-        .forPath(znode.getPath(), JSON.writeValueAsBytes(changed));
+        .forPath(znode.getPath(), Json.MAPPER.writeValueAsBytes(changed));
   }
 
   /** Gives the others a volume's replicas and min-in-sync, since all share their partitions. */
   List<CuratorOp> replicatingLike(Volume volume) throws Exception {
     JsonNode shared =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("replicas", volume.live().replicas())
             .put("minInSync", volume.live().minInSync());
     List<CuratorOp> operations = new ArrayList<>();

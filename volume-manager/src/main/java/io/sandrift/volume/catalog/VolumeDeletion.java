@@ -1,6 +1,6 @@
 package io.sandrift.volume.catalog;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * last of them. Used once; blocks on ZooKeeper.
  */
 final class VolumeDeletion {
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private static final Logger log = LoggerFactory.getLogger(VolumeDeletion.class);
 
@@ -101,7 +99,10 @@ final class VolumeDeletion {
   private static Set<String> servers(byte[] partitionMap) {
     Set<String> servers = new HashSet<>();
     try {
-      JSON.readTree(partitionMap).path("servers").forEach(server -> servers.add(server.asText()));
+      Json.MAPPER
+          .readTree(partitionMap)
+          .path("servers")
+          .forEach(server -> servers.add(server.asText()));
     } catch (IOException e) {
       log.warn("A deleted volume's partition map can't be read: {}", e.getMessage());
     }

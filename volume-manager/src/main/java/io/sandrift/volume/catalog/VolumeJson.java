@@ -1,8 +1,8 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,8 +28,6 @@ final class VolumeJson {
   private static final List<String> IN_ALL =
       List.of("sizeBytes", "blockBytes", "stripeUnitBytes", "partitions", "serviceClass");
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private VolumeJson() {}
 
   static byte[] encode(Volume volume) {
@@ -42,13 +40,13 @@ final class VolumeJson {
    * @param before its record until then; what a newer version has added to it stays
    */
   static byte[] encode(Volume volume, byte[] before) throws IOException {
-    ObjectNode record = (ObjectNode) JSON.readTree(before);
+    ObjectNode record = (ObjectNode) Json.MAPPER.readTree(before);
     return over(record, object(volume, record.has("lineage")));
   }
 
   /** The same for a volume that gets its first snapshot. */
   static byte[] encodeInLineage(Volume volume, byte[] before) throws IOException {
-    return over((ObjectNode) JSON.readTree(before), object(volume, true));
+    return over((ObjectNode) Json.MAPPER.readTree(before), object(volume, true));
   }
 
   private static byte[] over(ObjectNode added, ObjectNode object) {
@@ -60,7 +58,8 @@ final class VolumeJson {
   private static ObjectNode object(Volume volume, boolean isInLineage) {
     ObjectNode properties = VolumeProperties.write(volume.spec());
     ObjectNode object =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("format", isInLineage ? FORMAT : PLAIN)
             .put("id", volume.id().toString())
             .put("name", volume.name().value());
@@ -87,7 +86,7 @@ final class VolumeJson {
    */
   static Volume decode(byte[] bytes, int version) {
     try {
-      JsonNode object = JSON.readTree(bytes);
+      JsonNode object = Json.MAPPER.readTree(bytes);
       int format = object.required("format").asInt();
       if (format > FORMAT) {
         throw new UnreadableVolumeException(

@@ -1,10 +1,10 @@
 package io.sandrift.volume.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.text.Visible;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,8 +37,6 @@ public final class AdminClient {
 
   /** Elements of a long list that are asked for at once; the most that a server gives. */
   static final int PART = 5000;
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final URI server;
   private final @Nullable String token;
@@ -172,7 +170,7 @@ public final class AdminClient {
         throw refused(status, answer);
       }
       return new Answer(
-          answer.length == 0 ? MissingNode.getInstance() : JSON.readTree(answer),
+          answer.length == 0 ? MissingNode.getInstance() : Json.MAPPER.readTree(answer),
           connection.getHeaderField("Location"));
     } catch (SSLException e) {
       throw new CommandFailure(
@@ -224,7 +222,7 @@ public final class AdminClient {
   private CommandFailure refused(int status, byte[] answer) {
     String detail;
     try {
-      detail = JSON.readTree(answer).path("detail").asText("");
+      detail = Json.MAPPER.readTree(answer).path("detail").asText("");
     } catch (IOException e) {
       detail = "";
     }

@@ -3,9 +3,9 @@ package io.sandrift.volume.partition;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -37,8 +37,6 @@ final class PartitionMapJson {
   /** What ZooKeeper accepts as one znode's data by default (jute.maxbuffer). */
   static final int MAX_BYTES = 0xfffff;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private PartitionMapJson() {}
 
   /**
@@ -48,7 +46,8 @@ final class PartitionMapJson {
     PartitionMap map = stored.map();
     Map<ServerId, Integer> numbers = new LinkedHashMap<>();
     ObjectNode node =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("format", stored.isById() || map.isReplicated() ? FORMAT : SINGLE_COPIES)
             .put("volume", map.volume().toString());
     if (stored.isById()) {
@@ -87,14 +86,15 @@ final class PartitionMapJson {
 
   /** What stays beneath a volume's name when its map migrates. */
   static byte[] pointer(VolumeId map) {
-    ObjectNode node = JSON.createObjectNode().put("format", FORMAT).put("map", map.toString());
+    ObjectNode node =
+        Json.MAPPER.createObjectNode().put("format", FORMAT).put("map", map.toString());
     return node.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /** The id that a {@link #pointer} names; empty for all else, which is for {@link #decode}. */
   static Optional<VolumeId> pointsTo(byte[] bytes) {
     try {
-      JsonNode node = JSON.readTree(bytes);
+      JsonNode node = Json.MAPPER.readTree(bytes);
       return node.path("format").asInt() == FORMAT && node.has("map")
           ? Optional.of(VolumeId.parse(node.path("map").asText()))
           : Optional.empty();
@@ -111,8 +111,8 @@ final class PartitionMapJson {
    * @throws CatalogException if the bytes are no partition map, or one of a newer format
    */
   static StoredMap decode(byte[] bytes, int znodeVersion) {
-    try (JsonParser parser = JSON.createParser(bytes)) {
-      ObjectNode node = JSON.createObjectNode();
+    try (JsonParser parser = Json.MAPPER.createParser(bytes)) {
+      ObjectNode node = Json.MAPPER.createObjectNode();
       EntryRows rows = new EntryRows();
       EntryRows.expect(JsonToken.START_OBJECT, parser.nextToken());
       for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
@@ -122,7 +122,7 @@ final class PartitionMapJson {
             && node.path("format").asInt() <= FORMAT) {
           rows.read(parser);
         } else {
-          node.set(field, JSON.<JsonNode>readTree(parser));
+          node.set(field, Json.MAPPER.<JsonNode>readTree(parser));
         }
       }
       requireKnown(node.required("format").asInt());

@@ -3,8 +3,8 @@ package io.sandrift.volume.repartition;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import java.io.ByteArrayInputStream;
@@ -27,8 +27,6 @@ final class PlanRecordJson {
   /** Longer ones aren't ours. */
   private static final int MAX_REPORT_BYTES = 64 << 10;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private PlanRecordJson() {}
 
   /**
@@ -36,7 +34,8 @@ final class PlanRecordJson {
    */
   static byte[] encode(PlanRecord record) {
     ObjectNode node =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("id", record.id())
             .put("state", record.state().name())
             .put("bytesPerSecond", record.bytesPerSecond())
@@ -59,9 +58,9 @@ final class PlanRecordJson {
   }
 
   static PlanRecord decode(byte[] bytes, int version) {
-    ObjectNode node = JSON.createObjectNode();
+    ObjectNode node = Json.MAPPER.createObjectNode();
     Plan plan = null;
-    try (JsonParser parser = JSON.createParser(plain(bytes))) {
+    try (JsonParser parser = Json.MAPPER.createParser(plain(bytes))) {
       parser.nextToken();
       while (parser.nextToken() == JsonToken.FIELD_NAME) {
         String name = parser.currentName();
@@ -69,7 +68,7 @@ final class PlanRecordJson {
         if (name.equals("plan")) {
           plan = PlanJson.read(parser);
         } else {
-          node.set(name, JSON.readTree(parser));
+          node.set(name, Json.MAPPER.readTree(parser));
         }
       }
       if (plan == null) {
@@ -92,7 +91,8 @@ final class PlanRecordJson {
 
   static byte[] encode(MoveReport report) {
     return compressed(
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("server", report.server().value())
             .put("activity", report.activity())
             .put("copiedBytes", report.copiedBytes())
@@ -102,7 +102,7 @@ final class PlanRecordJson {
 
   static MoveReport decodeReport(byte[] bytes) {
     try (InputStream in = plain(bytes)) {
-      JsonNode node = JSON.readTree(in.readNBytes(MAX_REPORT_BYTES));
+      JsonNode node = Json.MAPPER.readTree(in.readNBytes(MAX_REPORT_BYTES));
       return new MoveReport(
           new ServerId(node.required("server").asText()),
           node.path("activity").asText(),
@@ -117,7 +117,7 @@ final class PlanRecordJson {
   private static byte[] compressed(JsonNode node) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(bytes)) {
-      out.write(JSON.writeValueAsBytes(node));
+      out.write(Json.MAPPER.writeValueAsBytes(node));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

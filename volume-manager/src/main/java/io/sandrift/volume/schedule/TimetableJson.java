@@ -1,17 +1,11 @@
 package io.sandrift.volume.schedule;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
@@ -21,27 +15,33 @@ final class TimetableJson {
   /** The format that this version writes, and the newest that it reads. */
   private static final int FORMAT = 1;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private record Stored(
+      String volume, String name, String lineage, List<StoredSchedule> schedules) {}
+
+  private record StoredSchedule(String every, int keep, String next, String lastError) {
+    StoredSchedule(Schedule schedule) {
+      this(
+          schedule.every().toString(),
+          schedule.keep(),
+          schedule.next().toString(),
+          schedule.lastError());
+    }
+
+    Schedule toSchedule() {
+      return new Schedule(Interval.parse(every), keep, Instant.parse(next), lastError);
+    }
+  }
 
   private TimetableJson() {}
 
   static byte[] encode(Timetable timetable) {
-    ObjectNode record =
-        JSON.createObjectNode()
-            .put("format", FORMAT)
-            .put("volume", timetable.volume().toString())
-            .put("name", timetable.name().value())
-            .put("lineage", timetable.lineage().toString());
-    ArrayNode schedules = record.putArray("schedules");
-    for (Schedule schedule : timetable.schedules()) {
-      schedules
-          .addObject()
-          .put("every", schedule.every().toString())
-          .put("keep", schedule.keep())
-          .put("next", schedule.next().toString())
-          .put("lastError", schedule.lastError());
-    }
-    return record.toString().getBytes(StandardCharsets.UTF_8);
+    return Json.stored(
+        FORMAT,
+        new Stored(
+            timetable.volume().toString(),
+            timetable.name().value(),
+            timetable.lineage().toString(),
+            timetable.schedules().stream().map(StoredSchedule::new).toList()));
   }
 
   /**
@@ -49,31 +49,13 @@ final class TimetableJson {
    */
   static Timetable decode(ChildData znode) {
     try {
-      JsonNode record = JSON.readTree(znode.getData());
-      int format = record.required("format").asInt();
-      if (format > FORMAT) {
-        throw new CatalogException(
-            "a volume's schedules have format "
-                + format
-                + ", this version reads up to "
-                + FORMAT
-                + "; run the version that wrote them, or a newer one");
-      }
-      List<Schedule> schedules = new ArrayList<>();
-      for (JsonNode schedule : record.required("schedules")) {
-        schedules.add(
-            new Schedule(
-                Interval.parse(schedule.required("every").asText()),
-                schedule.required("keep").asInt(),
-                Instant.parse(schedule.required("next").asText()),
-                schedule.required("lastError").asText()));
-      }
+      Stored stored = Json.readStored(znode.getData(), FORMAT, Stored.class);
       return new Timetable(
-          VolumeId.parse(record.required("volume").asText()),
-          new VolumeName(record.required("name").asText()),
-          VolumeId.parse(record.required("lineage").asText()),
-          schedules);
-    } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
+          VolumeId.parse(stored.volume()),
+          new VolumeName(stored.name()),
+          VolumeId.parse(stored.lineage()),
+          stored.schedules().stream().map(StoredSchedule::toSchedule).toList());
+    } catch (IOException | RuntimeException e) {
       throw new CatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
     }
   }

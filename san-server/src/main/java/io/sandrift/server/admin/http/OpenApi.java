@@ -1,8 +1,8 @@
 package io.sandrift.server.admin.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.AdminRoutes.Route;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +21,6 @@ import java.util.TreeSet;
  */
 final class OpenApi {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PROBLEM = "#/components/responses/Problem";
   private static final Set<String> METHODS = Set.of("get", "post", "put", "patch", "delete");
 
@@ -130,7 +129,7 @@ final class OpenApi {
         throw new IllegalStateException(
             "there is no " + name + " beside " + beside.getName() + ", which describes its routes");
       }
-      return (ObjectNode) JSON.readTree(stream);
+      return (ObjectNode) Json.MAPPER.readTree(stream);
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);
     }

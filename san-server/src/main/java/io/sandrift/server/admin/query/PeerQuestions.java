@@ -1,7 +1,7 @@
 package io.sandrift.server.admin.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerQuestions implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int THREADS = 4;
   private static final int MOST_WAITING = 256;
 
@@ -144,7 +143,7 @@ public final class PeerQuestions implements AutoCloseable {
   private static void complete(
       CompletableFuture<byte[]> reply, String topic, ServerId from, byte[] request, Answer answer) {
     try {
-      reply.complete(bytes(envelope(answer.answer(from, JSON.readTree(request)))));
+      reply.complete(bytes(envelope(answer.answer(from, Json.MAPPER.readTree(request)))));
     } catch (Problem problem) {
       reply.complete(bytes(problem.view()));
     } catch (Exception e) {
@@ -156,14 +155,14 @@ public final class PeerQuestions implements AutoCloseable {
 
   /** An answer stands in {@code answer}; a problem stands for itself. */
   private static JsonNode envelope(JsonNode answer) {
-    return JSON.createObjectNode().set("answer", answer);
+    return Json.MAPPER.createObjectNode().set("answer", answer);
   }
 
   private static JsonNode unwrap(
       ServerId server, CompletableFuture<byte[]> future, Duration deadline) {
     JsonNode reply;
     try {
-      reply = JSON.readTree(future.get(deadline.toMillis() + 50, TimeUnit.MILLISECONDS));
+      reply = Json.MAPPER.readTree(future.get(deadline.toMillis() + 50, TimeUnit.MILLISECONDS));
     } catch (ExecutionException | CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw silent(server, String.valueOf(cause.getMessage()));

@@ -1,10 +1,9 @@
 package io.sandrift.server.admin.query;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
@@ -58,8 +57,6 @@ public final class RedundancyQuery {
   private static final int MOST_REPLICAS = 2 * FixedProperties.MAX_PARTITIONS;
 
   private static final Logger log = LoggerFactory.getLogger(RedundancyQuery.class);
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
   private static final TypeReference<Map<String, Report>> REPORTS = new TypeReference<>() {};
 
   private final ServerStatus status;
@@ -114,7 +111,7 @@ public final class RedundancyQuery {
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
-    peers.serve(TOPIC, (from, question) -> JSON.valueToTree(reports(question)));
+    peers.serve(TOPIC, (from, question) -> Json.MAPPER.valueToTree(reports(question)));
   }
 
   /** Says which servers were given up for good, before the first question. */
@@ -175,7 +172,7 @@ public final class RedundancyQuery {
 
   /** Asks the servers; the caller may ask them other things before it looks at the result. */
   public Survey survey() {
-    return new Survey(JSON.createObjectNode());
+    return new Survey(Json.MAPPER.createObjectNode());
   }
 
   /** Asks again while leads change hands: that takes a moment, and is no trouble. */
@@ -191,7 +188,7 @@ public final class RedundancyQuery {
 
   /** Asks about these volumes only. An older server tells of all. */
   public Survey survey(List<Volume> some) {
-    ObjectNode question = JSON.createObjectNode();
+    ObjectNode question = Json.MAPPER.createObjectNode();
     question.set("lineages", Views.names(some.stream().map(Volume::lineage).toList()));
     return new Survey(question);
   }
@@ -355,7 +352,7 @@ public final class RedundancyQuery {
           .forEach(
               (server, reply) -> {
                 if (reply.view() != null) {
-                  answers.put(server, JSON.convertValue(reply.view(), REPORTS));
+                  answers.put(server, Json.MAPPER.convertValue(reply.view(), REPORTS));
                 }
               });
       outstanding = Map::of;

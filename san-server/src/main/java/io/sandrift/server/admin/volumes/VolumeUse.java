@@ -1,10 +1,9 @@
 package io.sandrift.server.admin.volumes;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.query.Gathered;
 import io.sandrift.server.admin.query.PeerQuestions;
@@ -24,9 +23,6 @@ public final class VolumeUse {
 
   /** Short, since lists of volumes wait for it. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
-
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private final Qos qos;
   private final Supplier<Set<ServerId>> servers;
@@ -53,7 +49,7 @@ public final class VolumeUse {
   }
 
   private Gathered ask(List<Volume> volumes) {
-    ArrayNode names = JSON.createArrayNode();
+    ArrayNode names = Json.MAPPER.createArrayNode();
     volumes.forEach(volume -> names.add(volume.name().value()));
     return Gathered.from(peers.askAll(servers.get(), TOPIC, names, PATIENCE));
   }
@@ -63,19 +59,19 @@ public final class VolumeUse {
         answers.views().stream()
             .map(answer -> answer.path(volume.name().value()))
             .filter(JsonNode::isObject)
-            .map(use -> JSON.convertValue(use, Traffic.class))
+            .map(use -> Json.MAPPER.convertValue(use, Traffic.class))
             .reduce(Traffic.NONE, Traffic::plus);
-    ObjectNode fields = JSON.createObjectNode();
+    ObjectNode fields = Json.MAPPER.createObjectNode();
     fields.set("limits", qos.classes().inForce(volume).json());
     return fields.set("use", sum.json());
   }
 
   private JsonNode here(JsonNode names) {
-    ObjectNode answer = JSON.createObjectNode();
+    ObjectNode answer = Json.MAPPER.createObjectNode();
     for (JsonNode name : names) {
       Traffic use = qos.useOf(name.asText());
       if (!use.equals(Traffic.NONE)) {
-        answer.set(name.asText(), JSON.valueToTree(use));
+        answer.set(name.asText(), Json.MAPPER.valueToTree(use));
       }
     }
     return answer;

@@ -1,85 +1,76 @@
 package io.sandrift.server.iscsi.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.iscsi.text.InitiatorPattern;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** An {@link AccessList} as its znode holds it. */
 final class AccessListJson {
-
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int FORMAT = 1;
+
+  /**
+   * @param chapInitiators beside the users, because older versions take a user's value for its
+   *     sealed secret
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private record Stored(
+      boolean open,
+      @Nullable List<Rule> rules,
+      @Nullable SortedMap<String, String> chapUsers,
+      @Nullable SortedMap<String, List<String>> chapInitiators,
+      AccessList.@Nullable Mutual mutual) {}
+
+  private record Rule(boolean allow, String initiator, String network) {}
 
   private AccessListJson() {}
 
   static byte[] encode(AccessList list) {
-    ObjectNode node = JSON.createObjectNode().put("format", FORMAT).put("open", list.isOpen());
-    ArrayNode rules = node.putArray("rules");
-    for (AccessRule rule : list.rules()) {
-      rules
-          .addObject()
-          .put("allow", rule.isAllowed())
-          .put("initiator", rule.initiator())
-          .put("network", rule.network());
-    }
-    ObjectNode users = node.putObject("chapUsers");
-    list.chapUsers().forEach(users::put);
-    // Beside the users, not in them: older versions take a user for its sealed secret.
-    ObjectNode tied = node.putObject("chapInitiators");
+    List<Rule> rules =
+        list.rules().stream()
+            .map(rule -> new Rule(rule.isAllowed(), rule.initiator(), rule.network()))
+            .toList();
+    SortedMap<String, List<String>> tied = new TreeMap<>();
     list.tied()
         .forEach(
-            (user, patterns) -> {
-              ArrayNode names = tied.putArray(user);
-              patterns.forEach(pattern -> names.add(pattern.value()));
-            });
-    AccessList.Mutual mutual = list.mutual();
-    if (mutual != null) {
-      node.putObject("mutual").put("name", mutual.name()).put("sealed", mutual.sealed());
-    }
-    return node.toString().getBytes(StandardCharsets.UTF_8);
+            (user, patterns) ->
+                tied.put(user, patterns.stream().map(InitiatorPattern::value).toList()));
+    return Json.stored(
+        FORMAT, new Stored(list.isOpen(), rules, list.chapUsers(), tied, list.mutual()));
   }
 
   /**
    * @throws IOException if the bytes are no list, or of a newer format
    */
   static AccessList decode(byte[] bytes) throws IOException {
-    JsonNode node = JSON.readTree(bytes);
-    if (node.path("format").asInt(FORMAT + 1) > FORMAT) {
-      throw new IOException("it has a newer format; run the version that wrote it");
+    Stored stored = Json.readStored(bytes, FORMAT, Stored.class);
+    try {
+      List<AccessRule> rules =
+          requireNonNullElse(stored.rules(), List.<Rule>of()).stream()
+              .map(rule -> new AccessRule(rule.allow(), rule.initiator(), rule.network()))
+              .toList();
+      SortedMap<String, List<InitiatorPattern>> tied = new TreeMap<>();
+      if (stored.chapInitiators() != null) {
+        stored
+            .chapInitiators()
+            .forEach(
+                (user, names) ->
+                    tied.put(user, names.stream().map(InitiatorPattern::new).toList()));
+      }
+      return new AccessList(
+          stored.open(),
+          rules,
+          requireNonNullElse(stored.chapUsers(), new TreeMap<>()),
+          stored.mutual(),
+          tied);
+    } catch (RuntimeException e) {
+      throw new IOException(e.toString(), e);
     }
-    List<AccessRule> rules = new ArrayList<>();
-    for (JsonNode rule : node.path("rules")) {
-      rules.add(
-          new AccessRule(
-              rule.path("allow").asBoolean(),
-              rule.path("initiator").asText(),
-              rule.path("network").asText()));
-    }
-    SortedMap<String, String> users = new TreeMap<>();
-    node.path("chapUsers").properties().forEach(e -> users.put(e.getKey(), e.getValue().asText()));
-    SortedMap<String, List<InitiatorPattern>> tied = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> tie : node.path("chapInitiators").properties()) {
-      List<InitiatorPattern> patterns = new ArrayList<>();
-      tie.getValue().forEach(name -> patterns.add(new InitiatorPattern(name.asText())));
-      tied.put(tie.getKey(), patterns);
-    }
-    JsonNode mutual = node.path("mutual");
-    return new AccessList(
-        node.path("open").asBoolean(),
-        rules,
-        users,
-        mutual.isObject()
-            ? new AccessList.Mutual(mutual.path("name").asText(), mutual.path("sealed").asText())
-            : null,
-        tied);
   }
 }

@@ -3,6 +3,7 @@ package io.sandrift.server.iscsi.access;
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.InitiatorPattern;
+import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -19,14 +20,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.utils.ZKPaths;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class AccessLists implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(AccessLists.class);
   private static final String ROOT = "/sandrift/access";
-  private static final int ATTEMPTS = 20;
+
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final CuratorFramework zookeeper;
@@ -48,6 +48,10 @@ public final class AccessLists implements AutoCloseable {
   private final CopyPasses passes;
   private final AccessList unlisted;
   private final ZnodeWatch watch;
+
+  /** Makes changes only. There may be thousands of lists, so {@link #watch} reads them in bulk. */
+  private final ZnodeTable<AccessList> table;
+
   private final Map<VolumeId, AccessList> lists = new ConcurrentHashMap<>();
 
   /**
@@ -61,6 +65,14 @@ public final class AccessLists implements AutoCloseable {
     this.passes = new CopyPasses(clusterSecret, InstantSource.system());
     this.unlisted = isOpen ? AccessList.OPEN : AccessList.CLOSED;
     this.watch = new ZnodeWatch(zookeeper, List.of(ROOT), new Reader());
+    this.table =
+        ZnodeTable.beneath(
+            zookeeper,
+            ROOT,
+            new ZnodeTable.Format<>(
+                AccessListJson::encode,
+                znode -> AccessListJson.decode(znode.getData()),
+                CatalogException::new));
   }
 
   /**
@@ -173,42 +185,12 @@ public final class AccessLists implements AutoCloseable {
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public AccessList change(VolumeId volume, UnaryOperator<AccessList> change) {
-    String path = ROOT + "/" + volume;
-    try {
-      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-        Stat stat = new Stat();
-        try {
-          AccessList now =
-              AccessListJson.decode(zookeeper.getData().storingStatIn(stat).forPath(path));
-          AccessList changed = change.apply(now);
-          zookeeper
-              .setData()
-              .withVersion(stat.getVersion())
-              .forPath(path, AccessListJson.encode(changed));
-          lists.put(volume, changed);
-          return changed;
-        } catch (KeeperException.NoNodeException e) {
-          AccessList changed = change.apply(unlisted);
-          try {
-            zookeeper
-                .create()
-                .creatingParentsIfNeeded()
-                .forPath(path, AccessListJson.encode(changed));
-            lists.put(volume, changed);
-            return changed;
-          } catch (KeeperException.NodeExistsException again) {
-            // Another was quicker; the next attempt changes what it made.
-          }
-        } catch (KeeperException.BadVersionException e) {
-          // Changed meanwhile; once more from what it is now.
-        }
-      }
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw unavailable(e);
-    }
-    throw new CatalogException("the access list changes all the time; repeat");
+    AccessList changed =
+        table
+            .update(volume.toString(), before -> Optional.of(change.apply(before.orElse(unlisted))))
+            .orElseThrow();
+    lists.put(volume, changed);
+    return changed;
   }
 
   /**
@@ -255,13 +237,7 @@ public final class AccessLists implements AutoCloseable {
 
   /** The volume was deleted. */
   public void remove(VolumeId volume) {
-    try {
-      zookeeper.delete().forPath(ROOT + "/" + volume);
-    } catch (KeeperException.NoNodeException e) {
-      // It had no list.
-    } catch (Exception e) {
-      throw unavailable(e);
-    }
+    table.delete(volume.toString());
     lists.remove(volume);
   }
 
@@ -361,14 +337,5 @@ public final class AccessLists implements AutoCloseable {
 
   private static String purpose(VolumeId volume, String name, boolean isTarget) {
     return volume + (isTarget ? "/target/" : "/initiator/") + name;
-  }
-
-  private static CatalogException unavailable(Exception cause) {
-    if (cause instanceof InterruptedException) {
-      Thread.currentThread().interrupt();
-    }
-    return new CatalogException(
-        "the access list can't be reached (" + cause + "); check that ZooKeeper runs, then repeat",
-        cause);
   }
 }

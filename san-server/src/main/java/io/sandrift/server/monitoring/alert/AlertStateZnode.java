@@ -1,18 +1,15 @@
 package io.sandrift.server.monitoring.alert;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.json.NewerFormatException;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.Znodes;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.framework.recipes.cache.CuratorCache;
-import org.apache.zookeeper.KeeperException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,87 +18,58 @@ import org.slf4j.LoggerFactory;
  * threads.
  */
 final class AlertStateZnode implements AutoCloseable {
-  static final String PATH = "/sandrift/alerts";
-
   private static final Logger log = LoggerFactory.getLogger(AlertStateZnode.class);
+  private static final String KEY = "alerts";
   private static final int FORMAT = 1;
-  private static final int ATTEMPTS = 10;
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  private final CuratorFramework zookeeper;
-  private final CuratorCache cache;
-  private volatile AlertState known = AlertState.EMPTY;
+  private final ZnodeTable<AlertState> table;
 
   AlertStateZnode(CuratorFramework zookeeper) {
-    this.zookeeper = zookeeper;
-    this.cache = CuratorCache.build(zookeeper, PATH, CuratorCache.Options.SINGLE_NODE_CACHE);
+    this.table =
+        ZnodeTable.single(
+            zookeeper,
+            "/sandrift",
+            KEY,
+            new ZnodeTable.Format<>(
+                state -> Json.stored(FORMAT, state),
+                AlertStateZnode::decode,
+                CatalogException::new));
   }
 
   /**
-   * @param onChange called on Curator's thread; must not block
+   * @param onChange must not block
    */
   void start(Runnable onChange) {
-    cache
-        .listenable()
-        .addListener(
-            (type, before, now) -> {
-              known = now == null ? AlertState.EMPTY : decode(now.getData());
-              onChange.run();
-            });
-    cache.start();
+    table.onChange(key -> onChange.run());
+    table.start();
   }
 
-  /** As it was last heard of. */
+  /** The state as this server last saw it. */
   AlertState known() {
-    return known;
+    return table.cached(KEY).orElse(AlertState.EMPTY);
   }
 
-  /** Makes a change; one that changes nothing of what is known costs no request. Blocks. */
-  void change(UnaryOperator<AlertState> change) throws Exception {
-    AlertState heard = known;
-    if (change.apply(heard).equals(heard)) {
-      return;
-    }
-    for (int attempt = 1; ; attempt++) {
-      try {
-        write(change);
-        return;
-      } catch (KeeperException.BadVersionException | KeeperException.NodeExistsException e) {
-        if (attempt == ATTEMPTS) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  private void write(UnaryOperator<AlertState> change) throws Exception {
-    Optional<ChildData> znode = Znodes.find(zookeeper, PATH);
-    AlertState before = znode.map(found -> decode(found.getData())).orElse(AlertState.EMPTY);
-    AlertState after = change.apply(before);
-    byte[] data = JSON.writeValueAsBytes(JSON.<ObjectNode>valueToTree(after).put("format", FORMAT));
-    if (znode.isEmpty()) {
-      zookeeper.create().creatingParentsIfNeeded().forPath(PATH, data);
-    } else if (!after.equals(before)) {
-      zookeeper.setData().withVersion(znode.get().getStat().getVersion()).forPath(PATH, data);
-    }
-  }
-
-  private static AlertState decode(byte[] data) {
-    try {
-      JsonNode tree = JSON.readTree(data);
-      if (tree.required("format").asInt() > FORMAT) {
-        throw new CatalogException(PATH + " was written by a newer version; upgrade this server");
-      }
-      return JSON.treeToValue(tree, AlertState.class);
-    } catch (IOException | IllegalArgumentException e) {
-      log.warn("{} is damaged, and is written anew: {}", PATH, e.toString());
-      return AlertState.EMPTY;
+  /** Makes a change, and blocks. A change without effect on the known state costs no request. */
+  void change(UnaryOperator<AlertState> change) {
+    AlertState known = known();
+    if (!change.apply(known).equals(known)) {
+      table.update(KEY, before -> Optional.of(change.apply(before.orElse(AlertState.EMPTY))));
     }
   }
 
   @Override
   public void close() {
-    cache.close();
+    table.close();
+  }
+
+  private static @Nullable AlertState decode(ChildData znode) throws NewerFormatException {
+    try {
+      return Json.readStored(znode.getData(), FORMAT, AlertState.class);
+    } catch (NewerFormatException e) {
+      throw e;
+    } catch (IOException e) {
+      log.warn("{} is damaged, and is written anew: {}", znode.getPath(), e.toString());
+      return null;
+    }
   }
 }

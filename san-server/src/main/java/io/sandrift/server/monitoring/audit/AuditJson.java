@@ -2,8 +2,8 @@ package io.sandrift.server.monitoring.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.text.Visible;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
 
 /** The JSON of the audit log's entries. All kinds have the fields of a change, if only empty. */
 public final class AuditJson {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern VOLUME_IN_PATH =
       Pattern.compile("^\\w+ /v1/(?:volumes|snapshots)/([a-z0-9.-]{1,63})");
 
@@ -24,7 +23,8 @@ public final class AuditJson {
   public static ObjectNode event(
       AuditKind kind, Instant at, String server, String action, String target, String summary) {
     ObjectNode entry =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("at", at.toString())
             .put("kind", kind.toString())
             .put("server", server)
@@ -61,9 +61,9 @@ public final class AuditJson {
   /** The JSON in a text; a missing node if it is damaged or cut short. */
   static JsonNode parse(String text) {
     try {
-      return JSON.readTree(text);
+      return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      return JSON.missingNode();
+      return Json.MAPPER.missingNode();
     }
   }
 
@@ -84,7 +84,7 @@ public final class AuditJson {
         Differences.inWords(
             entry.has("changes")
                 ? entry.path("changes")
-                : Differences.between(JSON.missingNode(), body));
+                : Differences.between(Json.MAPPER.missingNode(), body));
     if (what.isEmpty() && entry.has("changes")) {
       what = "nothing changed";
     }

@@ -1,11 +1,11 @@
 package io.sandrift.server.net.peer;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -17,12 +17,10 @@ import java.util.function.Function;
  */
 final class GreetingJson {
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private GreetingJson() {}
 
   static ObjectNode object() {
-    return JSON.createObjectNode();
+    return Json.MAPPER.createObjectNode();
   }
 
   static ByteBuf encode(ObjectNode node) {
@@ -37,7 +35,7 @@ final class GreetingJson {
    */
   static <T> T decode(ByteBuf data, Function<JsonNode, T> reader) {
     try {
-      T greeting = reader.apply(JSON.readTree(ByteBufUtil.getBytes(data)));
+      T greeting = reader.apply(Json.MAPPER.readTree(ByteBufUtil.getBytes(data)));
       data.release();
       return greeting;
     } catch (IOException | IllegalArgumentException e) {

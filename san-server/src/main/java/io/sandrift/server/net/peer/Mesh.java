@@ -1,8 +1,6 @@
 package io.sandrift.server.net.peer;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,9 +18,6 @@ import java.util.concurrent.RejectedExecutionException;
  * answered or asked arrives on that thread. Safe for all threads.
  */
 public final class Mesh {
-
-  private static final ObjectMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   /** Answers a question, on that thread. */
   public interface Answer<Q> {
@@ -123,7 +118,7 @@ public final class Mesh {
 
   public static byte[] bytes(Object value) {
     try {
-      return JSON.writeValueAsBytes(value);
+      return Json.MAPPER.writeValueAsBytes(value);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -134,7 +129,7 @@ public final class Mesh {
    */
   public static <T> T read(byte[] bytes, Class<T> type) {
     try {
-      return JSON.readValue(bytes, type);
+      return Json.MAPPER.readValue(bytes, type);
     } catch (IOException e) {
       throw new PeerException(
           PeerException.Reason.REFUSED, "no " + type.getSimpleName() + ": " + e.getMessage());

@@ -1,7 +1,7 @@
 package io.sandrift.server.node.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +29,6 @@ public final class DataDirectory implements AutoCloseable {
   private static final long LEAST_FREE_BYTES = 8L << 20;
 
   private static final String STORE = "store";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path path;
   private final FileChannel lock;
@@ -78,7 +77,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         create(file, wantedId);
       }
-      JsonNode identity = JSON.readTree(Files.readString(file));
+      JsonNode identity = Json.MAPPER.readTree(Files.readString(file));
       if (identity.path("format").asInt(Integer.MAX_VALUE) > FORMAT) {
         throw new SetupException(
             file + " is of a newer version, or damaged; run the version that wrote it");
@@ -123,7 +122,10 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Distinguishes the opened store from any earlier one in this directory. */
   public String storeId() throws IOException {
-    return JSON.readTree(Files.readString(store().resolve("store.json"))).path("id").asText();
+    return Json.MAPPER
+        .readTree(Files.readString(store().resolve("store.json")))
+        .path("id")
+        .asText();
   }
 
   /** Inside the store's directory, so that the two are emptied, moved and restored together. */
@@ -214,7 +216,8 @@ public final class DataDirectory implements AutoCloseable {
     UUID dataId = UUID.randomUUID();
     String id = wantedId.isEmpty() ? "server-" + dataId.toString().substring(0, 8) : wantedId;
     String identity =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("format", FORMAT)
             .put("id", new ServerId(id).value())
             .put("dataId", dataId.toString())

@@ -1,9 +1,9 @@
 package io.sandrift.server.replication.repartition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
@@ -51,7 +51,6 @@ final class PlanInputs implements AutoCloseable {
 
   private static final String TOPIC = "repartition.standing";
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ServerId self;
   private final HostedLineages volumes;
@@ -193,7 +192,7 @@ final class PlanInputs implements AutoCloseable {
 
   private CompletableFuture<byte[]> answer() {
     return thread
-        .submit(() -> JSON.writeValueAsBytes(encode()))
+        .submit(() -> Json.MAPPER.writeValueAsBytes(encode()))
         .exceptionallyCompose(
             e ->
                 CompletableFuture.failedFuture(
@@ -203,7 +202,8 @@ final class PlanInputs implements AutoCloseable {
 
   private ObjectNode encode() throws IOException {
     ObjectNode node =
-        JSON.createObjectNode()
+        Json.MAPPER
+            .createObjectNode()
             .put("capacityBytes", room.capacityBytes())
             .put("freeBytes", Math.max(0, room.freeBytes()));
     ArrayNode all = node.putArray("volumes");
@@ -254,7 +254,7 @@ final class PlanInputs implements AutoCloseable {
   }
 
   private static Answer decode(byte[] bytes) throws IOException {
-    JsonNode node = JSON.readTree(bytes);
+    JsonNode node = Json.MAPPER.readTree(bytes);
     Map<VolumeId, Map<Integer, Long>> used = new HashMap<>();
     Map<VolumeId, Map<Integer, PartitionRate>> rates = new HashMap<>();
     for (JsonNode volume : node.path("volumes")) {

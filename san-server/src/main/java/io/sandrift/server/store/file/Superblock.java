@@ -1,7 +1,7 @@
 package io.sandrift.server.store.file;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,8 +28,6 @@ public record Superblock(int format, String id) {
   /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */
   public static final int JOURNAL_FORMAT = 3;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /** Reads the file, or writes a new one if the directory has no store yet. */
   public static Superblock readOrCreate(Path file, boolean isNew) throws StoreException {
     try {
@@ -38,7 +36,7 @@ public record Superblock(int format, String id) {
         created.write(file);
         return created;
       }
-      Superblock read = JSON.readValue(Files.readAllBytes(file), Superblock.class);
+      Superblock read = Json.MAPPER.readValue(Files.readAllBytes(file), Superblock.class);
       if (read.format < FORMAT || read.format > JOURNAL_FORMAT) {
         throw new StoreException(
             file
@@ -65,7 +63,7 @@ public record Superblock(int format, String id) {
 
   /** Changes the format, durably. */
   public static void setFormat(Path file, int format) throws IOException {
-    new Superblock(format, JSON.readValue(Files.readAllBytes(file), Superblock.class).id)
+    new Superblock(format, Json.MAPPER.readValue(Files.readAllBytes(file), Superblock.class).id)
         .write(file);
   }
 
@@ -77,7 +75,7 @@ public record Superblock(int format, String id) {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      channel.write(ByteBuffer.wrap(JSON.writeValueAsBytes(this)));
+      channel.write(ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(this)));
       channel.force(true);
     }
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);

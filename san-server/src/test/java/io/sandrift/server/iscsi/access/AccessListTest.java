@@ -96,7 +96,7 @@ class AccessListTest {
     byte[] newer = "{\"format\":2,\"open\":true}".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> AccessListJson.decode(newer))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("newer format; run the version that wrote it");
+        .hasMessageContaining("written by a newer version");
   }
 
   @Test

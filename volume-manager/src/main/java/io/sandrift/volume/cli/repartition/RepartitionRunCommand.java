@@ -1,9 +1,9 @@
 package io.sandrift.volume.cli.repartition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
@@ -30,8 +30,6 @@ import picocli.CommandLine.ParameterException;
       "  sandrift repartition run --plan plan.json --rate 50MiB"
     })
 final class RepartitionRunCommand implements Runnable {
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   @Mixin private PlanOptions options = new PlanOptions();
 
@@ -86,7 +84,7 @@ final class RepartitionRunCommand implements Runnable {
 
   private static JsonNode read(Path file) {
     try (InputStream stream = TextFile.isStandard(file) ? System.in : Files.newInputStream(file)) {
-      if (!(JSON.readTree(stream) instanceof ObjectNode plan)) {
+      if (!(Json.MAPPER.readTree(stream) instanceof ObjectNode plan)) {
         throw new CommandFailure(
             ExitCode.USAGE,
             file + " has no plan; 'sandrift repartition plan --save FILE' writes one");

@@ -1,0 +1,315 @@
+package io.sandrift.load.ensemble;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.utils.ZKPaths;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A small table in ZooKeeper: one znode for each key, changed by compare-and-set, and a copy in
+ * memory that stays while ZooKeeper is away. The copy shows this process's own changes at once.
+ *
+ * <p>Safe for all threads. {@link #cached} never blocks; reads and changes wait for ZooKeeper.
+ *
+ * @param <T> an immutable value
+ */
+public final class ZnodeTable<T> implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ZnodeTable.class);
+  private static final int ATTEMPTS = 20;
+
+  /** Reads one znode, and decides what a damaged one means. */
+  @FunctionalInterface
+  public interface Decoder<T> {
+
+    /**
+     * @return null if the znode counts as absent, and may be overwritten
+     * @throws IOException to refuse it: the copy keeps its former value, and reads and changes fail
+     */
+    @Nullable T decode(ChildData znode) throws IOException;
+  }
+
+  /** How values are stored, and which exception tells callers that they can't be. */
+  public record Format<T>(
+      Function<T, byte[]> encoder,
+      Decoder<T> decoder,
+      BiFunction<String, Exception, RuntimeException> failure) {}
+
+  private final CuratorFramework zookeeper;
+  private final String parent;
+  private final Format<T> format;
+  private final CuratorCache cache;
+  private final SortedMap<String, T> values = new ConcurrentSkipListMap<>();
+  private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+
+  /** The version of each znode that the copy shows. Guarded by this. */
+  private final Map<String, Stat> versions = new HashMap<>();
+
+  /**
+   * Keys whose own write has had no event yet. Earlier events must not undo it. Guarded by this.
+   */
+  private final Set<String> ahead = new HashSet<>();
+
+  private volatile boolean isStarted;
+
+  private ZnodeTable(
+      CuratorFramework zookeeper, String parent, CuratorCache cache, Format<T> format) {
+    this.zookeeper = zookeeper;
+    this.parent = parent;
+    this.cache = cache;
+    this.format = format;
+  }
+
+  /** The znodes beneath a parent; their names are the keys. */
+  public static <T> ZnodeTable<T> beneath(
+      CuratorFramework zookeeper, String parent, Format<T> format) {
+    return new ZnodeTable<>(zookeeper, parent, CuratorCache.build(zookeeper, parent), format);
+  }
+
+  /** A table of one znode, whose key is its name. */
+  public static <T> ZnodeTable<T> single(
+      CuratorFramework zookeeper, String parent, String key, Format<T> format) {
+    CuratorCache cache =
+        CuratorCache.build(zookeeper, parent + "/" + key, CuratorCache.Options.SINGLE_NODE_CACHE);
+    return new ZnodeTable<>(zookeeper, parent, cache, format);
+  }
+
+  /** Tells a listener the key of each change, once the copy has it. It must not block. */
+  public void onChange(Consumer<String> listener) {
+    listeners.add(listener);
+  }
+
+  /** Begins to keep the copy in memory. ZooKeeper need not answer yet. */
+  public void start() {
+    isStarted = true;
+    cache.listenable().addListener((type, before, now) -> heard(before, now));
+    cache.start();
+  }
+
+  public Optional<T> cached(String key) {
+    return Optional.ofNullable(values.get(key));
+  }
+
+  /** A view of the whole copy, by key. */
+  public SortedMap<String, T> cached() {
+    return Collections.unmodifiableSortedMap(values);
+  }
+
+  /** Asks ZooKeeper itself. */
+  public Optional<T> read(String key) {
+    return asking("read", key, () -> decoded(fetch(key)));
+  }
+
+  /**
+   * Changes a value by compare-and-set, and returns the result. An equal result is not written.
+   *
+   * @param change from and to empty for an absent key; called again after a conflict, and perhaps
+   *     with its own result if ZooKeeper's answer was lost
+   */
+  public Optional<T> update(String key, UnaryOperator<Optional<T>> change) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      ChildData znode = asking("read", key, () -> Optional.ofNullable(fetch(key))).orElse(null);
+      Optional<T> before = asking("read", key, () -> decoded(znode));
+      Optional<T> after = change.apply(before);
+      if (after.equals(before) || asking("change", key, () -> write(key, znode, after))) {
+        return after;
+      }
+    }
+    throw format
+        .failure()
+        .apply(
+            "could not change " + path(key) + ": others keep changing it; repeat",
+            new KeeperException.BadVersionException(path(key)));
+  }
+
+  /** Adds a value; false if the key has a znode already. */
+  public boolean create(String key, T value) {
+    return asking("create", key, () -> write(key, null, Optional.of(value)));
+  }
+
+  /** Sets a value, whatever the znode held. */
+  public void put(String key, T value) {
+    asking(
+        "change",
+        key,
+        () -> {
+          byte[] data = format.encoder().apply(value);
+          Stat stat = new Stat();
+          zookeeper
+              .create()
+              .orSetData()
+              .storingStatIn(stat)
+              .creatingParentsIfNeeded()
+              .forPath(path(key), data);
+          wrote(key, stat, data);
+          return true;
+        });
+  }
+
+  /** Deletes a znode, whatever it held; false if there was none. */
+  public boolean delete(String key) {
+    return asking("delete", key, () -> delete(key, -1));
+  }
+
+  @Override
+  public void close() {
+    cache.close();
+  }
+
+  private @Nullable ChildData fetch(String key) throws Exception {
+    try {
+      Stat stat = new Stat();
+      byte[] data = zookeeper.getData().storingStatIn(stat).forPath(path(key));
+      return new ChildData(path(key), stat, data);
+    } catch (KeeperException.NoNodeException e) {
+      return null;
+    }
+  }
+
+  /** Returns false if the znode is no longer as it was read. */
+  private boolean write(String key, @Nullable ChildData read, Optional<T> value) throws Exception {
+    try {
+      if (value.isEmpty()) {
+        return delete(key, Objects.requireNonNull(read).getStat().getVersion());
+      }
+      byte[] data = format.encoder().apply(value.get());
+      Stat stat = new Stat();
+      if (read == null) {
+        zookeeper.create().storingStatIn(stat).creatingParentsIfNeeded().forPath(path(key), data);
+      } else {
+        stat =
+            zookeeper.setData().withVersion(read.getStat().getVersion()).forPath(path(key), data);
+      }
+      wrote(key, stat, data);
+      return true;
+    } catch (KeeperException.BadVersionException
+        | KeeperException.NodeExistsException
+        | KeeperException.NoNodeException conflict) {
+      return false;
+    }
+  }
+
+  private boolean delete(String key, int version) throws Exception {
+    boolean existed = true;
+    try {
+      zookeeper.delete().withVersion(version).forPath(path(key));
+    } catch (KeeperException.NoNodeException e) {
+      existed = false;
+    }
+    if (forget(key)) {
+      tell(key);
+    }
+    return existed;
+  }
+
+  private void wrote(String key, Stat stat, byte[] data) {
+    synchronized (this) {
+      Stat shown = versions.get(key);
+      if (!isStarted || (shown != null && isAtLeast(shown, stat))) {
+        return;
+      }
+      ahead.add(key);
+      take(key, new ChildData(path(key), stat, data));
+    }
+    tell(key);
+  }
+
+  private void heard(@Nullable ChildData before, @Nullable ChildData now) {
+    ChildData znode = Objects.requireNonNull(now == null ? before : now);
+    ZKPaths.PathAndNode place = ZKPaths.getPathAndNode(znode.getPath());
+    if (!place.getPath().equals(parent)) {
+      return;
+    }
+    String key = place.getNode();
+    if (now == null ? forget(key) : takeIfNews(key, now)) {
+      tell(key);
+    }
+  }
+
+  private synchronized boolean takeIfNews(String key, ChildData znode) {
+    Stat shown = versions.get(key);
+    if (shown != null && ahead.contains(key) && isAtLeast(shown, znode.getStat())) {
+      if (isAtLeast(znode.getStat(), shown)) {
+        ahead.remove(key);
+      }
+      return false;
+    }
+    ahead.remove(key);
+    take(key, znode);
+    return true;
+  }
+
+  private synchronized boolean forget(String key) {
+    ahead.remove(key);
+    values.remove(key);
+    return versions.remove(key) != null;
+  }
+
+  private static boolean isAtLeast(Stat stat, Stat other) {
+    return stat.getMzxid() >= other.getMzxid();
+  }
+
+  private void take(String key, ChildData znode) {
+    versions.put(key, znode.getStat());
+    try {
+      decoded(znode).ifPresentOrElse(value -> values.put(key, value), () -> values.remove(key));
+    } catch (IOException e) {
+      LOG.warn("Ignoring {}: {}", znode.getPath(), e.getMessage());
+    }
+  }
+
+  private Optional<T> decoded(@Nullable ChildData znode) throws IOException {
+    try {
+      return znode == null ? Optional.empty() : Optional.ofNullable(format.decoder().decode(znode));
+    } catch (RuntimeException e) {
+      throw new IOException(e.toString(), e);
+    }
+  }
+
+  private void tell(String key) {
+    listeners.forEach(listener -> listener.accept(key));
+  }
+
+  private <R> R asking(String verb, String key, Callable<R> request) {
+    try {
+      return request.call();
+    } catch (IOException e) {
+      throw format.failure().apply(path(key) + " in ZooKeeper can't be read: " + e.getMessage(), e);
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw format
+          .failure()
+          .apply(
+              "could not %s %s (%s); check that ZooKeeper runs, then repeat"
+                  .formatted(verb, path(key), e),
+              e);
+    }
+  }
+
+  private String path(String key) {
+    return parent + "/" + key;
+  }
+}

@@ -1,0 +1,67 @@
+package io.sandrift.load.json;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * Reads and writes the JSON of znodes, files and calls between servers. Unknown fields are ignored,
+ * so that a cluster can be upgraded one server at a time. A record's components are its field
+ * names, so they must never be renamed. Safe for all threads.
+ */
+public final class Json {
+
+  /** Shared by all; nobody may configure it. */
+  public static final ObjectMapper MAPPER =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  private static final String FORMAT = "format";
+
+  private Json() {}
+
+  public static byte[] bytes(Object value) {
+    try {
+      return MAPPER.writeValueAsBytes(value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * @throws IOException if the bytes are not such a value
+   */
+  public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
+    T value = MAPPER.readValue(bytes, type);
+    if (value == null) {
+      throw new IOException("null is no " + type.getSimpleName());
+    }
+    return value;
+  }
+
+  /** Writes a record behind the number of its format. */
+  public static byte[] stored(int format, Object record) {
+    ObjectNode fields = MAPPER.valueToTree(record);
+    return bytes(MAPPER.createObjectNode().put(FORMAT, format).setAll(fields));
+  }
+
+  /**
+   * Reads what {@link #stored} wrote.
+   *
+   * @param newestFormat the highest that this version knows
+   * @throws NewerFormatException if a newer version wrote it
+   * @throws IOException if the bytes are not such a record
+   */
+  public static <T> T readStored(byte[] bytes, int newestFormat, Class<T> type) throws IOException {
+    ObjectNode record = read(bytes, ObjectNode.class);
+    if (!record.hasNonNull(FORMAT)) {
+      throw new IOException("it names no format");
+    }
+    int format = record.path(FORMAT).asInt();
+    if (format > newestFormat) {
+      throw new NewerFormatException(format, newestFormat);
+    }
+    return MAPPER.treeToValue(record, type);
+  }
+}
