@@ -2,6 +2,7 @@ package io.sandrift.server.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Content;
@@ -49,7 +50,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
 
   @Override
   public long now() {
-    return System.nanoTime();
+    return BootClock.SYSTEM.getAsLong();
   }
 
   @Override

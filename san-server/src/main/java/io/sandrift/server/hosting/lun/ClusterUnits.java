@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
@@ -94,7 +95,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   private ClusterUnits(
       ServerId self, PeerCalls peers, UnitZnodes zookeeper, Duration sessionTimeout) {
-    this(self, peers, zookeeper, zookeeper, sessionTimeout, new Worker("units"), System::nanoTime);
+    this(self, peers, zookeeper, zookeeper, sessionTimeout, new Worker("units"), BootClock.SYSTEM);
   }
 
   ClusterUnits(

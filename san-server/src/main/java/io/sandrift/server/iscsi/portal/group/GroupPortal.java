@@ -1,6 +1,7 @@
 package io.sandrift.server.iscsi.portal.group;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.net.peer.PeerCalls;
 import java.io.Closeable;
@@ -80,7 +81,7 @@ public final class GroupPortal implements AutoCloseable {
     this.listener = listener;
     this.witnesses = new GroupPortalCalls(name, self, peers, members);
     this.election =
-        new HolderElection(zookeeper, name, self, witnesses::isUnreachable, System::nanoTime);
+        new HolderElection(zookeeper, name, self, witnesses::isUnreachable, BootClock.SYSTEM);
   }
 
   /** Takes part from now on. Waits a moment, so that a vacant portal answers when this returns. */
