@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -40,6 +42,7 @@ class GuidesTest {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
   private static final Pattern SCRIPT_VARIABLE = Pattern.compile("\\$[a-z]+");
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
+  private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+\\.)*((?:[A-Z][a-z0-9]+)+)`");
   private static final Pattern VARIABLE = Pattern.compile("SANDRIFT_[A-Z0-9_]*[A-Z0-9]");
 
   /** Variables that aren't settings: the launchers', the commands' and the tests'. */
@@ -137,20 +140,46 @@ class GuidesTest {
                     }));
   }
 
+  @Test
+  void everyClassThatADecisionNamesExists() throws IOException {
+    Set<String> classes = new HashSet<>();
+    for (String module :
+        List.of("load-monitor", "volume-manager", "san-client", "san-server", "deploy")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src"))) {
+        files.forEach(file -> classes.add(file.getFileName().toString().replace(".java", "")));
+      }
+    }
+    for (Path page : pages().filter(page -> page.getParent().endsWith("decisions")).toList()) {
+      assertThat(CLASS.matcher(Files.readString(page)).results().map(found -> found.group(1)))
+          .as(page.toString())
+          .allMatch(classes::contains, "is a class of this project");
+    }
+  }
+
+  @Test
+  void theBenchmarksPageListsEveryScript() throws IOException {
+    Path bench = ROOT.resolve("deploy/bench");
+    String page = Files.readString(bench.resolve("README.md"));
+    try (Stream<Path> files = Files.list(bench)) {
+      assertThat(files.filter(Files::isRegularFile).map(file -> file.getFileName().toString()))
+          .filteredOn(name -> !name.contains("."))
+          .isNotEmpty()
+          .allMatch(name -> page.contains("`" + name + "`"), "is listed");
+    }
+  }
+
   /** The pages that people read; the tests run in the deploy module. */
   private static Stream<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (Path directory :
-        List.of(
-            ROOT.resolve("docs"),
-            ROOT.resolve("docs/decisions"),
-            ROOT.resolve("deploy/compose"),
-            ROOT)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-      }
+    try (Stream<Path> manual = Files.walk(ROOT.resolve("docs"));
+        Stream<Path> top = Files.list(ROOT)) {
+      Stream.concat(manual, top)
+          .filter(file -> file.toString().endsWith(".md"))
+          .forEach(pages::add);
     }
-    return pages.stream();
+    pages.add(ROOT.resolve("deploy/compose/README.md"));
+    pages.add(ROOT.resolve("deploy/bench/README.md"));
+    return pages.stream().sorted();
   }
 
   /** Lines in blocks of code, those that end in a backslash joined with what follows. */
