@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.sandrift.server.net.peer.PeerCalls;
 import java.util.List;
 import java.util.Timer;
 import java.util.concurrent.Executors;
@@ -239,6 +240,14 @@ class ArchitectureTest {
           .callConstructorWhere(target(owner(assignableTo(ObjectMapper.class))))
           .orShould()
           .callMethod(JsonMapper.class, "builder");
+
+  @ArchTest
+  static final ArchRule serversAreAskedThroughPeerRpc =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.sandrift.server.net.peer")
+          .should()
+          .callMethodWhere(target(owner(assignableTo(PeerCalls.class))));
 
   @ArchTest
   static final ArchRule nativeCallsAreJudgedByTheirResults =

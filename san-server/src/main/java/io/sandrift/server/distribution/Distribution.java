@@ -19,8 +19,8 @@ import io.sandrift.server.iscsi.portal.Portals;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -84,7 +84,7 @@ public final class Distribution
   private final Worker thread = new Worker("distribution");
 
   private final Worker waiting = new Worker("distribution-zk");
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final PolicyTable policies;
   private final DrainFlags drains;
   private final MasterElection mastership;
@@ -120,8 +120,8 @@ public final class Distribution
     this.targets = targets;
     this.limits = limits;
     this.clock = clock;
-    this.mesh = new Mesh(peers, thread);
-    this.carried = new RelayedClients(surroundings, mesh, clock);
+    this.rpc = new PeerRpc(peers, thread);
+    this.carried = new RelayedClients(surroundings, rpc, clock);
     this.log = new AssignmentLog(limits.logEntries());
     this.designations = new DesignationLog(zookeeper, waiting);
     this.policies = new PolicyTable(zookeeper, this::policyChanged);
@@ -129,12 +129,12 @@ public final class Distribution
     this.mastership = new MasterElection(zookeeper, surroundings.self(), waiting, this::elected);
     this.allocator = new Allocator(surroundings, policies::of, clock);
     this.intakes =
-        new Intakes(surroundings, allocator, zookeeper, mesh, thread, waiting, designations, clock);
+        new Intakes(surroundings, allocator, zookeeper, rpc, thread, waiting, designations, clock);
     this.served = new ServedSessions(surroundings.self());
-    this.whereabouts = new SessionLocator(mesh, served::contains, clock);
+    this.whereabouts = new SessionLocator(rpc, served::contains, clock);
     this.links = new ClientLinks(surroundings, thread, limits, clock);
     ServerSelector selection =
-        new ServerSelector(surroundings, allocator, mesh, thread, limits, clock);
+        new ServerSelector(surroundings, allocator, rpc, thread, limits, clock);
     this.slave =
         new SlaveRole(
             surroundings,
@@ -142,14 +142,14 @@ public final class Distribution
             intakes::review,
             allocator,
             selection,
-            mesh,
+            rpc,
             thread,
             limits,
             log);
     MasterRole master =
         new MasterRole(surroundings, mastership, allocator, selection, thread, clock);
-    this.handover = new Handover(surroundings, mesh, thread, limits, log, clock);
-    this.moves = new SessionMover(surroundings, served, allocator, handover, mesh);
+    this.handover = new Handover(surroundings, rpc, thread, limits, log, clock);
+    this.moves = new SessionMover(surroundings, served, allocator, handover, rpc);
     this.balancer = new Balancer(allocator, mastership, surroundings, thread, moves::order);
     this.draining =
         new Drainer(
@@ -160,50 +160,29 @@ public final class Distribution
             handover,
             moves,
             links,
-            mesh,
+            rpc,
             waiting,
             clock);
-    this.directory = new SessionDirectory(surroundings, mesh);
-    this.lists = new SessionLists(surroundings::members, mesh);
-    mesh.serve(
-        DistributionMessages.RESERVE,
-        DistributionMessages.Reservation.class,
-        (from, asked) -> now(() -> reserve(asked)));
-    mesh.serve(
-        DistributionMessages.MOVING,
-        DistributionMessages.Moving.class,
-        (from, news) -> now(() -> moving(news)));
-    mesh.serve(
-        DistributionMessages.ARRIVED,
-        DistributionMessages.Arrived.class,
-        (from, news) -> now(() -> arrived(news)));
-    mesh.serve(
-        DistributionMessages.LEFT,
-        DistributionMessages.Which.class,
-        (from, which) -> left(which.session()));
-    mesh.serve(
-        DistributionMessages.MOVE,
-        DistributionMessages.Order.class,
-        (from, order) -> moves.carryOut(order));
-    mesh.serve(
+    this.directory = new SessionDirectory(surroundings, rpc);
+    this.lists = new SessionLists(surroundings::members, rpc);
+    rpc.serve(DistributionMessages.RESERVE, (from, asked) -> now(() -> reserve(asked)));
+    rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> moving(news)));
+    rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrived(news)));
+    rpc.serve(DistributionMessages.LEFT, (from, which) -> left(which.session()));
+    rpc.serve(DistributionMessages.MOVE, (from, order) -> moves.carryOut(order));
+    rpc.serve(
         DistributionMessages.LOG_IN_AGAIN,
-        DistributionMessages.Which.class,
         (from, which) -> now(() -> moves.logInAgain(which.session())));
-    mesh.serve(
-        DistributionMessages.END, DistributionMessages.End.class, (from, which) -> end(which));
+    rpc.serve(DistributionMessages.END, (from, which) -> end(which));
     lists.serve(id -> now(() -> own(id)));
-    mesh.serve(
+    rpc.serve(
         DistributionMessages.ASSIGNMENTS,
-        DistributionMessages.Which.class,
         (from, which) ->
             now(
                 () ->
                     new DistributionMessages.Assignments(
                         log.newest(which.session(), which.most()))));
-    mesh.serve(
-        DistributionMessages.SELECT,
-        DistributionMessages.Select.class,
-        (from, asked) -> master.select(asked));
+    rpc.serve(DistributionMessages.SELECT, (from, asked) -> master.select(asked));
   }
 
   /** Takes part from now on. ZooKeeper need not answer yet. */
@@ -336,11 +315,10 @@ public final class Distribution
 
   @Override
   public CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
-    return mesh.askAll(
+    return rpc.askAll(
             others(),
             DistributionMessages.SESSIONS,
             new DistributionMessages.Which(identity.id(), 1),
-            DistributionMessages.Sessions.class,
             NEWS_LIMIT)
         .thenApply(
             answers ->
@@ -380,11 +358,10 @@ public final class Distribution
 
   /** A move's destination may have been lost since, and count as alive still. */
   private CompletableFuture<Boolean> answers(ServerId server, String session) {
-    return mesh.ask(
+    return rpc.ask(
             server,
             DistributionMessages.SESSIONS,
             new DistributionMessages.Which(session, 1),
-            DistributionMessages.Sessions.class,
             limits.reservation())
         .handle((answer, failure) -> failure == null);
   }
@@ -607,12 +584,7 @@ public final class Distribution
                       why == null ? "" : why.trace()),
                   surroundings.self().value());
           arrived(news);
-          mesh.askAll(
-              others(),
-              DistributionMessages.ARRIVED,
-              news,
-              DistributionMessages.Done.class,
-              NEWS_LIMIT);
+          rpc.askAll(others(), DistributionMessages.ARRIVED, news, NEWS_LIMIT);
         });
   }
 
@@ -661,11 +633,10 @@ public final class Distribution
         sessions.stream()
             .map(
                 session ->
-                    mesh.ask(
+                    rpc.ask(
                             new ServerId(session.server()),
                             DistributionMessages.END,
                             new DistributionMessages.End(session.id(), reason),
-                            DistributionMessages.Done.class,
                             ENDING_LIMIT)
                         .handle((done, failure) -> failure == null && done.ok()))
             .toList();

@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.sandrift.server.net.Trace;
+import io.sandrift.server.net.peer.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,45 +16,55 @@ import org.jspecify.annotations.Nullable;
 final class DistributionMessages {
 
   /** Asks a server to expect a client (a {@link Reservation}); answered with {@link Done}. */
-  static final String RESERVE = "distribution.reserve";
+  static final Topic<Reservation, Done> RESERVE =
+      Topic.json("distribution.reserve", Reservation.class, Done.class);
 
   /** Tells all servers that a session is about to move ({@link Moving}). */
-  static final String MOVING = "distribution.moving";
+  static final Topic<Moving, Done> MOVING =
+      Topic.json("distribution.moving", Moving.class, Done.class);
 
   /** Tells all servers where a session is now ({@link Arrived}). */
-  static final String ARRIVED = "distribution.arrived";
+  static final Topic<Arrived, Done> ARRIVED =
+      Topic.json("distribution.arrived", Arrived.class, Done.class);
 
   /** Asks whether a session has left its server, or does so now ({@link Which}; {@link Done}). */
-  static final String LEFT = "distribution.left";
+  static final Topic<Which, Done> LEFT = Topic.json("distribution.left", Which.class, Done.class);
 
   /** Asks the server that serves a session to move it ({@link Order}); {@link Moved} at the end. */
-  static final String MOVE = "distribution.move";
+  static final Topic<Order, Moved> MOVE = Topic.json("distribution.move", Order.class, Moved.class);
 
   /** Asks the server that serves a session to have it log in again ({@link Which}). */
-  static final String LOG_IN_AGAIN = "distribution.log-in-again";
+  static final Topic<Which, Done> LOG_IN_AGAIN =
+      Topic.json("distribution.log-in-again", Which.class, Done.class);
 
   /** Asks the server that serves a session to end it ({@link End}); {@link Done} when it has. */
-  static final String END = "distribution.end";
+  static final Topic<End, Done> END = Topic.json("distribution.end", End.class, Done.class);
 
   /** Asks for a server's sessions ({@link Which}, all when empty). */
-  static final String SESSIONS = "distribution.sessions";
+  static final Topic<Which, Sessions> SESSIONS =
+      Topic.json("distribution.sessions", Which.class, Sessions.class);
 
   /** Asks for what a server has decided ({@link Which}, all when empty). */
-  static final String ASSIGNMENTS = "distribution.assignments";
+  static final Topic<Which, Assignments> ASSIGNMENTS =
+      Topic.json("distribution.assignments", Which.class, Assignments.class);
 
   /** Tells a server that a connection to it is a client's ({@link Carries}). */
-  static final String CARRIES = "distribution.carries";
+  static final Topic<Carries, Done> CARRIES =
+      Topic.json("distribution.carries", Carries.class, Done.class);
 
   /** Asks the master to select a server ({@link Select}); answered with {@link Selected}. */
-  static final String SELECT = "distribution.select";
+  static final Topic<Select, Selected> SELECT =
+      Topic.json("distribution.select", Select.class, Selected.class);
 
   /**
    * Tells servers of an intake ({@link IntakeNews}); {@link Done} when the intake is sure of it.
    */
-  static final String INTAKE = "distribution.intake";
+  static final Topic<IntakeNews, Done> INTAKE =
+      Topic.json("distribution.intake", IntakeNews.class, Done.class);
 
   /** The new intake's own word to all servers ({@link IntakeNews}). */
-  static final String INTAKE_CONFIRMED = "distribution.intake-confirmed";
+  static final Topic<IntakeNews, Done> INTAKE_CONFIRMED =
+      Topic.json("distribution.intake-confirmed", IntakeNews.class, Done.class);
 
   private DistributionMessages() {}
 

@@ -2,7 +2,7 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.Trace;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ final class Drainer {
   private final Handover handover;
   private final SessionMover moves;
   private final ClientLinks links;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Executor waiting;
   private final Clock clock;
 
@@ -50,7 +50,7 @@ final class Drainer {
       Handover handover,
       SessionMover moves,
       ClientLinks links,
-      Mesh mesh,
+      PeerRpc rpc,
       Executor waiting,
       Clock clock) {
     this.self = self;
@@ -60,7 +60,7 @@ final class Drainer {
     this.handover = handover;
     this.moves = moves;
     this.links = links;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.waiting = waiting;
     this.clock = clock;
   }
@@ -102,11 +102,10 @@ final class Drainer {
   }
 
   private void askToLogInAgain(ServerId server, String session) {
-    mesh.ask(
+    rpc.ask(
             server,
             DistributionMessages.LOG_IN_AGAIN,
             new DistributionMessages.Which(session, 1),
-            DistributionMessages.Done.class,
             ANSWER_LIMIT)
         .whenComplete(
             (done, failure) -> {

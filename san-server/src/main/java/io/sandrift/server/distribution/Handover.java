@@ -6,7 +6,7 @@ import io.sandrift.load.view.Expected;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ final class Handover {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final DistributionEnvironment surroundings;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Worker thread;
   private final DistributionLimits limits;
   private final AssignmentLog log;
@@ -70,13 +70,13 @@ final class Handover {
 
   Handover(
       DistributionEnvironment surroundings,
-      Mesh mesh,
+      PeerRpc rpc,
       Worker thread,
       DistributionLimits limits,
       AssignmentLog log,
       Clock clock) {
     this.surroundings = surroundings;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.thread = thread;
     this.limits = limits;
     this.log = log;
@@ -140,12 +140,11 @@ final class Handover {
     Assignment decision = entry(move, Assignment.Kind.MOVE, order.reason());
     long valid = limits.logout().plus(limits.arrival()).toMillis();
     surroundings.expect(new Expected(id, to, expected, clock.instant().plusMillis(valid)));
-    mesh.ask(
+    rpc.ask(
             to,
             DistributionMessages.RESERVE,
             new DistributionMessages.Reservation(
                 who(session, order.tracing()), valid, expected, 0, decision),
-            DistributionMessages.Done.class,
             reserveLimit())
         .exceptionally(
             failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
@@ -168,12 +167,7 @@ final class Handover {
             surroundings.self().value(),
             move.to().value(),
             valid);
-    mesh.askAll(
-            surroundings.members(),
-            DistributionMessages.MOVING,
-            news,
-            DistributionMessages.Done.class,
-            NEWS_LIMIT)
+    rpc.askAll(surroundings.members(), DistributionMessages.MOVING, news, NEWS_LIMIT)
         .thenRunAsync(() -> askForLogout(move), thread);
   }
 

@@ -9,7 +9,7 @@ import io.sandrift.server.distribution.policy.IntakeChange;
 import io.sandrift.server.distribution.policy.IntakeList;
 import io.sandrift.server.distribution.policy.IntakePolicy;
 import io.sandrift.server.distribution.policy.IntakeState;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,7 +60,7 @@ final class Intakes implements AutoCloseable {
 
   private final DistributionEnvironment surroundings;
   private final Allocator allocator;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Worker thread;
   private final Worker waiting;
   private final DesignationLog history;
@@ -95,14 +95,14 @@ final class Intakes implements AutoCloseable {
       DistributionEnvironment surroundings,
       Allocator allocator,
       CuratorFramework zookeeper,
-      Mesh mesh,
+      PeerRpc rpc,
       Worker thread,
       Worker waiting,
       DesignationLog history,
       Clock clock) {
     this.surroundings = surroundings;
     this.allocator = allocator;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.thread = thread;
     this.waiting = waiting;
     this.history = history;
@@ -110,9 +110,8 @@ final class Intakes implements AutoCloseable {
     this.hearing = new ListeningClock(zookeeper, clock);
     this.looks = thread.whileNeeded(LOOK, this::look);
     this.board = new IntakeTable(zookeeper, state -> this.thread.execute(() -> heard(state)));
-    mesh.serve(
+    rpc.serve(
         DistributionMessages.INTAKE,
-        DistributionMessages.IntakeNews.class,
         (from, news) -> {
           heard(IntakeTable.state(news));
           boolean isOwn = surroundings.self().value().equals(news.intake());
@@ -120,9 +119,8 @@ final class Intakes implements AutoCloseable {
               new DistributionMessages.Done(
                   isOwn && isConfirmed(news.service(), news.epoch()), ""));
         });
-    mesh.serve(
+    rpc.serve(
         DistributionMessages.INTAKE_CONFIRMED,
-        DistributionMessages.IntakeNews.class,
         (from, news) -> {
           heard(IntakeTable.state(news));
           boolean isRight = list.confirm(news.service(), from, news.epoch());
@@ -226,12 +224,7 @@ final class Intakes implements AutoCloseable {
     if (intake == null || !asking.add(state.service())) {
       return;
     }
-    mesh.ask(
-            intake,
-            DistributionMessages.INTAKE,
-            IntakeTable.news(state),
-            DistributionMessages.Done.class,
-            NEWS_LIMIT)
+    rpc.ask(intake, DistributionMessages.INTAKE, IntakeTable.news(state), NEWS_LIMIT)
         .whenComplete(
             (answer, failure) ->
                 thread.execute(
@@ -321,11 +314,10 @@ final class Intakes implements AutoCloseable {
   private CompletableFuture<Boolean> isSilent(IntakeChange change, IntakePolicy policy) {
     String service = change.after().service();
     ServerId intake = Objects.requireNonNull(change.before().intake());
-    return mesh.ask(
+    return rpc.ask(
             intake,
             DistributionMessages.INTAKE,
             IntakeTable.news(change.before()),
-            DistributionMessages.Done.class,
             SIGN_OF_LIFE_LIMIT)
         .handle((answer, failure) -> failure == null)
         .thenComposeAsync(
@@ -407,11 +399,10 @@ final class Intakes implements AutoCloseable {
             change.numbers(),
             ""));
     heard(after);
-    return mesh.askAll(
+    return rpc.askAll(
             surroundings.members(),
             DistributionMessages.INTAKE,
             IntakeTable.news(after),
-            DistributionMessages.Done.class,
             NEWS_LIMIT)
         .thenAccept(answers -> LOG.debug("{} servers know of {}", answers.size(), after));
   }
@@ -435,11 +426,10 @@ final class Intakes implements AutoCloseable {
             .toList();
     if (surroundings.self().equals(state.intake())) {
       list.confirm(state.service(), surroundings.self(), state.epoch());
-      mesh.askAll(
+      rpc.askAll(
           surroundings.members(),
           DistributionMessages.INTAKE_CONFIRMED,
           IntakeTable.news(state),
-          DistributionMessages.Done.class,
           NEWS_LIMIT);
     }
     IntakePolicy policy = allocator.intake(state.service());

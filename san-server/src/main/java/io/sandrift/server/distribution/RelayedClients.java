@@ -2,7 +2,7 @@ package io.sandrift.server.distribution;
 
 import io.sandrift.iscsi.text.TargetAddress;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -29,7 +29,7 @@ final class RelayedClients {
   private static final int MOST = 10_000;
 
   private final DistributionEnvironment surroundings;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Clock clock;
 
   /** Guarded by itself. */
@@ -37,13 +37,12 @@ final class RelayedClients {
 
   private record Client(InetAddress address, Instant expires) {}
 
-  RelayedClients(DistributionEnvironment surroundings, Mesh mesh, Clock clock) {
+  RelayedClients(DistributionEnvironment surroundings, PeerRpc rpc, Clock clock) {
     this.surroundings = surroundings;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.clock = clock;
-    mesh.serve(
+    rpc.serve(
         DistributionMessages.CARRIES,
-        DistributionMessages.Carries.class,
         (from, news) -> CompletableFuture.completedFuture(remember(news)));
   }
 
@@ -61,12 +60,7 @@ final class RelayedClients {
             connection.getAddress().getHostAddress(),
             connection.getPort(),
             client.getHostAddress());
-    return mesh.ask(
-            destination.get(),
-            DistributionMessages.CARRIES,
-            news,
-            DistributionMessages.Done.class,
-            ANSWER_LIMIT)
+    return rpc.ask(destination.get(), DistributionMessages.CARRIES, news, ANSWER_LIMIT)
         .handle((done, failure) -> null);
   }
 

@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import io.sandrift.load.view.Expected;
 import io.sandrift.server.distribution.policy.Allocation;
 import io.sandrift.server.distribution.policy.AllocationRequest;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class ServerSelector {
 
   private final DistributionEnvironment surroundings;
   private final Allocator allocator;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Executor thread;
   private final DistributionLimits limits;
   private final Clock clock;
@@ -30,13 +30,13 @@ final class ServerSelector {
   ServerSelector(
       DistributionEnvironment surroundings,
       Allocator allocator,
-      Mesh mesh,
+      PeerRpc rpc,
       Executor thread,
       DistributionLimits limits,
       Clock clock) {
     this.surroundings = surroundings;
     this.allocator = allocator;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.thread = thread;
     this.limits = limits;
     this.clock = clock;
@@ -89,12 +89,8 @@ final class ServerSelector {
     surroundings.expect(
         new Expected(
             who.session(), decision.server(), pressure, clock.instant().plus(limits.arrival())));
-    return mesh.ask(
-            decision.server(),
-            DistributionMessages.RESERVE,
-            reservation,
-            DistributionMessages.Done.class,
-            limits.reservation())
+    return rpc.ask(
+            decision.server(), DistributionMessages.RESERVE, reservation, limits.reservation())
         .exceptionally(
             failure -> new DistributionMessages.Done(false, String.valueOf(failure.getMessage())))
         .thenApplyAsync(

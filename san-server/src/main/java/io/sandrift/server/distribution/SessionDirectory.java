@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -14,21 +14,20 @@ final class SessionDirectory {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
   private final DistributionEnvironment surroundings;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
 
-  SessionDirectory(DistributionEnvironment surroundings, Mesh mesh) {
+  SessionDirectory(DistributionEnvironment surroundings, PeerRpc rpc) {
     this.surroundings = surroundings;
-    this.mesh = mesh;
+    this.rpc = rpc;
   }
 
   /** The sessions of one id. */
   CompletableFuture<SessionSurvey> survey(String id) {
     List<ServerId> asked = surroundings.members();
-    return mesh.askAll(
+    return rpc.askAll(
             asked,
             DistributionMessages.SESSIONS,
             new DistributionMessages.Which(id, Integer.MAX_VALUE),
-            DistributionMessages.Sessions.class,
             ANSWER_LIMIT)
         .thenApply(
             answers ->
@@ -50,12 +49,7 @@ final class SessionDirectory {
    */
   CompletableFuture<List<Assignment>> assignments(
       DistributionMessages.Which which, List<Assignment> further) {
-    return mesh.askAll(
-            surroundings.members(),
-            DistributionMessages.ASSIGNMENTS,
-            which,
-            DistributionMessages.Assignments.class,
-            ANSWER_LIMIT)
+    return rpc.askAll(surroundings.members(), DistributionMessages.ASSIGNMENTS, which, ANSWER_LIMIT)
         .thenApply(
             answers ->
                 Stream.concat(

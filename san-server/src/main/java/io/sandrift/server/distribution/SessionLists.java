@@ -1,7 +1,8 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.listing.Order;
 import io.sandrift.volume.listing.Slice;
 import java.time.Duration;
@@ -27,6 +28,14 @@ public final class SessionLists {
   /** Sessions in one answer; a call carries 4 MiB. */
   static final int PER_ANSWER = 2000;
 
+  /** A longer question on the same topic. Older servers read it as the short one. */
+  private static final Topic<Question, Answer> PAGE =
+      Topic.json(DistributionMessages.SESSIONS.name(), Question.class, Answer.class);
+
+  /** The short question, with the longer answer. */
+  private static final Topic<DistributionMessages.Which, Answer> STAMP =
+      Topic.json(PAGE.name(), DistributionMessages.Which.class, Answer.class);
+
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
   private static final Duration STAMP_LIMIT = Duration.ofMillis(500);
 
@@ -48,12 +57,12 @@ public final class SessionLists {
   record Answer(List<SessionInfo> sessions, @Nullable String next, int total, long changes) {}
 
   private final Supplier<List<ServerId>> members;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final AtomicLong changes = new AtomicLong();
 
-  SessionLists(Supplier<List<ServerId>> members, Mesh mesh) {
+  SessionLists(Supplier<List<ServerId>> members, PeerRpc rpc) {
     this.members = members;
-    this.mesh = mesh;
+    this.rpc = rpc;
   }
 
   /**
@@ -62,9 +71,8 @@ public final class SessionLists {
    * @param own this server's sessions of an id, or all for the empty one
    */
   void serve(Function<String, CompletableFuture<List<SessionInfo>>> own) {
-    mesh.serve(
-        DistributionMessages.SESSIONS,
-        Question.class,
+    rpc.serve(
+        PAGE,
         (from, question) ->
             own.apply(question.session()).thenApply(sessions -> answer(question, sessions)));
   }
@@ -131,19 +139,14 @@ public final class SessionLists {
 
   /** A number that changes when a session begins or ends anywhere. Looks at no session. */
   public CompletableFuture<Long> stamp() {
-    return mesh.askAll(
-            members.get(),
-            DistributionMessages.SESSIONS,
-            new DistributionMessages.Which(NOBODY, 0),
-            Answer.class,
-            STAMP_LIMIT)
+    return rpc.askAll(members.get(), STAMP, new DistributionMessages.Which(NOBODY, 0), STAMP_LIMIT)
         .thenApply(answers -> answers.values().stream().mapToLong(Answer::changes).sum());
   }
 
   private CompletableFuture<Answer> fetch(
       ServerId server, SessionQuery query, String after, int most) {
     Question question = new Question("", Math.min(most, PER_ANSWER), query, after);
-    return mesh.ask(server, DistributionMessages.SESSIONS, question, Answer.class, ANSWER_LIMIT)
+    return rpc.ask(server, PAGE, question, ANSWER_LIMIT)
         .thenCompose(
             first -> {
               String next = first.next();

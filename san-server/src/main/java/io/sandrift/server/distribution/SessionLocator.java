@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,7 @@ final class SessionLocator {
 
   private static final Duration LEFT_LIMIT = Duration.ofSeconds(1);
 
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Predicate<String> isServedHere;
   private final Clock clock;
 
@@ -29,8 +29,8 @@ final class SessionLocator {
   /**
    * @param isServedHere of a session's id
    */
-  SessionLocator(Mesh mesh, Predicate<String> isServedHere, Clock clock) {
-    this.mesh = mesh;
+  SessionLocator(PeerRpc rpc, Predicate<String> isServedHere, Clock clock) {
+    this.rpc = rpc;
     this.isServedHere = isServedHere;
     this.clock = clock;
     this.reservations = new ExpiringMap<>(clock);
@@ -118,11 +118,10 @@ final class SessionLocator {
 
   private CompletableFuture<DistributionMessages.Who> renamedIfLeft(
       DistributionMessages.Who who, DistributionMessages.Moving move) {
-    return mesh.ask(
+    return rpc.ask(
             new ServerId(move.from()),
             DistributionMessages.LEFT,
             new DistributionMessages.Which(move.who().session(), 1),
-            DistributionMessages.Done.class,
             LEFT_LIMIT)
         .thenApply(left -> left.ok() ? renamed(who, move.who()) : who)
         // A source that doesn't answer serves nobody.

@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,29 +15,24 @@ final class SessionMover {
   private final ServedSessions served;
   private final Allocator allocator;
   private final Handover handover;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
 
   SessionMover(
       DistributionEnvironment surroundings,
       ServedSessions served,
       Allocator allocator,
       Handover handover,
-      Mesh mesh) {
+      PeerRpc rpc) {
     this.surroundings = surroundings;
     this.served = served;
     this.allocator = allocator;
     this.handover = handover;
-    this.mesh = mesh;
+    this.rpc = rpc;
   }
 
   /** Has the server that serves the session move it; from any thread. */
   CompletableFuture<Void> order(DistributionMessages.Order order, ServerId from) {
-    return mesh.ask(
-            from,
-            DistributionMessages.MOVE,
-            order,
-            DistributionMessages.Moved.class,
-            handover.limit().plusSeconds(5))
+    return rpc.ask(from, DistributionMessages.MOVE, order, handover.limit().plusSeconds(5))
         .handle(
             (moved, failure) -> {
               if (failure != null) {

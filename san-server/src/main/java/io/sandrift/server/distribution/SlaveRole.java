@@ -3,8 +3,8 @@ package io.sandrift.server.distribution;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.SampleJson;
 import io.sandrift.server.iscsi.Target;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class SlaveRole {
   private final Consumer<String> reviewIntake;
   private final Allocator allocator;
   private final ServerSelector selection;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Executor thread;
   private final DistributionLimits limits;
   private final AssignmentLog log;
@@ -51,7 +51,7 @@ final class SlaveRole {
       Consumer<String> reviewIntake,
       Allocator allocator,
       ServerSelector selection,
-      Mesh mesh,
+      PeerRpc rpc,
       Executor thread,
       DistributionLimits limits,
       AssignmentLog log) {
@@ -60,7 +60,7 @@ final class SlaveRole {
     this.reviewIntake = reviewIntake;
     this.allocator = allocator;
     this.selection = selection;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.thread = thread;
     this.limits = limits;
     this.log = log;
@@ -139,12 +139,7 @@ final class SlaveRole {
     DistributionMessages.Select question =
         new DistributionMessages.Select(
             who, target.alias(), target.service(), surroundings.self().value(), Set.of(), sample);
-    return mesh.ask(
-            master,
-            DistributionMessages.SELECT,
-            question,
-            DistributionMessages.Selected.class,
-            limits.masterAnswer())
+    return rpc.ask(master, DistributionMessages.SELECT, question, limits.masterAnswer())
         .handleAsync(
             (selected, failure) -> {
               Assignment decision = selected == null ? null : selected.decision();

@@ -2,6 +2,8 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
@@ -21,12 +23,12 @@ public final class ColdResets {
 
   private static final Logger LOG = LoggerFactory.getLogger(ColdResets.class);
 
-  private static final String TOPIC = "target.cold-reset";
+  private static final Topic<byte[], byte[]> TOPIC = Topic.binary("target.cold-reset");
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final ServerId self;
   private final Supplier<Collection<ServerId>> members;
-  private final PeerCalls calls;
+  private final PeerRpc calls;
 
   /**
    * @param members the servers that are there now
@@ -34,7 +36,7 @@ public final class ColdResets {
   public ColdResets(ServerId self, Supplier<Collection<ServerId>> members, PeerCalls calls) {
     this.self = self;
     this.members = members;
-    this.calls = calls;
+    this.calls = new PeerRpc(calls);
   }
 
   /**
@@ -54,7 +56,7 @@ public final class ColdResets {
     for (ServerId member : members.get()) {
       if (!member.equals(self)) {
         calls
-            .call(member, TOPIC, target.getBytes(StandardCharsets.UTF_8), LIMIT)
+            .ask(member, TOPIC, target.getBytes(StandardCharsets.UTF_8), LIMIT)
             .exceptionally(
                 failure -> {
                   LOG.warn(

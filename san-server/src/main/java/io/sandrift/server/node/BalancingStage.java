@@ -6,6 +6,8 @@ import io.sandrift.server.distribution.DistributionLimits;
 import io.sandrift.server.hosting.isolation.IsolationWatch;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.reconcile.Reconciler;
@@ -112,10 +114,9 @@ record BalancingStage(
 
   /** A server of 0.1 begins a move with this topic, and is then told that it is to be upgraded. */
   private static void refuseOlderMoves(PeerCalls calls) {
-    calls
-        .since(ReplicaControl.PROTOCOL)
+    new PeerRpc(calls)
         .serve(
-            "repartition.begin",
+            Topic.binary("repartition.begin").since(ReplicaControl.PROTOCOL),
             (from, request) ->
                 CompletableFuture.failedFuture(
                     new PeerException(PeerException.Reason.REFUSED, "partitions move by joins")));

@@ -2,7 +2,8 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.MapSource;
-import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -23,10 +24,12 @@ import java.util.function.Function;
  */
 final class LineageMaps implements MapSource {
   /** Asks for the map that the other server knows. */
-  private static final String KNOWN = "map.known";
+  private static final Topic<byte[], byte[]> KNOWN =
+      Topic.binary("map.known").since(ReplicaControl.PROTOCOL);
 
   /** The same, after that server has looked in ZooKeeper. */
-  private static final String FRESH = "map.fresh";
+  private static final Topic<byte[], byte[]> FRESH =
+      Topic.binary("map.fresh").since(ReplicaControl.PROTOCOL);
 
   private static final Duration SHORT_WAIT = Duration.ofMillis(250);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
@@ -44,7 +47,7 @@ final class LineageMaps implements MapSource {
   }
 
   /** Answers other servers from now on; a question that {@code volumes} fails for fails, too. */
-  static void serve(PeerCalls calls, Function<VolumeId, LineageMaps> volumes) {
+  static void serve(PeerRpc calls, Function<VolumeId, LineageMaps> volumes) {
     Function<byte[], LineageMaps> find =
         id -> volumes.apply(VolumeId.parse(new String(id, StandardCharsets.UTF_8)));
     calls.serve(
@@ -104,10 +107,10 @@ final class LineageMaps implements MapSource {
     return question.handle((done, failure) -> current());
   }
 
-  private CompletableFuture<?> ask(ServerId server, String topic) {
+  private CompletableFuture<?> ask(ServerId server, Topic<byte[], byte[]> topic) {
     byte[] id = current().volume().toString().getBytes(StandardCharsets.UTF_8);
     return site.calls()
-        .call(server, topic, id, CALL_LIMIT)
+        .ask(server, topic, id, CALL_LIMIT)
         .thenAcceptAsync(follower::takeFromPeer, site.loop()::soon);
   }
 }

@@ -7,6 +7,7 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Message;
@@ -103,7 +104,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             loop,
             new Replicas(self, new SecureRandom().nextLong(), around, hasLeases),
             entries,
-            calls.since(PROTOCOL),
+            new PeerRpc(calls),
             suspect,
             this::changed);
   }

@@ -1,7 +1,7 @@
 package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.protocol.Replicas;
 import io.sandrift.volume.partition.EntryChanges;
 import java.util.function.Consumer;
@@ -17,6 +17,6 @@ record ReplicationContext(
     ReplicaLoop loop,
     Replicas replicas,
     EntryChanges entries,
-    PeerCalls calls,
+    PeerRpc calls,
     Consumer<ServerId> suspect,
     Runnable changed) {}

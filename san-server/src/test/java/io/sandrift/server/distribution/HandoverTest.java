@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class HandoverTest {
   private final Handover handover =
       new Handover(
           new Alone(B, C),
-          new Mesh(peers, thread.eventLoop()),
+          new PeerRpc(peers, thread.eventLoop()),
           new Worker(thread.eventLoop()),
           LIMITS,
           log,
@@ -52,16 +52,8 @@ class HandoverTest {
   void freeze() {
     thread.freezeTime();
     for (ServerId server : List.of(SELF, B, C)) {
-      peers.answer(
-          server,
-          DistributionMessages.RESERVE,
-          DistributionMessages.Reservation.class,
-          asked -> DistributionMessages.Done.OK);
-      peers.answer(
-          server,
-          DistributionMessages.MOVING,
-          DistributionMessages.Moving.class,
-          news -> DistributionMessages.Done.OK);
+      peers.answer(server, DistributionMessages.RESERVE, asked -> DistributionMessages.Done.OK);
+      peers.answer(server, DistributionMessages.MOVING, news -> DistributionMessages.Done.OK);
     }
   }
 
@@ -130,7 +122,6 @@ class HandoverTest {
     peers.answer(
         B,
         DistributionMessages.RESERVE,
-        DistributionMessages.Reservation.class,
         asked -> new DistributionMessages.Done(false, "b is full"));
     SessionOfTest session = session();
     DistributionMessages.Moved outcome = ended(move(session, B));
@@ -212,7 +203,10 @@ class HandoverTest {
   void whatAServerOfAnotherVersionSaysOfAFailedMoveIsUnderstood(
       String answer, TransferException.Reason reason) {
     TransferException failure =
-        Mesh.read(answer.getBytes(StandardCharsets.UTF_8), DistributionMessages.Moved.class)
+        DistributionMessages.MOVE
+            .answer()
+            .decoder()
+            .apply(answer.getBytes(StandardCharsets.UTF_8))
             .failure();
     assertThat(failure.reason()).isEqualTo(reason);
     assertThat(failure).hasMessage("d");

@@ -2,13 +2,14 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.IntakeClaim;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.distribution.policy.IntakeState;
 import io.sandrift.server.distribution.policy.PolicySpec;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -79,7 +80,7 @@ class IntakesTest {
                 service -> new ServicePolicy(new PolicySpec("intake", values), ClientLink.AUTO),
                 clock),
             zookeeper,
-            new Mesh(peers, thread),
+            new PeerRpc(peers, thread),
             new Worker(thread),
             new Worker(waiting),
             new DesignationLog(zookeeper, waiting),
@@ -98,7 +99,7 @@ class IntakesTest {
   /** What another server announces. */
   private void announced(ServerId intake, long epoch) throws Exception {
     IntakeState state = new IntakeState("gold", intake, null, epoch, now);
-    byte[] data = Mesh.bytes(IntakeTable.news(state));
+    byte[] data = Json.bytes(IntakeTable.news(state));
     zookeeper
         .create()
         .orSetData()
@@ -140,11 +141,7 @@ class IntakesTest {
   @Test
   @Tag("I7")
   void anIntakeThatAnswersIsNeverReplacedHoweverLateItsMessagesAre() throws Exception {
-    peers.answer(
-        B,
-        DistributionMessages.INTAKE,
-        DistributionMessages.IntakeNews.class,
-        news -> new DistributionMessages.Done(false, ""));
+    peers.answer(B, DistributionMessages.INTAKE, news -> new DistributionMessages.Done(false, ""));
     announced(B, 4);
     pass(120);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", B, 4));
@@ -173,11 +170,7 @@ class IntakesTest {
     surroundings.isRunning = true;
     announced(B, 4);
     pass(15);
-    peers.answer(
-        B,
-        DistributionMessages.INTAKE,
-        DistributionMessages.IntakeNews.class,
-        news -> new DistributionMessages.Done(false, ""));
+    peers.answer(B, DistributionMessages.INTAKE, news -> new DistributionMessages.Done(false, ""));
     pass(1);
     peers.silence(B, DistributionMessages.INTAKE);
     pass(15);
@@ -227,7 +220,7 @@ class IntakesTest {
     zookeeper
         .create()
         .creatingParentsIfNeeded()
-        .forPath(IntakeTable.INTAKES + "/gold", Mesh.bytes(IntakeTable.news(ahead)));
+        .forPath(IntakeTable.INTAKES + "/gold", Json.bytes(IntakeTable.news(ahead)));
     peers.ask(B, DistributionMessages.INTAKE, IntakeTable.news(ahead)).get(30, TimeUnit.SECONDS);
     pass(9);
     assertThat(gold().intake()).isEqualTo(SELF);

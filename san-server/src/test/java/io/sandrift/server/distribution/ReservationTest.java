@@ -2,11 +2,11 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.login.Authentication;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import java.time.Clock;
@@ -123,9 +123,9 @@ class ReservationTest {
         new DistributionMessages.Who("s", "iqn.2026-11.com.example:c", "800000000001", TARGET, "");
     byte[] answer =
         line.ask(
-            DistributionMessages.RESERVE,
-            Mesh.bytes(new DistributionMessages.Reservation(who, 10_000, 0.1, epoch, decision)));
-    return Mesh.read(answer, DistributionMessages.Done.class);
+            DistributionMessages.RESERVE.name(),
+            Json.bytes(new DistributionMessages.Reservation(who, 10_000, 0.1, epoch, decision)));
+    return DistributionMessages.RESERVE.answer().decoder().apply(answer);
   }
 
   /** What another server says arrives here; nobody else can be reached. */

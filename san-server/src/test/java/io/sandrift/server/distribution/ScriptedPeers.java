@@ -1,9 +1,10 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Handler;
 
-/** The other servers as a test has them answer, at once. Whoever it says nothing of is gone. */
+/** Other servers that answer at once, as a test tells them to. All others are unreachable. */
 final class ScriptedPeers implements PeerCalls {
 
   /** What was asked, in order: {@code topic server}. */
@@ -25,23 +26,24 @@ final class ScriptedPeers implements PeerCalls {
   private final Set<String> hanging = ConcurrentHashMap.newKeySet();
 
   /** From now on a server answers a topic so; null for no answer. */
-  <Q> void answer(ServerId server, String topic, Class<Q> type, Function<Q, Object> answer) {
-    answers.put(topic + " " + server, request -> answer.apply(Mesh.read(request, type)));
+  <Q> void answer(ServerId server, Topic<Q, ?> topic, Function<Q, Object> answer) {
+    answers.put(
+        topic + " " + server, request -> answer.apply(topic.question().decoder().apply(request)));
   }
 
   /** From now on a server isn't reached about this. */
-  void silence(ServerId server, String topic) {
+  void silence(ServerId server, Topic<?, ?> topic) {
     answers.remove(topic + " " + server);
   }
 
   /** From now on the time for a server's answer runs out. */
-  void hang(ServerId server, String topic) {
+  void hang(ServerId server, Topic<?, ?> topic) {
     hanging.add(topic + " " + server);
   }
 
   /** Another server asks this one. */
-  CompletableFuture<byte[]> ask(ServerId from, String topic, Object question) {
-    return handlers.get(topic).handle(from, Mesh.bytes(question));
+  <Q> CompletableFuture<byte[]> ask(ServerId from, Topic<Q, ?> topic, Q question) {
+    return handlers.get(topic.name()).handle(from, Json.bytes(question));
   }
 
   @Override
@@ -57,7 +59,7 @@ final class ScriptedPeers implements PeerCalls {
     return answer == null
         ? CompletableFuture.failedFuture(
             new PeerException(PeerException.Reason.REFUSED, server + " isn't there"))
-        : CompletableFuture.completedFuture(Mesh.bytes(answer.apply(request)));
+        : CompletableFuture.completedFuture(Json.bytes(answer.apply(request)));
   }
 
   @Override

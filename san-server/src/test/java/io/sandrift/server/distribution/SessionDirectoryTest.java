@@ -3,7 +3,7 @@ package io.sandrift.server.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,10 +16,9 @@ class SessionDirectoryTest {
     peers.answer(
         Alone.SELF,
         DistributionMessages.SESSIONS,
-        DistributionMessages.Which.class,
         which -> new DistributionMessages.Sessions(List.of()));
     SessionSurvey survey =
-        new SessionDirectory(new Alone(silent), new Mesh(peers, Runnable::run)).survey("").join();
+        new SessionDirectory(new Alone(silent), new PeerRpc(peers)).survey("").join();
     assertThat(survey).isEqualTo(new SessionSurvey(List.of(), List.of(silent)));
   }
 }

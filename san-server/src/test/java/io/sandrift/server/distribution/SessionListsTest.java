@@ -3,9 +3,9 @@ package io.sandrift.server.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ class SessionListsTest {
   @BeforeEach
   void start() {
     for (ServerId server : List.of(B, A)) {
-      lists = new SessionLists(() -> List.of(A, B, C), mesh(server));
+      lists = new SessionLists(() -> List.of(A, B, C), rpc(server));
       List<SessionInfo> own = sessionsAt(server);
       lists.serve(id -> CompletableFuture.completedFuture(own));
     }
@@ -73,10 +73,9 @@ class SessionListsTest {
 
   @Test
   void theAnswerOfAnOlderServerIsSearchedHere() {
-    mesh(B)
+    rpc(B)
         .serve(
             DistributionMessages.SESSIONS,
-            DistributionMessages.Which.class,
             (from, which) ->
                 CompletableFuture.completedFuture(
                     new DistributionMessages.Sessions(sessionsAt(B))));
@@ -90,12 +89,11 @@ class SessionListsTest {
   @Test
   void anOlderServerIsToldOfAll() {
     DistributionMessages.Sessions answer =
-        mesh(B)
+        rpc(B)
             .ask(
                 A,
                 DistributionMessages.SESSIONS,
                 new DistributionMessages.Which("", Integer.MAX_VALUE),
-                DistributionMessages.Sessions.class,
                 Duration.ZERO)
             .join();
 
@@ -134,7 +132,7 @@ class SessionListsTest {
         .toList();
   }
 
-  private Mesh mesh(ServerId self) {
+  private PeerRpc rpc(ServerId self) {
     PeerCalls calls =
         new PeerCalls() {
           @Override
@@ -150,7 +148,10 @@ class SessionListsTest {
                 .whenComplete(
                     (answer, failure) ->
                         answerSizes.add(
-                            Mesh.read(answer, DistributionMessages.Sessions.class)
+                            DistributionMessages.SESSIONS
+                                .answer()
+                                .decoder()
+                                .apply(answer)
                                 .sessions()
                                 .size()));
           }
@@ -160,6 +161,6 @@ class SessionListsTest {
             handlers.put(self, handler);
           }
         };
-    return new Mesh(calls, Runnable::run);
+    return new PeerRpc(calls);
   }
 }

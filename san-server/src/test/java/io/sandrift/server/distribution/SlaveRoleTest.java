@@ -6,7 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.login.Authentication;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,7 +67,7 @@ class SlaveRoleTest {
   @BeforeEach
   void make() {
     Clock clock = Clock.systemUTC();
-    Mesh mesh = new Mesh(peers, Runnable::run);
+    PeerRpc rpc = new PeerRpc(peers);
     surroundings.hearAll(Instant.now());
     Allocator allocator =
         new Allocator(
@@ -80,17 +80,13 @@ class SlaveRoleTest {
             new Master(),
             reviewed::add,
             allocator,
-            new ServerSelector(surroundings, allocator, mesh, Runnable::run, LIMITS, clock),
-            mesh,
+            new ServerSelector(surroundings, allocator, rpc, Runnable::run, LIMITS, clock),
+            rpc,
             Runnable::run,
             LIMITS,
             log);
     for (ServerId server : List.of(SELF, B, C)) {
-      peers.answer(
-          server,
-          DistributionMessages.RESERVE,
-          DistributionMessages.Reservation.class,
-          asked -> DistributionMessages.Done.OK);
+      peers.answer(server, DistributionMessages.RESERVE, asked -> DistributionMessages.Done.OK);
     }
   }
 
@@ -98,7 +94,6 @@ class SlaveRoleTest {
     peers.answer(
         B,
         DistributionMessages.SELECT,
-        DistributionMessages.Select.class,
         asked ->
             new DistributionMessages.Selected(
                 server.value(), epoch, true, decision(asked, server)));
@@ -199,7 +194,6 @@ class SlaveRoleTest {
       peers.answer(
           full,
           DistributionMessages.RESERVE,
-          DistributionMessages.Reservation.class,
           asked -> new DistributionMessages.Done(false, "full"));
     }
     assertThat(decide()).isEmpty();

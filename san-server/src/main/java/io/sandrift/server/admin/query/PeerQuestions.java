@@ -6,13 +6,14 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Questions between the admin APIs of servers, in JSON, over {@link PeerCalls}: what only another
+ * Questions between the admin APIs of servers, in JSON, over {@link PeerRpc}: what only another
  * server knows is asked of it, so that any server answers for the cluster. Safe for all threads
  * that may wait; never to be used on an event loop.
  */
@@ -55,11 +56,12 @@ public final class PeerQuestions implements AutoCloseable {
    */
   public record Reply(@Nullable JsonNode view, String missing) {}
 
-  private final PeerCalls peers;
+  private final PeerRpc asking;
+  private final PeerRpc answering;
   private final ThreadPoolExecutor threads;
 
   public PeerQuestions(PeerCalls peers) {
-    this.peers = Objects.requireNonNull(peers);
+
     this.threads =
         new ThreadPoolExecutor(
             THREADS,
@@ -71,25 +73,20 @@ public final class PeerQuestions implements AutoCloseable {
               Thread thread = new Thread(task, "admin-peer");
               thread.setDaemon(true);
               return thread;
+            },
+            (task, pool) -> {
+              throw new RejectedExecutionException("too many questions wait; repeat in a moment");
             });
     threads.allowCoreThreadTimeOut(true);
+    this.asking = new PeerRpc(peers);
+    this.answering = new PeerRpc(peers, threads);
   }
 
   /** Answers a topic from now on; topics are named {@code admin.<what>}. */
   public void serve(String topic, Answer answer) {
-    peers.serve(
-        topic,
-        (from, request) -> {
-          CompletableFuture<byte[]> reply = new CompletableFuture<>();
-          try {
-            threads.execute(() -> complete(reply, topic, from, request, answer));
-          } catch (RejectedExecutionException e) {
-            reply.completeExceptionally(
-                new PeerException(
-                    PeerException.Reason.REFUSED, "too many questions wait; repeat in a moment"));
-          }
-          return reply;
-        });
+    answering.serve(
+        Topic.binary(topic),
+        (from, request) -> CompletableFuture.completedFuture(reply(topic, from, request, answer)));
   }
 
   /**
@@ -98,7 +95,8 @@ public final class PeerQuestions implements AutoCloseable {
    * @throws Problem the server's own, or 504 if it gave no answer
    */
   public JsonNode ask(ServerId server, String topic, JsonNode question, Duration deadline) {
-    return unwrap(server, peers.call(server, topic, bytes(question), deadline), deadline);
+    return unwrap(
+        server, asking.ask(server, Topic.binary(topic), bytes(question), deadline), deadline);
   }
 
   /** Asks all these servers at once, and waits for all of them until the deadline. */
@@ -113,7 +111,7 @@ public final class PeerQuestions implements AutoCloseable {
     Map<ServerId, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
     byte[] request = bytes(question);
     for (ServerId server : servers) {
-      asked.put(server, peers.call(server, topic, request, deadline));
+      asked.put(server, asking.ask(server, Topic.binary(topic), request, deadline));
     }
     long end = System.nanoTime() + deadline.toNanos();
     return () -> replies(asked, end);
@@ -140,16 +138,14 @@ public final class PeerQuestions implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  private static void complete(
-      CompletableFuture<byte[]> reply, String topic, ServerId from, byte[] request, Answer answer) {
+  private static byte[] reply(String topic, ServerId from, byte[] request, Answer answer) {
     try {
-      reply.complete(bytes(envelope(answer.answer(from, Json.MAPPER.readTree(request)))));
+      return bytes(envelope(answer.answer(from, Json.MAPPER.readTree(request))));
     } catch (Problem problem) {
-      reply.complete(bytes(problem.view()));
+      return bytes(problem.view());
     } catch (Exception e) {
       log.error("{} asked by {} failed", topic, from, e);
-      reply.completeExceptionally(
-          new PeerException(PeerException.Reason.REFUSED, "it failed there; its log says why"));
+      throw new PeerException(PeerException.Reason.REFUSED, "it failed there; its log says why");
     }
   }
 

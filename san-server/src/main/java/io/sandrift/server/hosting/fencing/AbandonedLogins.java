@@ -6,6 +6,8 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AbandonedLogins {
 
-  private static final String TOPIC = "logins.shut-out";
+  private static final Topic<byte[], byte[]> TOPIC = Topic.binary("logins.shut-out");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(7);
 
@@ -67,12 +69,12 @@ public final class AbandonedLogins {
 
   private final Map<TargetId, Crowd> crowds = new ConcurrentHashMap<>();
   private final CuratorFramework zookeeper;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final LostLogins lost;
 
   public AbandonedLogins(CuratorFramework zookeeper, PeerCalls peers, LostLogins lost) {
     this.zookeeper = zookeeper;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.lost = lost;
   }
 
@@ -229,7 +231,7 @@ public final class AbandonedLogins {
     byte[] lineage = volume.volume().id().toString().getBytes(StandardCharsets.UTF_8);
     List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
     for (ServerId server : volume.map().servers()) {
-      CompletableFuture<byte[]> answer = peers.call(server, TOPIC, lineage, ANSWER_LIMIT);
+      CompletableFuture<byte[]> answer = peers.ask(server, TOPIC, lineage, ANSWER_LIMIT);
       boolean wasSilentJustNow = ended.contains(new LoginRecord(server, false));
       if (!wasSilentJustNow) {
         awaited.add(answer);

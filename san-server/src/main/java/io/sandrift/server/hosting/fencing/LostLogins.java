@@ -7,6 +7,8 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.lun.LoginFence;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -26,7 +28,7 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  */
 public final class LostLogins {
 
-  private static final String TOPIC = "logins.alive";
+  private static final Topic<byte[], byte[]> TOPIC = Topic.binary("logins.alive");
   private static final byte[] NOTHING = {};
 
   /** Maximum wait for a login: a spurious unit attention costs only one retried command. */
@@ -36,13 +38,13 @@ public final class LostLogins {
 
   private final ServerId self;
   private final CuratorFramework zookeeper;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private volatile BooleanSupplier isDiskHung = () -> false;
 
   public LostLogins(ServerId self, CuratorFramework zookeeper, PeerCalls peers) {
     this.self = self;
     this.zookeeper = zookeeper;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
   }
 
   /**
@@ -90,7 +92,7 @@ public final class LostLogins {
       return completedFuture(last.isLost());
     }
     return peers
-        .call(last.server(), TOPIC, NOTHING, ANSWER_LIMIT)
+        .ask(last.server(), TOPIC, NOTHING, ANSWER_LIMIT)
         .thenApply(alive -> false)
         .completeOnTimeout(true, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -6,8 +6,9 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.CatalogException;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class IdleVolumes implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(IdleVolumes.class);
-  private static final String OPEN = "volume.open";
+  private static final Topic<Open, Boolean> OPEN =
+      Topic.json("volume.open", Open.class, Boolean.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
   /** Volumes that this server has open only for background work; and that it closes at a time. */
@@ -74,7 +76,7 @@ public final class IdleVolumes implements AutoCloseable {
   private final BooleanSupplier hasDiskFailed;
   private final Duration closeAfter;
   private final Worker thread = new Worker("idle-volumes");
-  private final Mesh opening;
+  private final PeerRpc opening;
   private final LineageClosing closing;
   private final WorkBacklog backlog;
   private final Set<VolumeId> changed = ConcurrentHashMap.newKeySet();
@@ -106,8 +108,8 @@ public final class IdleVolumes implements AutoCloseable {
     this.members = members;
     this.hasDiskFailed = hasDiskFailed;
     this.closeAfter = closeAfter;
-    this.opening = new Mesh(calls, Runnable::run);
-    this.closing = new LineageClosing(hosting, volumes, new Mesh(calls, thread), this::isIdle);
+    this.opening = new PeerRpc(calls);
+    this.closing = new LineageClosing(hosting, volumes, new PeerRpc(calls, thread), this::isIdle);
     this.backlog = new WorkBacklog(self, volumes, new LocalCopies(self, ledger));
   }
 
@@ -116,7 +118,6 @@ public final class IdleVolumes implements AutoCloseable {
     closing.serve();
     opening.serve(
         OPEN,
-        Open.class,
         (from, open) ->
             openHere(new VolumeId(open.lineage()), Duration.ofMillis(open.millis()))
                 .thenApply(opened -> true));
@@ -212,12 +213,7 @@ public final class IdleVolumes implements AutoCloseable {
         others.stream()
             .map(
                 server ->
-                    opening.ask(
-                        server,
-                        OPEN,
-                        new Open(id.value(), time.toMillis()),
-                        Boolean.class,
-                        ANSWER_LIMIT))
+                    opening.ask(server, OPEN, new Open(id.value(), time.toMillis()), ANSWER_LIMIT))
             .toArray(CompletableFuture<?>[]::new);
     return openHere(id, time)
         .thenCombine(

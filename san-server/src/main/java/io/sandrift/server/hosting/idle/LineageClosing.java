@@ -6,7 +6,8 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.volume.catalog.VolumeId;
@@ -29,12 +30,13 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>If the steps break off, paused primaries lead again after 1.5 s, and their links open the
- * others. A server of an earlier version doesn't answer, so its volumes stay open. On the mesh's
+ * others. A server of an earlier version doesn't answer, so its volumes stay open. On the rpc's
  * thread.
  */
 final class LineageClosing {
 
-  private static final String TOPIC = "volume.close";
+  private static final Topic<Order, CloseReadiness> TOPIC =
+      Topic.json("volume.close", Order.class, CloseReadiness.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   enum Step {
@@ -52,21 +54,20 @@ final class LineageClosing {
 
   private final Hosting hosting;
   private final OnlineVolumes volumes;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Predicate<ClosableLineage> isIdle;
 
   LineageClosing(
-      Hosting hosting, OnlineVolumes volumes, Mesh mesh, Predicate<ClosableLineage> isIdle) {
+      Hosting hosting, OnlineVolumes volumes, PeerRpc rpc, Predicate<ClosableLineage> isIdle) {
     this.hosting = hosting;
     this.volumes = volumes;
-    this.mesh = mesh;
+    this.rpc = rpc;
     this.isIdle = isIdle;
   }
 
   void serve() {
-    mesh.serve(
+    rpc.serve(
         TOPIC,
-        Order.class,
         (from, order) ->
             volumes
                 .closable(new VolumeId(order.lineage()))
@@ -94,7 +95,7 @@ final class LineageClosing {
   }
 
   private CompletableFuture<CloseReadiness> tell(Set<ServerId> servers, Order order) {
-    return mesh.askAll(servers, TOPIC, order, CloseReadiness.class, ANSWER_LIMIT)
+    return rpc.askAll(servers, TOPIC, order, ANSWER_LIMIT)
         .thenApply(
             answers ->
                 answers.size() < servers.size()

@@ -3,6 +3,8 @@ package io.sandrift.server.hosting.isolation;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.isolation.Isolation.Heard;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,19 +24,19 @@ import org.slf4j.LoggerFactory;
 final class PeerProbes {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
-  static final String PING = "isolation.ping";
+  static final Topic<byte[], byte[]> PING = Topic.binary("isolation.ping");
   private static final byte[] NOTHING = {};
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   private final ServerId self;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final CuratorFramework zookeeper;
   private final AtomicReference<@Nullable ServerId> answered = new AtomicReference<>();
   private final AtomicBoolean hasZooKeeperAnswered = new AtomicBoolean();
 
   PeerProbes(ServerId self, PeerCalls peers, CuratorFramework zookeeper) {
     this.self = self;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.zookeeper = zookeeper;
   }
 
@@ -57,7 +59,7 @@ final class PeerProbes {
   }
 
   private void ask(ServerId server) {
-    peers.call(server, PING, NOTHING, ANSWER_LIMIT).thenRun(() -> answered.set(server));
+    peers.ask(server, PING, NOTHING, ANSWER_LIMIT).thenRun(() -> answered.set(server));
   }
 
   /** Past Curator, which would queue the questions and repeat them. */

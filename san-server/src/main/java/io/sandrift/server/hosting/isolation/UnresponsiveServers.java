@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerException.Reason;
+import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,13 +29,13 @@ public final class UnresponsiveServers {
   private record Heard(boolean hasAnswered, long until) {}
 
   private final ServerId self;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final LongSupplier nanoTime;
   private final Map<ServerId, Heard> heard = new HashMap<>();
 
   public UnresponsiveServers(ServerId self, PeerCalls peers, LongSupplier nanoTime) {
     this.self = self;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.nanoTime = nanoTime;
   }
 
@@ -68,7 +69,7 @@ public final class UnresponsiveServers {
   /** A server that is starting, or older, may not know the question. That is an answer too. */
   private CompletableFuture<Boolean> answers(ServerId server) {
     return peers
-        .call(server, PeerProbes.PING, new byte[0], ANSWER_LIMIT)
+        .ask(server, PeerProbes.PING, new byte[0], ANSWER_LIMIT)
         .handle((answer, failure) -> failure == null || !isSilence(failure));
   }
 

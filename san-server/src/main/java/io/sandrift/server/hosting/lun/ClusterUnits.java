@@ -6,6 +6,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.scsi.unit.SharedUnit;
 import io.sandrift.server.scsi.unit.UnitChange;
 import io.sandrift.server.scsi.unit.UnitChanges;
@@ -62,7 +63,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private static final Duration HANG_LIMIT = Duration.ofSeconds(3);
 
   private final ServerId self;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final UnitRegister register;
   private final ClusterMembers members;
   private final MembershipLease lease;
@@ -108,7 +109,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       LongSupplier nanoClock) {
     this.self = self;
     this.thread = thread;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.register = register;
     this.members = members;
     this.nanoClock = nanoClock;

@@ -2,6 +2,8 @@ package io.sandrift.server.hosting.lun;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,18 +17,18 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class ClusterUptime {
 
-  private static final String TOPIC = "unit.power";
+  private static final Topic<byte[], byte[]> TOPIC = Topic.binary("unit.power");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
   private final ServerId self;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final ClusterMembers members;
   private final AtomicLong since = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean haveAllAnswered;
 
   ClusterUptime(ServerId self, PeerCalls peers, ClusterMembers members) {
     this.self = self;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.members = members;
   }
 
@@ -73,7 +75,7 @@ final class ClusterUptime {
   /** An earlier version has all units open, and so has already dropped what a power loss took. */
   private CompletableFuture<Long> ask(ServerId server) {
     return peers
-        .call(server, TOPIC, new byte[0], ANSWER_LIMIT)
+        .ask(server, TOPIC, new byte[0], ANSWER_LIMIT)
         .thenApply(answer -> ByteBuffer.wrap(answer).getLong())
         .exceptionallyCompose(
             failure ->

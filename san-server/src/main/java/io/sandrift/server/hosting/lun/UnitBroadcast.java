@@ -6,6 +6,7 @@ import io.sandrift.server.hosting.lun.UnitMessage.Answer;
 import io.sandrift.server.hosting.lun.UnitMessage.Kind;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.VolumeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ final class UnitBroadcast {
   record Told(Set<ServerId> servers, boolean isWitnessed) {}
 
   private final ServerId self;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final ClusterMembers members;
   private final Worker thread;
   private final LongSupplier nanoClock;
@@ -56,7 +57,7 @@ final class UnitBroadcast {
       Worker thread,
       LongSupplier nanoClock) {
     this.self = self;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.members = members;
     this.thread = thread;
     this.nanoClock = nanoClock;
@@ -158,7 +159,7 @@ final class UnitBroadcast {
 
     void attempt(Duration limit) {
       peers
-          .call(server, kind.topic(), request, limit)
+          .ask(server, kind.topic(), request, limit)
           .thenApply(UnitMessage::decodeAnswer)
           .whenComplete(
               (answer, failure) -> {

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.lun;
 
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -14,10 +15,10 @@ import java.util.UUID;
 record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
 
   /** The topic of these calls. */
-  static final String TOPIC = "unit.state";
+  static final Topic<byte[], byte[]> TOPIC = Topic.binary("unit.state");
 
   /** That of {@link Kind#FENCE}, which not all versions know. */
-  static final String FENCE_TOPIC = "unit.fence";
+  static final Topic<byte[], byte[]> FENCE_TOPIC = Topic.binary("unit.fence");
 
   private static final int HEADER_BYTES = 25;
 
@@ -36,7 +37,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
       this.wireValue = wireValue;
     }
 
-    String topic() {
+    Topic<byte[], byte[]> topic() {
       return this == FENCE ? FENCE_TOPIC : TOPIC;
     }
   }

@@ -2,7 +2,8 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PartitionMap;
@@ -38,16 +39,16 @@ final class Cut {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
   private final OpenLineages lineages;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Map<VolumeId, Primaries> primaries = new HashMap<>();
   private final Map<ServerId, Map<UUID, Long>> numbers = new HashMap<>();
 
   /**
    * To be made before the lineages are changed in ZooKeeper: whoever leads later reads the change.
    */
-  Cut(Set<VolumeId> ids, OpenLineages lineages, Mesh mesh) {
+  Cut(Set<VolumeId> ids, OpenLineages lineages, PeerRpc rpc) {
     this.lineages = lineages;
-    this.mesh = mesh;
+    this.rpc = rpc;
     all(ids, lineages::freshMap).forEach((id, map) -> primaries.put(id, new Primaries(map)));
   }
 
@@ -96,13 +97,12 @@ final class Cut {
     require(ask(WriteHolds.CONFIRM, WriteHolds.Numbers::new), "was started again meanwhile");
   }
 
-  private Map<ServerId, CompletableFuture<Boolean>> ask(
-      String topic, Function<Map<UUID, Long>, Object> question) {
+  private <Q> Map<ServerId, CompletableFuture<Boolean>> ask(
+      Topic<Q, Boolean> topic, Function<Map<UUID, Long>, Q> question) {
     Map<ServerId, CompletableFuture<Boolean>> answers = new HashMap<>();
     numbers.forEach(
         (server, its) ->
-            answers.put(
-                server, mesh.ask(server, topic, question.apply(its), Boolean.class, ANSWER_LIMIT)));
+            answers.put(server, rpc.ask(server, topic, question.apply(its), ANSWER_LIMIT)));
     return answers;
   }
 

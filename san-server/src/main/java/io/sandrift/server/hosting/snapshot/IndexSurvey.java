@@ -2,8 +2,9 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.VolumeId;
@@ -24,8 +25,11 @@ import org.jspecify.annotations.Nullable;
 /** Tells what this server's index says of the partitions that it leads. Blocks on the disk. */
 final class IndexSurvey {
 
-  static final String CHANGES = "lineage.changes";
-  static final String USAGE = "lineage.usage";
+  static final Topic<AskChanges, ChangedRanges> CHANGES =
+      Topic.json("lineage.changes", AskChanges.class, ChangedRanges.class)
+          .since(Snapshots.PROTOCOL);
+  static final Topic<Share, Usage> USAGE =
+      Topic.json("lineage.usage", Share.class, Usage.class).since(Snapshots.PROTOCOL);
 
   /** So much of a volume is looked at in one step; its ranges fit into one answer. */
   private static final long STEP_BYTES = 256L << 20;
@@ -53,13 +57,11 @@ final class IndexSurvey {
   }
 
   /**
-   * @param mesh whose threads may block
+   * @param rpc whose threads may block
    */
-  void serve(Mesh mesh) {
-    mesh.serve(
-        CHANGES, AskChanges.class, (from, ask) -> CompletableFuture.completedFuture(changes(ask)));
-    mesh.serve(
-        USAGE, Share.class, (from, share) -> CompletableFuture.completedFuture(usage(share)));
+  void serve(PeerRpc rpc) {
+    rpc.serve(CHANGES, (from, ask) -> CompletableFuture.completedFuture(changes(ask)));
+    rpc.serve(USAGE, (from, share) -> CompletableFuture.completedFuture(usage(share)));
   }
 
   private Usage usage(Share share) {

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.snapshot;
 
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
@@ -22,11 +23,11 @@ final class IndexSurveyCalls {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
 
   private final OpenLineages lineages;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
 
-  IndexSurveyCalls(OpenLineages lineages, Mesh mesh) {
+  IndexSurveyCalls(OpenLineages lineages, PeerRpc rpc) {
     this.lineages = lineages;
-    this.mesh = mesh;
+    this.rpc = rpc;
   }
 
   /**
@@ -42,8 +43,7 @@ final class IndexSurveyCalls {
             lineage,
             primaries,
             IndexSurvey.CHANGES,
-            share -> new IndexSurvey.AskChanges(share, sinceNumber, to, offset, enough),
-            ChangedRanges.class);
+            share -> new IndexSurvey.AskChanges(share, sinceNumber, to, offset, enough));
     // A backup relies on the answer, and who has lost a partition may have freed it.
     if (!primaries.stayedUntil(primaries(lineage).map())) {
       throw new RetryableSnapshotException("partitions are changing their servers");
@@ -54,12 +54,7 @@ final class IndexSurveyCalls {
   Map<Long, ViewUsage> usage(Lineage lineage) {
     Map<Long, ViewUsage> sum = new HashMap<>();
     for (IndexSurvey.Usage part :
-        ask(
-            lineage,
-            primaries(lineage),
-            IndexSurvey.USAGE,
-            share -> share,
-            IndexSurvey.Usage.class)) {
+        ask(lineage, primaries(lineage), IndexSurvey.USAGE, share -> share)) {
       part.byView().forEach((view, usage) -> sum.merge(view, usage, IndexSurveyCalls::add));
     }
     return sum;
@@ -73,12 +68,11 @@ final class IndexSurveyCalls {
     return new Primaries(RetryableSnapshotException.await(lineages.freshMap(lineage.id())));
   }
 
-  private <A> List<A> ask(
+  private <Q, A> List<A> ask(
       Lineage lineage,
       Primaries primaries,
-      String topic,
-      Function<IndexSurvey.Share, Object> question,
-      Class<A> answer) {
+      Topic<Q, A> topic,
+      Function<IndexSurvey.Share, Q> question) {
     List<CompletableFuture<A>> asked = new ArrayList<>();
     primaries
         .partitions()
@@ -86,7 +80,7 @@ final class IndexSurveyCalls {
             (server, partitions) -> {
               var share =
                   new IndexSurvey.Share(lineage.id().value(), lineage.version(), partitions);
-              asked.add(mesh.ask(server, topic, question.apply(share), answer, ANSWER_LIMIT));
+              asked.add(rpc.ask(server, topic, question.apply(share), ANSWER_LIMIT));
             });
     return asked.stream().map(RetryableSnapshotException::await).toList();
   }

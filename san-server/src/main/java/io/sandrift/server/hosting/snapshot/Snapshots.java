@@ -4,8 +4,8 @@ import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.Volume;
@@ -48,7 +48,7 @@ public final class Snapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
   /** The version of the peer protocol that has snapshots. */
-  private static final int PROTOCOL = 2;
+  static final int PROTOCOL = 2;
 
   /** Longer than a takeover, and than the session of a coordinator that has died. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -73,7 +73,7 @@ public final class Snapshots implements AutoCloseable {
   private final Lineages lineages;
   private final CutLineages hosted;
   private final PeerCalls calls;
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final IndexSurveyCalls surveys;
   private final OrphanedSnapshots orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
@@ -98,16 +98,16 @@ public final class Snapshots implements AutoCloseable {
     this.catalog = catalog;
     this.lineages = lineages;
     this.hosted = new CutLineages(volumes, store, flush);
-    this.calls = calls.since(PROTOCOL);
-    this.mesh = new Mesh(this.calls, Runnable::run);
-    this.surveys = new IndexSurveyCalls(hosted, mesh);
+    this.calls = calls;
+    this.rpc = new PeerRpc(this.calls);
+    this.surveys = new IndexSurveyCalls(hosted, rpc);
     this.orphans = new OrphanedSnapshots(zookeeper, lineages, volumes, beingCut::contains);
   }
 
   /** Answers other servers, and frees what was deleted, from now on. */
   public void start() {
-    new WriteHolds(hosted, timer).serve(mesh);
-    new IndexSurvey(hosted).serve(new Mesh(calls, surveying));
+    new WriteHolds(hosted, timer).serve(rpc);
+    new IndexSurvey(hosted).serve(new PeerRpc(calls, surveying));
     CollectionScheduler collector =
         new CollectionScheduler(hosted, guard, () -> !collecting.isClosed());
     hosted.volumes().known().watch(collector::changed);
@@ -160,7 +160,7 @@ public final class Snapshots implements AutoCloseable {
 
   private List<Point> takeOnce(
       List<SnapshotName> names, String schedule, Set<VolumeId> ids, AtomicInteger cuts) {
-    Cut cut = new Cut(ids, hosted, mesh);
+    Cut cut = new Cut(ids, hosted, rpc);
     PendingCut taking = unlessBusy(() -> lineages.begin(names, schedule));
     beingCut.addAll(ids);
     try {
@@ -231,7 +231,7 @@ public final class Snapshots implements AutoCloseable {
         PATIENCE,
         "the volume is rolled back, but don't mount it before all its servers answer",
         () -> {
-          new Cut(Set.of(restored.id()), hosted, mesh).announce(List.of(restored));
+          new Cut(Set.of(restored.id()), hosted, rpc).announce(List.of(restored));
           return before;
         });
   }

@@ -2,7 +2,8 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.net.peer.Mesh;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import java.time.Duration;
@@ -15,11 +16,15 @@ import java.util.function.BiFunction;
 final class WriteHolds {
 
   /** Has a server know lineages, at least up to those numbers. */
-  static final String LEARN = "lineage.learn";
+  static final Topic<Numbers, Boolean> LEARN =
+      Topic.json("lineage.learn", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
 
-  static final String HOLD = "cut.hold";
-  static final String RELEASE = "cut.release";
-  static final String CONFIRM = "cut.confirm";
+  static final Topic<Hold, Boolean> HOLD =
+      Topic.json("cut.hold", Hold.class, Boolean.class).since(Snapshots.PROTOCOL);
+  static final Topic<Numbers, Boolean> RELEASE =
+      Topic.json("cut.release", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
+  static final Topic<Numbers, Boolean> CONFIRM =
+      Topic.json("cut.confirm", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
 
   /** Writes never wait longer for one attempt, whatever is asked. */
   static final Duration LONGEST = Duration.ofSeconds(1);
@@ -43,22 +48,19 @@ final class WriteHolds {
   }
 
   /** Answers from now on, each time with whether it was done. */
-  void serve(Mesh mesh) {
-    mesh.serve(LEARN, Numbers.class, (from, asked) -> each(asked.numbers(), WriteHolds::learn));
-    mesh.serve(
+  void serve(PeerRpc rpc) {
+    rpc.serve(LEARN, (from, asked) -> each(asked.numbers(), WriteHolds::learn));
+    rpc.serve(
         HOLD,
-        Hold.class,
         (from, hold) -> each(hold.numbers(), (gate, number) -> hold(gate, number, hold.millis())));
-    mesh.serve(
+    rpc.serve(
         RELEASE,
-        Numbers.class,
         (from, asked) ->
             each(
                 asked.numbers(),
                 (gate, number) -> CompletableFuture.completedFuture(gate.release(number))));
-    mesh.serve(
+    rpc.serve(
         CONFIRM,
-        Numbers.class,
         (from, asked) ->
             each(
                 asked.numbers(),

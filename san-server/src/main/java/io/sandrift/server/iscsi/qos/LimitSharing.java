@@ -3,8 +3,9 @@ package io.sandrift.server.iscsi.qos;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,8 @@ import java.util.function.Supplier;
  */
 final class LimitSharing {
 
-  private static final String TOPIC = "qos.claims";
+  private static final Topic<Claims, Claims> TOPIC =
+      Topic.json("qos.claims", Claims.class, Claims.class);
   private static final Duration ROUND = Duration.ofMillis(250);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
@@ -30,7 +32,7 @@ final class LimitSharing {
 
   private record Claims(Map<String, Claim> byVolume) {}
 
-  private final Mesh mesh;
+  private final PeerRpc rpc;
   private final Supplier<List<ServerId>> otherServers;
   private final Worker thread;
   private final Map<String, Limiter> awake = new HashMap<>();
@@ -39,17 +41,14 @@ final class LimitSharing {
   private long roundsDone;
 
   LimitSharing(PeerCalls peers, Supplier<List<ServerId>> otherServers, Worker thread) {
-    this.mesh = new Mesh(peers, thread);
+    this.rpc = new PeerRpc(peers, thread);
     this.otherServers = otherServers;
     this.thread = thread;
     this.rounds = thread.whileNeeded(ROUND, this::round);
   }
 
   void start() {
-    mesh.serve(
-        TOPIC,
-        Claims.class,
-        (from, claims) -> CompletableFuture.completedFuture(hear(from, claims)));
+    rpc.serve(TOPIC, (from, claims) -> CompletableFuture.completedFuture(hear(from, claims)));
   }
 
   /** Gives a limiter rounds, in place of the volume's earlier one. From any thread. */
@@ -78,7 +77,7 @@ final class LimitSharing {
     untold.clear();
     messages.forEach(
         (server, claims) ->
-            mesh.ask(server, TOPIC, new Claims(claims), Claims.class, ANSWER_LIMIT)
+            rpc.ask(server, TOPIC, new Claims(claims), ANSWER_LIMIT)
                 .thenAcceptAsync(answer -> hear(server, answer), thread));
     return !awake.isEmpty();
   }

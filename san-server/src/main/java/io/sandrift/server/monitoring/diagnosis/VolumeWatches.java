@@ -2,9 +2,10 @@ package io.sandrift.server.monitoring.diagnosis;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import java.time.Duration;
@@ -25,8 +26,9 @@ public final class VolumeWatches implements AutoCloseable {
 
   public static final int MOST_SECONDS = 10;
 
-  private static final String WATCH = "diagnosis.watch";
-  private static final String PING = "diagnosis.ping";
+  private static final Topic<Order, Observation> WATCH =
+      Topic.json("diagnosis.watch", Order.class, Observation.class);
+  private static final Topic<byte[], byte[]> PING = Topic.binary("diagnosis.ping");
   private static final byte[] NOTHING = {};
   private static final int PINGS = 20;
 
@@ -41,20 +43,20 @@ public final class VolumeWatches implements AutoCloseable {
   public record Result(List<Observation> observations, Map<ServerId, String> missing) {}
 
   private final WatchedServer server;
-  private final PeerCalls peers;
-  private final Mesh mesh;
+  private final PeerRpc pings;
+  private final PeerRpc rpc;
   private final Worker thread = new Worker("diagnosis");
 
   public VolumeWatches(WatchedServer server, PeerCalls peers) {
     this.server = server;
-    this.peers = peers;
-    this.mesh = new Mesh(peers, thread);
+    this.pings = new PeerRpc(peers);
+    this.rpc = new PeerRpc(peers, thread);
   }
 
   /** Answers the other servers from now on. */
   public void start() {
-    peers.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
-    mesh.serve(WATCH, Order.class, (from, order) -> watchHere(order));
+    pings.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
+    rpc.serve(WATCH, (from, order) -> watchHere(order));
   }
 
   @Override
@@ -67,7 +69,7 @@ public final class VolumeWatches implements AutoCloseable {
     Order order = new Order(volume.value(), seconds);
     Map<ServerId, CompletableFuture<Observation>> answers = new TreeMap<>();
     for (ServerId id : servers) {
-      answers.put(id, mesh.ask(id, WATCH, order, Observation.class, PATIENCE.plusSeconds(seconds)));
+      answers.put(id, rpc.ask(id, WATCH, order, PATIENCE.plusSeconds(seconds)));
     }
     Result result = new Result(new ArrayList<>(), new TreeMap<>());
     answers.forEach(
@@ -112,8 +114,8 @@ public final class VolumeWatches implements AutoCloseable {
 
   private void ping(VolumeWatch watch, ServerId peer, Duration limit) {
     long began = System.nanoTime();
-    peers
-        .call(peer, PING, NOTHING, limit)
+    pings
+        .ask(peer, PING, NOTHING, limit)
         .whenComplete(
             (answer, failure) -> {
               long nanos = System.nanoTime() - began;

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Requests to other servers, each with one answer: for agreeing and for background work, not for
- * the data path. Safe for all threads.
+ * The transport of {@link PeerRpc}: requests to other servers as bytes, each with one answer. Safe
+ * for all threads.
  *
  * <p>A call to this very server runs its handler here. The future fails with {@link PeerException}
  * when the peer can't be reached, has no such handler, refuses, or gives no answer in time; whether

@@ -1,5 +1,7 @@
 package io.sandrift.server.replication.reconcile;
 
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.replication.ReplicaControl;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -8,7 +10,8 @@ import java.util.List;
 /** What a primary and the server of a new replica say to each other before it is made. */
 final class AdmissionMessages {
 
-  static final String TOPIC = "replicas.admit";
+  static final Topic<byte[], byte[]> TOPIC =
+      Topic.binary("replicas.admit").since(ReplicaControl.PROTOCOL);
 
   private static final int TRANSFER_BYTES = Long.BYTES + 2;
 

@@ -2,6 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Answer;
 import io.sandrift.server.replication.reconcile.AdmissionMessages.Request;
 import java.time.Duration;
@@ -33,12 +34,12 @@ final class Destinations {
    */
   private record Heard(long roomBytes, int held, boolean isBusy, long at, long validNanos) {}
 
-  private final PeerCalls calls;
+  private final PeerRpc calls;
   private final LongSupplier nanoTime;
   private final Map<ServerId, Heard> heard = new HashMap<>();
 
   Destinations(PeerCalls calls, LongSupplier nanoTime) {
-    this.calls = calls;
+    this.calls = new PeerRpc(calls);
     this.nanoTime = nanoTime;
   }
 
@@ -113,7 +114,7 @@ final class Destinations {
 
   private CompletableFuture<Answer> call(ServerId server, Request request) {
     return calls
-        .call(server, AdmissionMessages.TOPIC, request.encode(), ANSWER_LIMIT)
+        .ask(server, AdmissionMessages.TOPIC, request.encode(), ANSWER_LIMIT)
         .thenApply(Answer::decode)
         .exceptionally(
             failure -> {

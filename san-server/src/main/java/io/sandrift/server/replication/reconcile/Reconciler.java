@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.replication.ReplicaControl;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ public final class Reconciler implements AutoCloseable {
 
   private final ClusterView cluster;
   private final LeftoverSweeper sweeper;
-  private final PeerCalls calls;
+  private final PeerRpc calls;
   private final LongSupplier roomBytes;
   private final Reconciliation reconciliation;
   private final JoinAdmission admission = new JoinAdmission();
@@ -63,9 +64,9 @@ public final class Reconciler implements AutoCloseable {
       MoveOrders orders,
       LongSupplier roomBytes,
       Duration rebuildAfter) {
-    this.calls = calls.since(ReplicaControl.PROTOCOL);
+    this.calls = new PeerRpc(calls);
     this.roomBytes = roomBytes;
-    ReplicaBuilder builds = new ReplicaBuilder(control, this.calls, System::nanoTime);
+    ReplicaBuilder builds = new ReplicaBuilder(control, calls, System::nanoTime);
     this.reconciliation =
         new Reconciliation(self, volumes, cluster, control, orders, builds, rebuildAfter);
     this.cluster = cluster;

@@ -15,6 +15,8 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -49,12 +51,12 @@ final class PlanInputs implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PlanInputs.class);
 
-  private static final String TOPIC = "repartition.standing";
+  private static final Topic<byte[], byte[]> TOPIC = Topic.binary("repartition.standing");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
 
   private final ServerId self;
   private final HostedLineages volumes;
-  private final PeerCalls calls;
+  private final PeerRpc calls;
   private final StoreRoom room;
   private final Supplier<List<Member>> members;
   private final Supplier<SystemLoad> load;
@@ -89,7 +91,7 @@ final class PlanInputs implements AutoCloseable {
       Duration interval) {
     this.self = self;
     this.volumes = volumes;
-    this.calls = calls;
+    this.calls = new PeerRpc(calls);
     this.room = room;
     this.members = members;
     this.load = load;
@@ -168,7 +170,7 @@ final class PlanInputs implements AutoCloseable {
   private Map<ServerId, Answer> ask() {
     Map<ServerId, CompletableFuture<byte[]>> asked = new HashMap<>();
     for (Member member : members.get()) {
-      asked.put(member.id(), calls.call(member.id(), TOPIC, new byte[0], ANSWER_LIMIT));
+      asked.put(member.id(), calls.ask(member.id(), TOPIC, new byte[0], ANSWER_LIMIT));
     }
     Map<ServerId, Answer> answers = new HashMap<>();
     asked.forEach(

@@ -415,7 +415,7 @@ final class SimulatedCluster {
                   new PeerException(PeerException.Reason.NO_ANSWER, "no answer from " + to)));
       Server peer =
           servers.stream().filter(server -> server.id.equals(to)).findFirst().orElseThrow();
-      if (peer.isOfAnEarlierVersion && topic.equals(UnitMessage.FENCE_TOPIC)) {
+      if (peer.isOfAnEarlierVersion && topic.equals(UnitMessage.FENCE_TOPIC.name())) {
         return CompletableFuture.failedFuture(
             new PeerException(PeerException.Reason.UNKNOWN_TOPIC, topic));
       }

@@ -2,8 +2,8 @@ package io.sandrift.server.hosting.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.snapshot.ChangedRanges.Range;
-import io.sandrift.server.net.peer.Mesh;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,9 @@ class ChangedRangesTest {
   }
 
   @Test
-  void aPageArrivesAsItWasSent() {
+  void aPageArrivesAsItWasSent() throws Exception {
     ChangedRanges page = page(7, new Range(1, 2, true), new Range(3, 4, false));
-    assertThat(Mesh.read(Mesh.bytes(page), ChangedRanges.class)).isEqualTo(page);
+    assertThat(Json.read(Json.bytes(page), ChangedRanges.class)).isEqualTo(page);
   }
 
   private static ChangedRanges page(long next, Range... ranges) {

@@ -10,8 +10,8 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.net.peer.Mesh;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
@@ -72,7 +72,7 @@ class CutTest {
 
   @Test
   void writesAreInTheSnapshotUntilTheHoldThoughThePointIsKnown() {
-    before.put(WriteHolds.HOLD, () -> servers.get(A).write().end(IoStatus.OK));
+    before.put(WriteHolds.HOLD.name(), () -> servers.get(A).write().end(IoStatus.OK));
     cut();
     servers.get(A).write();
     assertThat(servers.get(A).layers).containsExactly(0L, 1L);
@@ -82,7 +82,7 @@ class CutTest {
   void aWriteDuringTheHoldWaitsAndIsNotInTheSnapshot() {
     Server a = servers.get(A);
     before.put(
-        WriteHolds.RELEASE,
+        WriteHolds.RELEASE.name(),
         () -> {
           a.write();
           assertThat(a.layers).isEmpty();
@@ -105,7 +105,7 @@ class CutTest {
   @Test
   void aServerLetsGoByItselfAndTheCutFails() {
     before.put(
-        WriteHolds.RELEASE,
+        WriteHolds.RELEASE.name(),
         () -> {
           clock.advanceTimeBy(101, TimeUnit.MILLISECONDS);
           clock.runScheduledPendingTasks();
@@ -115,7 +115,7 @@ class CutTest {
 
   @Test
   void aServerThatCountsThePointAlreadyFailsTheCutAndTheOtherIsReleased() {
-    before.put(WriteHolds.HOLD, () -> servers.get(B).gate.refreshForTakeover());
+    before.put(WriteHolds.HOLD.name(), () -> servers.get(B).gate.refreshForTakeover());
     assertFails("b has just taken partitions over");
     servers.get(A).write();
     assertThat(servers.get(A).layers).hasSize(1);
@@ -123,13 +123,13 @@ class CutTest {
 
   @Test
   void aTakeoverFailsTheCut() {
-    before.put(WriteHolds.HOLD, () -> map = map(2, A));
+    before.put(WriteHolds.HOLD.name(), () -> map = map(2, A));
     assertFails("changing their servers");
   }
 
   @Test
   void aLeadThatMayHaveLeftAndReturnedFailsTheCut() {
-    before.put(WriteHolds.HOLD, () -> map = map(3, B));
+    before.put(WriteHolds.HOLD.name(), () -> map = map(3, B));
     assertFails("changing their servers");
   }
 
@@ -141,7 +141,7 @@ class CutTest {
 
   @Test
   void aRestartBeforeTheFlushHasEndedFailsTheCut() {
-    before.put(WriteHolds.CONFIRM, () -> servers.put(B, new Server(B)));
+    before.put(WriteHolds.CONFIRM.name(), () -> servers.put(B, new Server(B)));
     assertFails("b was started again");
   }
 
@@ -152,7 +152,7 @@ class CutTest {
   }
 
   private void cut() {
-    Cut cut = new Cut(Set.of(ID), servers.get(A), new Mesh(servers.get(A), Runnable::run));
+    Cut cut = new Cut(Set.of(ID), servers.get(A), new PeerRpc(servers.get(A)));
     stored = TAKING;
     cut.announce(List.of(TAKING));
     cut.make(Duration.ofMillis(100));
@@ -180,7 +180,7 @@ class CutTest {
                   id, new StripeLayout(1 << 16, 2), write -> layers.add(write.view().from()), map)
               .lineageGate();
       gate.begin(stored, () -> CompletableFuture.completedFuture(stored));
-      new WriteHolds(this, new Worker(clock.eventLoop())).serve(new Mesh(this, Runnable::run));
+      new WriteHolds(this, new Worker(clock.eventLoop())).serve(new PeerRpc(this));
     }
 
     BlockRequest write() {

@@ -3,6 +3,8 @@ package io.sandrift.server.iscsi.portal.group;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
@@ -30,17 +32,17 @@ final class GroupPortalCalls {
   }
 
   private final ServerId self;
-  private final PeerCalls peers;
+  private final PeerRpc peers;
   private final Supplier<Set<ServerId>> members;
-  private final String whoHolds;
-  private final String vacant;
+  private final Topic<byte[], byte[]> whoHolds;
+  private final Topic<byte[], byte[]> vacant;
 
   GroupPortalCalls(String portal, ServerId self, PeerCalls peers, Supplier<Set<ServerId>> members) {
     this.self = self;
-    this.peers = peers;
+    this.peers = new PeerRpc(peers);
     this.members = members;
-    this.whoHolds = "group.holder/" + portal;
-    this.vacant = "group.vacant/" + portal;
+    this.whoHolds = Topic.binary("group.holder/" + portal);
+    this.vacant = Topic.binary("group.vacant/" + portal);
   }
 
   /**
@@ -81,7 +83,7 @@ final class GroupPortalCalls {
   void tellVacant() {
     CompletableFuture.allOf(
             others()
-                .map(other -> peers.call(other, vacant, NOTHING, ANSWER_LIMIT))
+                .map(other -> peers.ask(other, vacant, NOTHING, ANSWER_LIMIT))
                 .toArray(CompletableFuture[]::new))
         .exceptionally(failure -> null)
         .join();
@@ -93,7 +95,7 @@ final class GroupPortalCalls {
 
   private CompletableFuture<Word> ask(ServerId server, Duration limit) {
     return peers
-        .call(server, whoHolds, NOTHING, limit)
+        .ask(server, whoHolds, NOTHING, limit)
         .handle((answer, failure) -> failure == null ? wordOf(answer) : wordOf(failure));
   }
 

@@ -1,17 +1,14 @@
-package io.sandrift.server.distribution;
+package io.sandrift.server.net.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.net.peer.Mesh;
-import io.sandrift.server.net.peer.PeerCalls;
-import io.sandrift.server.net.peer.PeerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.server.Handler;
 import org.junit.jupiter.api.Test;
 
-class MeshTest {
+class PeerRpcTest {
 
   /** Refuses whatever is asked. */
   private static final class Refusing implements PeerCalls {
@@ -27,10 +24,14 @@ class MeshTest {
   }
 
   @Test
-  void aFailureSaysWhyAndNotWhichClassSaysSo() {
-    Mesh mesh = new Mesh(new Refusing(), Runnable::run);
+  void aFailureHasThePeersMessageWithoutWrappers() {
+    PeerRpc rpc = new PeerRpc(new Refusing(), Runnable::run);
     assertThat(
-            mesh.ask(new ServerId("b"), "x", "?", String.class, Duration.ofSeconds(1))
+            rpc.ask(
+                    new ServerId("b"),
+                    Topic.json("x", String.class, String.class),
+                    "?",
+                    Duration.ofSeconds(1))
                 .exceptionally(Throwable::getMessage)
                 .join())
         .isEqualTo("the server stops");
