@@ -15,6 +15,9 @@
     <assembly.skipAssembly>false</assembly.skipAssembly>
     <!-- Of the container image, as images name it: amd64 or arm64, that of the machine that builds. -->
     <image.architecture>amd64</image.architecture>
+    <!-- The same, as uname -m names it. -->
+    <image.machine>x86_64</image.machine>
+    <image.natives>/app/libs/native/linux-${image.machine}</image.natives>
   </properties>
 
   <dependencies>
@@ -95,6 +98,31 @@
             </configuration>
           </execution>
           <execution>
+            <id>native-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="${project.basedir}/src/dist/libraries.xml" target="unpack-natives"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>package-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${assembly.skipAssembly}</skip>
+              <target>
+                <ant antfile="${project.basedir}/src/dist/libraries.xml" target="keep-linux-only"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Generates the manual page, the completion script and the settings file. -->
             <id>pages</id>
             <phase>package</phase>
@@ -145,6 +173,18 @@
 
   <profiles>
     <profile>
+      <id>arm64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <image.architecture>arm64</image.architecture>
+        <image.machine>aarch64</image.machine>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn package -Pdist: the Debian package too. It needs neither root nor Debian's tools. -->
       <id>dist</id>
       <build>
@@ -168,7 +208,7 @@
                   <timestamped>false</timestamped>
                   <dataSet>
                     <data>
-                      <src>${project.build.directory}/sandrift/lib</src>
+                      <src>${project.build.directory}/linux/lib</src>
                       <type>directory</type>
                       <mapper>
                         <type>perm</type>
@@ -186,6 +226,19 @@
                         <type>perm</type>
                         <prefix>/usr/share/sandrift/bin</prefix>
                         <filemode>0755</filemode>
+                        <dirmode>0755</dirmode>
+                        <user>root</user>
+                        <group>root</group>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.basedir}/observability</src>
+                      <type>directory</type>
+                      <excludes>alerts-test.yaml</excludes>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share/sandrift/observability</prefix>
+                        <filemode>0644</filemode>
                         <dirmode>0755</dirmode>
                         <user>root</user>
                         <group>root</group>
@@ -369,6 +422,13 @@
           <plugin>
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.google.cloud.tools</groupId>
+                <artifactId>jib-layer-filter-extension-maven</artifactId>
+                <version>0.3.0</version>
+              </dependency>
+            </dependencies>
             <executions>
               <execution>
                 <id>image</id>
@@ -395,6 +455,12 @@
                         <from>${project.build.directory}/image-root</from>
                         <into>/</into>
                       </path>
+                      <path>
+                        <from>${project.build.directory}/linux/lib</from>
+                        <into>/app/libs</into>
+                        <includes>*-linux.jar,native/linux-${image.machine}/*</includes>
+                        <excludes>**/*-musl.so</excludes>
+                      </path>
                     </paths>
                     <permissions>
                       <permission>
@@ -419,6 +485,19 @@
                       </permission>
                     </permissions>
                   </extraDirectories>
+                  <pluginExtensions>
+                    <!-- Leaves out the jars that src/dist/libraries.xml replaces or drops. -->
+                    <pluginExtension>
+                      <implementation>com.google.cloud.tools.jib.maven.extension.layerfilter.JibLayerFilterExtension</implementation>
+                      <configuration implementation="com.google.cloud.tools.jib.maven.extension.layerfilter.Configuration">
+                        <filters>
+                          <filter>
+                            <glob>/app/libs/{rocksdbjni-${rocksdb.version},jna-${jna.version},snappy-java-${snappy.version},netty-*-osx-*,netty-*-windows-*}.jar</glob>
+                          </filter>
+                        </filters>
+                      </configuration>
+                    </pluginExtension>
+                  </pluginExtensions>
                   <containerizingMode>packaged</containerizingMode>
                   <container>
                     <user>10001:10001</user>
@@ -433,6 +512,9 @@
                     <entrypoint>
                       <arg>/opt/java/bin/java</arg>
                       <arg>-Dfile.encoding=UTF-8</arg>
+                      <arg>-Djava.library.path=${image.natives}</arg>
+                      <arg>-Djna.boot.library.path=${image.natives}</arg>
+                      <arg>-Dorg.xerial.snappy.lib.path=${image.natives}</arg>
                       <arg>-Xmx1g</arg>
                       <arg>-XX:MaxDirectMemorySize=1g</arg>
                       <arg>-XX:+UseG1GC</arg>

@@ -13,7 +13,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/sandrift/lib</directory>
+      <directory>${project.build.directory}/linux/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -32,6 +32,15 @@
         <include>sysusers.d/**</include>
         <include>ensemble/**</include>
       </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>observability</directory>
+      <outputDirectory>observability</outputDirectory>
+      <excludes>
+        <exclude>alerts-test.yaml</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -4,28 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The tar.gz and the Debian package as somebody else gets them: unpacked elsewhere, and run by a
- * user without rights. About 15 s, most of it for two starts of Java.
+ * user without rights. About 20 s, most of it for three starts of a server.
  */
 @Timeout(180)
 class DistributionIT {
 
   private static final String VERSION = System.getProperty("sandrift.version", "0.2.0");
   private static final Path TARGET = Path.of("target");
+  private static final Path TAR = TARGET.resolve("sandrift-" + VERSION + ".tar.gz");
   private static final String NOBODY = "65534";
+  private static final long MAX_BYTES = 70_000_000;
 
   private static Path directory;
   private static Path home;
@@ -34,9 +44,8 @@ class DistributionIT {
   static void unpack() throws Exception {
     // Not a directory of JUnit's, which others than its owner can't enter.
     directory = Files.createTempDirectory("sandrift-distribution");
-    Path archive = TARGET.resolve("sandrift-" + VERSION + ".tar.gz");
-    assertThat(archive).as("made by mvn package").isNotEmptyFile();
-    succeed("tar", "-xzf", archive.toString(), "-C", directory.toString());
+    assertThat(TAR).as("made by mvn package").isNotEmptyFile();
+    succeed("tar", "-xzf", TAR.toString(), "-C", directory.toString());
     home = directory.resolve("sandrift-" + VERSION);
     Files.createDirectory(directory.resolve("data"));
     if (isRoot()) {
@@ -62,10 +71,88 @@ class DistributionIT {
             "share/bash-completion/completions/sandrift",
             "docs/settings.md",
             "ensemble/zoo.cfg",
+            "observability/alerts.yaml",
+            "observability/grafana/dashboards/sandrift.json",
             "README.md",
             "CHANGELOG.md",
             "LICENSE")) {
       assertThat(home.resolve(file)).isNotEmptyFile();
+    }
+  }
+
+  @Test
+  void theTarIsAtMostSeventyMegabytes() throws Exception {
+    assertThat(Files.size(TAR)).isLessThanOrEqualTo(MAX_BYTES);
+  }
+
+  /** The numbers are ELF's for the two processors. */
+  @ParameterizedTest
+  @CsvSource({"x86_64, 62", "aarch64, 183"})
+  void eachProcessorHasAllNativeLibraries(String machine, int elfMachine) throws Exception {
+    List<Path> libraries = list(home.resolve("lib/native/linux-" + machine));
+
+    for (String name :
+        List.of("rocksdbjni", "-musl", "native_epoll", "tcnative", "jnidispatch", "snappyjava")) {
+      assertThat(libraries).as(name).anyMatch(file -> file.getFileName().toString().contains(name));
+    }
+    for (Path library : libraries) {
+      try (InputStream header = Files.newInputStream(library)) {
+        assertThat(header.readNBytes(20)[18] & 0xff).as("%s", library).isEqualTo(elfMachine);
+      }
+    }
+  }
+
+  @Test
+  void noJarHasANativeLibraryForAnotherSystem() throws Exception {
+    List<String> libraries = new ArrayList<>();
+    for (Path file : list(home.resolve("lib"))) {
+      if (file.toString().endsWith(".jar")) {
+        try (ZipFile jar = new ZipFile(file.toFile())) {
+          jar.stream()
+              .map(ZipEntry::getName)
+              .filter(name -> name.matches(".*\\.(so|dll|dylib|jnilib|a)"))
+              .forEach(libraries::add);
+        }
+      }
+    }
+    assertThat(libraries)
+        .isNotEmpty()
+        .allMatch(name -> name.matches("(?i).*(linux[-_/]|epoll_)(x86[-_]64|aarch_?64).*\\.so"));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aServerLoadsItsNativeLibrariesFromTheInstallation() throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            home.resolve("bin/sandrift").toString(),
+            "server",
+            "--data-dir",
+            directory.resolve("mapped").toString(),
+            "--portals",
+            "127.0.0.1:0",
+            "--zookeeper-embedded-port",
+            "0",
+            "--admin-address",
+            "127.0.0.1:0");
+    // ZooKeeper loads Snappy only to compress its snapshots.
+    builder
+        .environment()
+        .put("SANDRIFT_JAVA_OPTS", "-Dzookeeper.snapshot.compression.method=snappy");
+    Process server = builder.redirectErrorStream(true).start();
+    try {
+      awaitReady(server);
+      List<String> mapped = Files.readAllLines(Path.of("/proc/" + server.pid() + "/maps"));
+      String installed = home.toRealPath() + "/lib/native/";
+      for (String name : List.of("rocksdbjni", "native_epoll", "jnidispatch", "snappyjava")) {
+        assertThat(mapped)
+            .filteredOn(line -> line.contains(name) && line.contains(".so"))
+            .as(name)
+            .isNotEmpty()
+            .allMatch(line -> line.contains(installed));
+      }
+    } finally {
+      server.destroyForcibly().waitFor(20, TimeUnit.SECONDS);
     }
   }
 
@@ -94,6 +181,7 @@ class DistributionIT {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void aServerRunsWithoutRightsAndSigtermStopsItInOrder() throws Exception {
     List<String> command =
         unprivileged(
@@ -109,14 +197,7 @@ class DistributionIT {
             "127.0.0.1:0");
     Process server = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
-      StringBuilder seen = new StringBuilder();
-      BufferedReader reader = server.inputReader(StandardCharsets.UTF_8);
-      String line = reader.readLine();
-      while (line != null && !line.contains("is ready")) {
-        seen.append(line).append('\n');
-        line = reader.readLine();
-      }
-      assertThat(line).as("ready, after:%n%s", seen).startsWith("Sandrift " + VERSION + " server");
+      awaitReady(server);
       server.destroy();
       assertThat(server.waitFor(60, TimeUnit.SECONDS)).isTrue();
       assertThat(server.exitValue()).isZero();
@@ -126,6 +207,7 @@ class DistributionIT {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void commandsUseTheArchiveOfClassesAndIgnoreOneThatIsOutdated() throws Exception {
     Path copy = directory.resolve("archived");
     String launcher = copy.resolve("bin/sandrift").toString();
@@ -153,6 +235,8 @@ class DistributionIT {
         List.of(
             "usr/share/sandrift/bin/sandrift",
             "usr/share/sandrift/bin/archive-classes",
+            "usr/share/sandrift/observability/alerts.yaml",
+            "usr/share/sandrift/observability/grafana/dashboards/sandrift.json",
             "DEBIAN/triggers",
             "etc/sandrift/sandrift.yaml",
             "etc/default/sandrift",
@@ -163,12 +247,31 @@ class DistributionIT {
             "usr/share/doc/sandrift/copyright")) {
       assertThat(unpacked.resolve(file)).isNotEmptyFile();
     }
+    assertThat(Files.size(deb)).isLessThanOrEqualTo(MAX_BYTES);
+    succeed("diff", "-r", home.resolve("lib").toString(), unpacked + "/usr/share/sandrift/lib");
     assertThat(Files.readString(unpacked.resolve("DEBIAN/postinst"))).contains("adduser --system");
     for (String conffile : Files.readAllLines(unpacked.resolve("DEBIAN/conffiles"))) {
       assertThat(unpacked.resolve(conffile.substring(1))).exists();
     }
     assertThat(succeed(unpacked.resolve("usr/bin/sandrift").toString(), "--version"))
         .isEqualTo("sandrift " + VERSION + "\n");
+  }
+
+  private static void awaitReady(Process server) throws IOException {
+    StringBuilder seen = new StringBuilder();
+    BufferedReader reader = server.inputReader(StandardCharsets.UTF_8);
+    String line = reader.readLine();
+    while (line != null && !line.contains("is ready")) {
+      seen.append(line).append('\n');
+      line = reader.readLine();
+    }
+    assertThat(line).as("ready, after:%n%s", seen).startsWith("Sandrift " + VERSION + " server");
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
   }
 
   /** The command as a user without rights would run it; as whoever runs the test, unless root. */
