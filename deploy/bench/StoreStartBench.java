@@ -113,9 +113,7 @@ final class StoreStartBench {
   /** Sparse ones of full length, with checksums. Closes each, to need few descriptors. */
   private void makeFiles(SlotPool family, long slots) throws Exception {
     long perFile = FileLayer.FILE_BYTES / family.slotBytes();
-    CheckedFiles files =
-        new CheckedFiles(
-            new SystemFiles(family.path(0).resolveSibling("index")), false, () -> true, () -> true);
+    CheckedFiles files = new CheckedFiles(new SystemFiles(), false, () -> true, () -> true);
     for (long first = 0; first < slots; first += perFile) {
       Path path = family.path(family.fileIndexOf(first));
       long length = Math.min(perFile, slots - first) * family.slotBytes();

@@ -1,5 +1,3 @@
-package io.sandrift.deploy;
-
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.gossip.GossipPace;
 import io.sandrift.load.gossip.GossipTraffic;
