@@ -5,7 +5,7 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %visible %kvp{NONE}%n%indented{short}</pattern>
+      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %visible %kvp{NONE}%n%indented{short}</pattern>
     </encoder>
   </appender>
 </included>

@@ -121,6 +121,7 @@ public final class Sandrift implements Runnable {
   private static CommandLine configured(CommandLine line) {
     line.setExecutionExceptionHandler(CommandFailure.handler());
     line.setParameterExceptionHandler(CommandFailure.usageHandler());
+    line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setUsageHelpAutoWidth(true);
     line.setUsageHelpLongOptionsMaxWidth(28);
     return line;

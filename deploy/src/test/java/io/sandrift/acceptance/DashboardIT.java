@@ -145,6 +145,8 @@ class DashboardIT {
     doBoth("limit-volume", "maxIops=5,000", "maxBytesPerSecond=200 MB/s", "burst=2x:60s");
     dashboard.awaitText(".figures", "limit 5,000");
     doBoth("limit-volume", "maxIops=");
+    assertThat(doBoth("grow", "wanted=+512M").outcome()).contains("Size 512 MiB 1 GiB");
+    doBoth("class", "serviceClass=silver");
 
     dashboard.open("/volumes/clicked/access");
     doBoth("close");
@@ -162,7 +164,7 @@ class DashboardIT {
 
     dashboard.open("/volumes/clicked/replicas");
     doBoth("replicas", "replicas=2");
-    doBoth("delete-volume", "typed=clicked", "force=true");
+    doBoth("delete-volume", "typed=clicked", "withSnapshots=true");
 
     dashboard.open("/history?volume=clicked");
     dashboard.awaitText(".feed", "512MiB");
@@ -214,6 +216,14 @@ class DashboardIT {
   }
 
   @Test
+  void theDashboardRefusesTheIntervalThatTheCommandRefuses() throws Exception {
+    dashboard.open("/volumes/shown/snapshots");
+    dashboard.plan("schedule", "every=1M");
+
+    assertThat(dashboard.submit()).contains("minutes or months");
+  }
+
+  @Test
   void promisingMoreThanThereIsGivesAWarningFirst() throws Exception {
     dashboard.open("/volumes");
     dashboard.plan("create-volume", "name=huge", "wanted=64 TiB", "replicas=3");
@@ -224,7 +234,7 @@ class DashboardIT {
   @Test
   void aVolumeIsNotDeletedUnlessItsNameIsTyped() throws Exception {
     dashboard.open("/volumes/shown");
-    dashboard.plan("delete-volume", "typed=other", "force=true");
+    dashboard.plan("delete-volume", "typed=other", "disconnect=true");
 
     assertThat(dashboard.submit()).contains("Type the volume's name");
     assertThat(get("/v1/volumes/shown").has("id")).isTrue();

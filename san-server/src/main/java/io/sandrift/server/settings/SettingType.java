@@ -1,6 +1,9 @@
 package io.sandrift.server.settings;
 
+import io.sandrift.volume.catalog.Bandwidth;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.text.Counts;
+import io.sandrift.volume.text.Durations;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -24,8 +26,6 @@ record SettingType<T>(
 
   /** Wildcard addresses: valid for listening, but not for connecting. */
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
-
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})\\s*(ms|s|m|h)");
 
   static SettingType<Boolean> flag() {
     return new SettingType<>(
@@ -45,11 +45,12 @@ record SettingType<T>(
         unit,
         min + " to " + max,
         text -> {
-          int value = Integer.parseInt(text);
-          if (value < min || value > max) {
+          long value = Counts.parse(text);
+          // Where the unit is Mbit/s, 10M doesn't mean ten million of them.
+          if (value < min || value > max || text.endsWith("M")) {
             throw new IllegalArgumentException();
           }
-          return value;
+          return (int) value;
         },
         String::valueOf);
   }
@@ -82,6 +83,18 @@ record SettingType<T>(
         SettingType::printed);
   }
 
+  /** Bytes each second. A plain size is taken as that. */
+  static SettingType<Long> rate(long min, long max) {
+    SettingType<Long> size = size(min, max);
+    return new SettingType<>(
+        "bytes/s",
+        size.range(),
+        text ->
+            size.parse()
+                .apply(text.matches("(?i).*(/.*|ps|bits?)") ? Bandwidth.parse(text).exact() : text),
+        size.print());
+  }
+
   /** A size that the protocol counts in 24 bits. */
   static SettingType<Integer> segment(int min, int max) {
     SettingType<Long> size = size(min, max);
@@ -94,21 +107,10 @@ record SettingType<T>(
 
   static SettingType<Duration> duration(Duration min, Duration max) {
     return new SettingType<>(
-        "ms, s, m, h",
+        "ms, s, m, h, d, w",
         printed(min) + " to " + printed(max),
         text -> {
-          Matcher matcher = DURATION.matcher(text);
-          if (!matcher.matches()) {
-            throw new IllegalArgumentException();
-          }
-          long amount = Long.parseLong(matcher.group(1));
-          Duration value =
-              switch (matcher.group(2)) {
-                case "ms" -> Duration.ofMillis(amount);
-                case "s" -> Duration.ofSeconds(amount);
-                case "m" -> Duration.ofMinutes(amount);
-                default -> Duration.ofHours(amount);
-              };
+          Duration value = Durations.parse(text);
           if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException();
           }
@@ -216,6 +218,9 @@ record SettingType<T>(
 
   private static String printed(Duration duration) {
     long millis = duration.toMillis();
+    if (millis % 86_400_000 == 0 && millis != 0) {
+      return millis / 86_400_000 + "d";
+    }
     if (millis % 3_600_000 == 0 && millis != 0) {
       return millis / 3_600_000 + "h";
     }

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.sandrift.volume.cli.Nearest;
 import io.sandrift.volume.files.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -39,6 +40,10 @@ public final class SettingsReader {
       YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private static final Pattern PLACE = Pattern.compile("line ([0-9]+), column");
+
+  /** A path up to the end of its last part that has a list's separator, or a leading "~". */
+  private static final Pattern ODD_DIRECTORY =
+      Pattern.compile(".*(?:[,;][^/]*|[: ](?=/))|~(?=/|$)");
 
   private record Given(String text, String source) {}
 
@@ -191,7 +196,7 @@ public final class SettingsReader {
           try {
             values.put(setting, setting.parse(text.text()));
           } catch (IllegalArgumentException e) {
-            problems.add(refusal(setting, text));
+            problems.add(refusal(setting, text) + ambiguity(e));
           }
         });
     NodeSettings settings = new NodeSettings(values);
@@ -203,6 +208,7 @@ public final class SettingsReader {
   }
 
   private void checkTogether(NodeSettings settings) {
+    checkDataDirectory(settings.get(ServerSettings.DATA_DIR));
     int firstBurst = settings.get(ServerSettings.ISCSI_FIRST_BURST);
     int maxBurst = settings.get(ServerSettings.ISCSI_MAX_BURST);
     if (firstBurst > maxBurst) {
@@ -234,6 +240,26 @@ public final class SettingsReader {
           "zookeeper.embedded-port and zookeeper.connect exclude each other: with an ensemble, no"
               + " ZooKeeper runs inside");
     }
+  }
+
+  /** The directory is made if it is missing, so a list or a "~" would become part of its name. */
+  private void checkDataDirectory(String text) {
+    Matcher odd = ODD_DIRECTORY.matcher(text);
+    if (odd.lookingAt() && !new File(odd.group()).isDirectory()) {
+      problems.add(
+          "data-dir '%s' %s; if you do mean this name, make the directory first"
+              .formatted(
+                  text,
+                  odd.group().equals("~")
+                      ? "begins with a '~' that no shell has expanded, so write the whole path"
+                      : "looks like a list, and a server has one directory: join disks with LVM or RAID, or run a server for each"));
+    }
+  }
+
+  /** The range alone doesn't explain why a value that seems to lie in it was refused. */
+  private static String ambiguity(IllegalArgumentException refusal) {
+    String why = String.valueOf(refusal.getMessage());
+    return why.contains(" may mean ") ? "; " + why : "";
   }
 
   private static String refusal(Setting<?> setting, Given given) {

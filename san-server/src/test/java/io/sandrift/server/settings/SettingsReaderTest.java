@@ -44,6 +44,54 @@ class SettingsReaderTest {
   }
 
   @Test
+  void valuesAreTakenAsPeopleWriteThem() throws Exception {
+    NodeSettings settings =
+        new SettingsReader()
+            .file(
+                file(
+                    """
+                    store: {scrub-interval: 14d, scrub-rate: 100MiB/s}
+                    volume: {close-after: 1 day, keep-open: 5k}
+                    replication.rebuild-after: daily
+                    """))
+            .conclude();
+    assertThat(settings.get(ServerSettings.STORE_SCRUB_INTERVAL)).isEqualTo(Duration.ofDays(14));
+    assertThat(settings.get(ServerSettings.STORE_SCRUB_RATE)).isEqualTo(100L << 20);
+    assertThat(settings.get(ServerSettings.VOLUME_CLOSE_AFTER)).isEqualTo(Duration.ofDays(1));
+    assertThat(settings.get(ServerSettings.VOLUME_KEEP_OPEN)).isEqualTo(5000);
+    assertThat(settings.get(ServerSettings.REPLICATION_REBUILD_AFTER))
+        .isEqualTo(Duration.ofDays(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "data-dir: /a,/b|looks like a list",
+        "data-dir: [/a, /b]|looks like a list",
+        "data-dir: /a /b|looks like a list",
+        "data-dir: ~/data|no shell has expanded",
+        "store.scrub-rate: 100Mb/s|bits or bytes",
+        "store.scrub-interval: 1M|minutes or months",
+        "load.network-speed: 10M|Mbit/s"
+      })
+  void aValueThatWouldBeMisreadIsRefused(String line, String advice) throws Exception {
+    assertThatThrownBy(new SettingsReader().file(file(line))::conclude)
+        .hasMessageContaining(advice);
+  }
+
+  @Test
+  void anExistingDirectoryMayHaveACommaInItsName() throws Exception {
+    String data = Files.createDirectory(directory.resolve("a,b")).resolve("data").toString();
+    assertThat(
+            new SettingsReader()
+                .flag(ServerSettings.DATA_DIR, data)
+                .conclude()
+                .get(ServerSettings.DATA_DIR))
+        .isEqualTo(data);
+  }
+
+  @Test
   void noTwoSettingsShareAFlagOrAVariable() {
     assertThat(ServerSettings.all()).extracting(Setting::flag).doesNotHaveDuplicates();
     assertThat(ServerSettings.all()).extracting(Setting::variable).doesNotHaveDuplicates();

@@ -1,6 +1,9 @@
 package io.sandrift.volume.catalog;
 
-/** What a volume is from its creation on. {@link VolumeProperties} says how one is added. */
+/**
+ * A volume's layout, which never changes, and its service class. {@link VolumeProperties} says how
+ * one is added.
+ */
 public record FixedProperties(
     @Described(
             title = "Block size",

@@ -27,11 +27,17 @@ public final class VolumeProperties {
   public static final List<VolumeProperty> LIMITS =
       LIVE.stream().filter(VolumeProperty::isLimit).toList();
 
-  /** Those that stay as the volume was created. */
+  /** The layout, which stays as the volume was created, and the service class. */
   public static final List<VolumeProperty> FIXED = of(FixedProperties.class);
 
   public static final List<VolumeProperty> ALL =
       Stream.concat(LIVE.stream(), FIXED.stream()).toList();
+
+  /** Those that a request may change: the live ones, and the service class. */
+  public static final List<VolumeProperty> CHANGEABLE =
+      ALL.stream()
+          .filter(each -> LIVE.contains(each) || each.field().equals("serviceClass"))
+          .toList();
 
   /** The fields that a clone can't choose: it lies in its parent's partitions. */
   public static final List<String> OF_LINEAGE =
@@ -79,11 +85,11 @@ public final class VolumeProperties {
    */
   public static VolumeSpec change(VolumeSpec spec, JsonNode changes) {
     ObjectNode object = write(spec);
-    LIVE.stream()
+    CHANGEABLE.stream()
         .map(VolumeProperty::field)
         .filter(changes::has)
         .forEach(field -> object.set(field, changes.get(field)));
-    return new VolumeSpec(spec.name(), spec.fixed(), read(LiveProperties.class, LIVE, object));
+    return read(spec.name(), object);
   }
 
   /**

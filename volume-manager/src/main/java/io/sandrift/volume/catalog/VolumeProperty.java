@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.sandrift.volume.text.Counts;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Locale;
@@ -125,29 +126,15 @@ public final class VolumeProperty {
       return LongNode.valueOf(0);
     }
     if (isRate()) {
-      return LongNode.valueOf(parseRate(text));
+      return LongNode.valueOf(Bandwidth.parse(text).bytes());
     }
     if (isSize()) {
       return LongNode.valueOf(ByteSize.parse(text).bytes());
     }
     if (isNumber()) {
-      try {
-        return LongNode.valueOf(Long.parseLong(text));
-      } catch (NumberFormatException e) {
-        throw new IllegalArgumentException("'" + text + "' is not a whole number", e);
-      }
+      return LongNode.valueOf(Counts.parse(text));
     }
     return TextNode.valueOf(text);
-  }
-
-  private static long parseRate(String text) {
-    try {
-      return ByteSize.parse(text.replaceFirst("(?i)/ *s(ec)? *$", "")).bytes();
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a bandwidth; expected bytes a second, such as 200MiB/s, or none",
-          e);
-    }
   }
 
   /** How OpenAPI 3.1 describes it. */

@@ -1,9 +1,8 @@
 package io.sandrift.volume.schedule;
 
+import io.sandrift.volume.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * How often a schedule takes a snapshot, and the schedule's name: {@code 1h}. It divides time into
@@ -17,7 +16,6 @@ public record Interval(long minutes) {
   private static final long MOST_DAYS = 366;
 
   private static final Instant A_MONDAY = Instant.parse("1970-01-05T00:00:00Z");
-  private static final Pattern FORM = Pattern.compile("([0-9]{1,7})([mhdw])");
 
   public Interval {
     if (minutes < 1 || minutes > MOST_DAYS * DAY) {
@@ -30,21 +28,19 @@ public record Interval(long minutes) {
    * @throws IllegalArgumentException if the text is none
    */
   public static Interval parse(String text) {
-    Matcher parts = FORM.matcher(text);
-    if (!parts.matches()) {
+    Duration length;
+    try {
+      length = Durations.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("no interval: " + e.getMessage(), e);
+    }
+    if (!length.equals(Duration.ofMinutes(length.toMinutes()))) {
       throw new IllegalArgumentException(
           "'"
-              + text.substring(0, Math.min(text.length(), 40))
+              + text
               + "' is no interval; write minutes, hours, days or weeks, such as 15m, 1h, 1d or 2w");
     }
-    long unit =
-        switch (parts.group(2)) {
-          case "w" -> WEEK;
-          case "d" -> DAY;
-          case "h" -> HOUR;
-          default -> 1;
-        };
-    return new Interval(Long.parseLong(parts.group(1)) * unit);
+    return new Interval(length.toMinutes());
   }
 
   public Duration length() {

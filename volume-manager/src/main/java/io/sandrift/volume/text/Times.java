@@ -45,6 +45,7 @@ public final class Times {
    */
   public static Instant parse(String typed, ZonedDateTime now) {
     String shown = Words.shortened(typed.strip(), MOST_CHARACTERS);
+    Durations.refuseCapitalM(shown);
     String text = shown.toLowerCase(Locale.ROOT).replaceAll("\\s+", " ");
     if (text.equals("now")) {
       return now.toInstant();
@@ -79,14 +80,9 @@ public final class Times {
   /** Zero if the word is no unit. */
   private static Duration unit(String word) {
     return switch (word) {
-      case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
-      case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
-      case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
-      case "d", "day", "days" -> Duration.ofDays(1);
-      case "w", "week", "weeks" -> Duration.ofDays(7);
       case "mo", "month", "months" -> Duration.ofDays(30);
       case "y", "year", "years" -> Duration.ofDays(365);
-      default -> Duration.ZERO;
+      default -> Durations.unit(word).orElse(Duration.ZERO);
     };
   }
 

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 /**
  * Somebody, or some program, that uses the admin API.
  *
- * @param name 1 to 63 lower-case letters, digits and inner hyphens, dots and underscores
+ * @param name 1 to 63 lower-case letters, digits and inner {@code -._@+}, so that it can be an
+ *     email address
  * @param role what they may do; never {@link Role#ANYONE}
  * @param tokenHash SHA-256 of the token, in hexadecimal: the token itself is kept nowhere
  * @param created when the user was made
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public record User(String name, Role role, String tokenHash, Instant created, Instant rotated) {
 
-  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?");
+  private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@+-]{0,61}[a-z0-9])?");
 
   public User {
     requireName(name);
@@ -29,8 +30,8 @@ public record User(String name, Role role, String tokenHash, Instant created, In
       throw new IllegalArgumentException(
           "user name '"
               + Exchange.shortened(name)
-              + "' is not 1 to 63 lower-case letters, digits and inner hyphens, dots or"
-              + " underscores");
+              + "' is not 1 to 63 lower-case letters, digits and inner hyphens, dots,"
+              + " underscores, '@' or '+'");
     }
     return name;
   }

@@ -21,6 +21,8 @@ public final class Mounts {
 
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
+  private static final String FORCE = "repeat with --force (force=true in a request)";
+
   private final Function<SessionQuery, CompletableFuture<SessionSurvey>> surveys;
 
   public Mounts(SessionLists lists) {
@@ -40,18 +42,22 @@ public final class Mounts {
    * @throws Problem 409 unless all servers say that nobody has it mounted
    */
   void requireNone(VolumeName volume) {
-    requireNone(volume.targetName(), "volume '" + volume + "'", "volume-in-use");
+    requireNone(volume.targetName(), "volume '" + volume + "'", "volume-in-use", FORCE);
   }
 
   /** The same for a published snapshot. */
   void requireNone(SnapshotName snapshot) {
-    requireNone(snapshot.targetName(), "snapshot '" + snapshot + "'", "snapshot-in-use");
+    requireNone(snapshot, FORCE);
   }
 
-  private void requireNone(String target, String what, String type) {
+  /** The same for a request that is overridden in another way. */
+  public void requireNone(SnapshotName snapshot, String override) {
+    requireNone(snapshot.targetName(), "snapshot '" + snapshot + "'", "snapshot-in-use", override);
+  }
+
+  private void requireNone(String target, String what, String type, String override) {
     SessionSurvey survey = survey(target);
     List<String> clients = clients(survey, target);
-    String force = "repeat with --force (force=true in a request)";
     if (!clients.isEmpty()) {
       throw new Problem(
           409,
@@ -61,14 +67,14 @@ public final class Mounts {
                   what,
                   Words.counted(clients.size(), "session"),
                   Words.listed(Set.copyOf(clients)),
-                  force));
+                  override));
     }
     if (!survey.silent().isEmpty()) {
       throw new Problem(
           409,
           "server-silent",
           "who has %s mounted isn't known: no answer from %s; wait, or %s"
-              .formatted(what, Words.listed(survey.silent()), force));
+              .formatted(what, Words.listed(survey.silent()), override));
     }
   }
 

@@ -24,7 +24,6 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeProperty;
 import io.sandrift.volume.listing.Slice;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +57,8 @@ public final class VolumesResource implements AdminResource {
   private final RedundancyQuery redundancies;
   private final LineageLookup families;
   private final VolumeCreation creations;
+  private final DeletionGuard deletions;
+  private final ServiceClasses classes;
   private MoreFields more = volumes -> volume -> JsonNodeFactory.instance.objectNode();
 
   /** Fields that another feature adds to the views of volumes. */
@@ -78,7 +79,11 @@ public final class VolumesResource implements AdminResource {
       ReplicaAdmission admission,
       RedundancyQuery redundancies,
       LineageLookup families,
-      VolumeCreation.Clones clones) {
+      VolumeCreation.Clones clones,
+      DeletionGuard.SnapshotMounts mounts,
+      ServiceClasses classes) {
+    this.deletions = new DeletionGuard(shares, families, mounts);
+    this.classes = classes;
     this.families = Objects.requireNonNull(families);
     this.creations = new VolumeCreation(catalog, admission, access, families, clones);
     this.redundancies = Objects.requireNonNull(redundancies);
@@ -104,7 +109,7 @@ public final class VolumesResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    String[] live = fields(VolumeProperties.LIVE).toArray(String[]::new);
+    String[] live = fields(VolumeProperties.CHANGEABLE).toArray(String[]::new);
     routes
         .link("volumes", "/v1/volumes")
         .get("/v1/volumes", Role.VIEWER, this::list)
@@ -131,7 +136,7 @@ public final class VolumesResource implements AdminResource {
     for (VolumeProperty property : VolumeProperties.LIMITS) {
       schemas.withObject("/Limits/properties").set(property.field(), property.schema());
     }
-    for (VolumeProperty property : VolumeProperties.LIVE) {
+    for (VolumeProperty property : VolumeProperties.CHANGEABLE) {
       schemas.withObject("/LiveProperties/properties").set(property.field(), property.schema());
     }
   }
@@ -178,7 +183,8 @@ public final class VolumesResource implements AdminResource {
       awaitCopies(volume);
     }
     exchange.context().header("Location", "/v1/volumes/" + volume.name());
-    exchange.answer(creation.created() ? 201 : 200, warned(view(volume)));
+    exchange.answer(
+        creation.created() ? 201 : 200, warnedOfClass(warned(view(volume)), volume, body));
   }
 
   private void awaitCopies(Volume volume) {
@@ -220,11 +226,19 @@ public final class VolumesResource implements AdminResource {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
     served.awaitOnline(volume, SETTLE_LIMIT);
-    exchange.answer(promisesMore ? warned(view(volume)) : view(volume));
+    exchange.answer(
+        warnedOfClass(promisesMore ? warned(view(volume)) : view(volume), volume, body));
   }
 
   private ObjectNode warned(ObjectNode view) {
     warnings.get().forEach(warning -> view.withArray("warnings").add(warning));
+    return view;
+  }
+
+  private ObjectNode warnedOfClass(ObjectNode view, Volume volume, RequestBody asked) {
+    if (asked.has("serviceClass")) {
+      classes.warningFor(volume).ifPresent(warning -> view.withArray("warnings").add(warning));
+    }
     return view;
   }
 
@@ -258,33 +272,8 @@ public final class VolumesResource implements AdminResource {
     VolumeName name = name(exchange);
     boolean force = exchange.flag("force");
     Volume volume = catalog.find(name).orElseThrow(() -> missing(name));
-    UsageQuery.Share total = UsageQuery.total(shares.of(volume.id()).values());
-    int sessions = total.sessions();
-    if (!total.missing().isEmpty() && !force) {
-      throw new Problem(
-          409,
-          "server-silent",
-          "who has volume '"
-              + name
-              + "' mounted isn't known everywhere: "
-              + total.missing()
-              + "; or repeat with --force (force=true in a request)");
-    }
-    if (sessions > 0 && !force) {
-      throw new Problem(
-          409,
-          "volume-in-use",
-          "volume '"
-              + name
-              + "' is mounted by "
-              + sessions
-              + (sessions == 1 ? " session" : " sessions")
-              + "; unmount it there first, or repeat with --force (force=true in a request) to cut"
-              + " them off");
-    }
-    if (!force) {
-      requireNoSnapshots(volume);
-    }
+    deletions.check(
+        volume, exchange.flag("disconnect") || force, exchange.flag("withSnapshots") || force);
     catalog.delete(name);
     exchange.changed(
         VolumeProperties.write(volume.spec()).retain("sizeBytes"),
@@ -292,20 +281,6 @@ public final class VolumesResource implements AdminResource {
     access.forget(volume.id());
     served.awaitGone(volume.id(), SETTLE_LIMIT);
     exchange.done();
-  }
-
-  private void requireNoSnapshots(Volume volume) {
-    int snapshots = families.of(volume).snapshotsOf(volume).size();
-    if (snapshots > 0) {
-      throw new Problem(
-          409,
-          "volume-has-snapshots",
-          "volume '"
-              + volume.name()
-              + "' has "
-              + Words.counted(snapshots, "snapshot")
-              + ", which would go with it; repeat with --force (force=true in a request)");
-    }
   }
 
   private ObjectNode view(Volume volume) {

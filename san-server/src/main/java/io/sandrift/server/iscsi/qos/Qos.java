@@ -134,7 +134,8 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
 
   @Override
   public void changed(Volume before, Volume now) {
-    if (!before.live().limits().equals(now.live().limits())) {
+    if (!before.live().limits().equals(now.live().limits())
+        || !before.fixed().serviceClass().equals(now.fixed().serviceClass())) {
       applyLimits();
     }
   }

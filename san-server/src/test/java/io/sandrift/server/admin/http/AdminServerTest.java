@@ -12,6 +12,7 @@ import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
+import io.sandrift.server.admin.volumes.ServiceClasses;
 import io.sandrift.server.admin.volumes.VolumeAccess;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.volume.catalog.CatalogException;
@@ -152,8 +153,31 @@ class AdminServerTest {
     volumes.sessions = 1;
     HttpResponse<String> refused = send("DELETE", "/v1/volumes/demo", null);
     assertThat(refused.statusCode()).isEqualTo(409);
-    assertThat(detail(refused)).contains("mounted by 1 session").contains("force=true");
+    assertThat(detail(refused)).contains("mounted by 1 session").contains("disconnect=true");
     assertThat(send("DELETE", "/v1/volumes/demo?force=true", null).statusCode()).isEqualTo(204);
+  }
+
+  @Test
+  void permissionToDeleteSnapshotsCutsOffNoHost() throws Exception {
+    send("POST", "/v1/volumes", GIB);
+    volumes.sessions = 1;
+    assertThat(send("DELETE", "/v1/volumes/demo?withSnapshots=true", null).statusCode())
+        .isEqualTo(409);
+    assertThat(send("DELETE", "/v1/volumes/demo?disconnect=true", null).statusCode())
+        .isEqualTo(204);
+  }
+
+  @Test
+  void aMistypedServiceClassIsWarnedOfAndCanBeChanged() throws Exception {
+    String mistyped = "{\"name\":\"demo\",\"sizeBytes\":1048576,\"serviceClass\":\"glod\"}";
+    assertThat(
+            JSON.readTree(send("POST", "/v1/volumes", mistyped).body()).at("/warnings/0").asText())
+        .contains("did you mean 'gold'?", "volume set demo --service-class gold");
+
+    JsonNode changed =
+        JSON.readTree(send("PATCH", "/v1/volumes/demo", "{\"serviceClass\":\"gold\"}").body());
+    assertThat(changed.path("serviceClass").asText()).isEqualTo("gold");
+    assertThat(changed.path("warnings")).isEmpty();
   }
 
   @ParameterizedTest
@@ -454,7 +478,9 @@ class AdminServerTest {
             new LineageLookup(volumes, Lineage::plain, List::of),
             (from, spec, id) -> {
               throw new AssertionError("there is no snapshot to clone");
-            }),
+            },
+            (snapshot, override) -> {},
+            new ServiceClasses(volumes::list, List.of(() -> List.of("gold")))),
         new ServerResource(status));
   }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       ExitCode.DENIED_LINE
     },
     footer = {
-      "  sandrift user create ann --role operator",
+      "  sandrift user create ann@example.com --role operator",
       "  sandrift user create prometheus --role viewer -o json | jq -r .token > token"
     })
 final class UserCreateCommand implements Runnable {
@@ -39,7 +39,10 @@ final class UserCreateCommand implements Runnable {
     admin
   }
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description = "Name or email address of the user, in lower case.")
   private String name = "";
 
   @Option(

@@ -8,7 +8,7 @@ import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OperationWatch;
-import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.RateConverter;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +51,7 @@ public final class ServerRemoveCommand implements Runnable {
       names = "--rate",
       paramLabel = "SIZE",
       defaultValue = "0",
-      converter = SizeConverter.class,
+      converter = RateConverter.class,
       description = "The most to copy each second (default: no limit).")
   private ByteSize rate = new ByteSize(0);
 

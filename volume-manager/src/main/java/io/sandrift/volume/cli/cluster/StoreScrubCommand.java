@@ -10,7 +10,7 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputFormat;
-import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
@@ -63,7 +63,7 @@ final class StoreScrubCommand implements Runnable {
   @Option(
       names = "--rate",
       paramLabel = "SIZE",
-      converter = SizeConverter.class,
+      converter = RateConverter.class,
       description = "Most that a server reads in a second (default: its store.scrub-rate).")
   private @Nullable ByteSize rate;
 

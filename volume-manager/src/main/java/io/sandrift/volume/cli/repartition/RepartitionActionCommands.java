@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
-import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.RateConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -101,7 +101,7 @@ final class RepartitionActionCommands {
     @Parameters(
         index = "1",
         paramLabel = "SIZE",
-        converter = SizeConverter.class,
+        converter = RateConverter.class,
         description = "Such as 50MiB; 0 for no limit.")
     private ByteSize rate = new ByteSize(0);
 

@@ -8,7 +8,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
-import io.sandrift.volume.cli.SizeConverter;
+import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.files.TextFile;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class RepartitionRunCommand implements Runnable {
       names = "--rate",
       paramLabel = "SIZE",
       defaultValue = "0",
-      converter = SizeConverter.class,
+      converter = RateConverter.class,
       description = "The most to copy each second, all servers together (default: no limit).")
   private ByteSize rate = new ByteSize(0);
 

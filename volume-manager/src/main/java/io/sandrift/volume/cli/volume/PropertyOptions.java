@@ -57,7 +57,7 @@ final class PropertyOptions {
   }
 
   static List<VolumeProperty> changeable() {
-    return VolumeProperties.LIVE.stream()
+    return VolumeProperties.CHANGEABLE.stream()
         .filter(property -> !property.field().equals("sizeBytes"))
         .toList();
   }

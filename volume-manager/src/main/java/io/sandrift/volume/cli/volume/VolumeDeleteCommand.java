@@ -38,7 +38,10 @@ import picocli.CommandLine.Spec;
       ExitCode.DENIED_LINE
     },
     footerHeading = "%nExamples:%n",
-    footer = {"  sandrift volume delete scratch", "  sandrift volume delete scratch --yes --force"})
+    footer = {
+      "  sandrift volume delete scratch",
+      "  sandrift volume delete scratch --yes --with-snapshots"
+    })
 final class VolumeDeleteCommand implements Runnable {
 
   @Parameters(
@@ -53,11 +56,15 @@ final class VolumeDeleteCommand implements Runnable {
       description = "Don't ask.")
   private boolean yes;
 
+  @Option(names = "--with-snapshots", description = "Delete its snapshots too. Its clones stay.")
+  private boolean withSnapshots;
+
   @Option(
-      names = "--force",
-      description =
-          "Even if sessions have it mounted: cut them off. Even if it has snapshots: delete them"
-              + " too. Its clones stay.")
+      names = "--disconnect",
+      description = "Cut off the hosts that have it, or one of its snapshots, mounted.")
+  private boolean disconnect;
+
+  @Option(names = "--force", description = "Both --with-snapshots and --disconnect.")
   private boolean force;
 
   @Mixin private AdminOption admin = new AdminOption();
@@ -70,7 +77,12 @@ final class VolumeDeleteCommand implements Runnable {
     if (!yes) {
       confirm(server.get(path));
     }
-    server.delete(path + "?force=" + force);
+    server.delete(
+        path
+            + "?force="
+            + force
+            + (withSnapshots ? "&withSnapshots=true" : "")
+            + (disconnect ? "&disconnect=true" : ""));
     spec.commandLine().getErr().println("Volume '" + name + "' is deleted.");
   }
 

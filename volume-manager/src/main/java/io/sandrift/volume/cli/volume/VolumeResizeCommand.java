@@ -3,6 +3,7 @@ package io.sandrift.volume.cli.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.NewSize;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
@@ -10,15 +11,16 @@ import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.OutputOption;
-import io.sandrift.volume.cli.SizeConverter;
 import io.sandrift.volume.cli.Warnings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code sandrift volume resize}. */
 @Command(
@@ -38,7 +40,10 @@ import picocli.CommandLine.Spec;
       ExitCode.DENIED_LINE
     },
     footerHeading = "%nExamples:%n",
-    footer = "  sandrift volume resize scratch --size 20GiB")
+    footer = {
+      "  sandrift volume resize scratch --size 20GiB",
+      "  sandrift volume resize scratch --size +5GiB"
+    })
 final class VolumeResizeCommand implements Runnable {
 
   @Parameters(
@@ -52,9 +57,10 @@ final class VolumeResizeCommand implements Runnable {
       names = {"-s", "--size"},
       required = true,
       paramLabel = "SIZE",
-      converter = SizeConverter.class,
-      description = "New size, at most 64TiB, such as 20GiB; rounded up to whole blocks.")
-  private @Nullable ByteSize size;
+      converter = Converter.class,
+      description =
+          "New size, at most 64TiB, such as 20GiB, or +5GiB to add that much; rounded up to whole blocks.")
+  private @Nullable NewSize size;
 
   @Mixin private AdminOption admin = new AdminOption();
   @Mixin private OutputOption output = new OutputOption();
@@ -67,14 +73,25 @@ final class VolumeResizeCommand implements Runnable {
     }
     AdminClient server = admin.connect();
     String path = ApiPaths.VOLUMES + "/" + name;
-    int blockBytes = server.get(path).path("blockBytes").asInt(1);
+    JsonNode present = server.get(path);
+    ByteSize wanted =
+        size.from(present.path("sizeBytes").asLong())
+            .roundedUpTo(present.path("blockBytes").asInt(1));
     JsonNode volume =
         server.put(
-            path + "/size",
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("sizeBytes", size.roundedUpTo(blockBytes).bytes()));
+            path + "/size", JsonNodeFactory.instance.objectNode().put("sizeBytes", wanted.bytes()));
     output.format().print(spec.commandLine().getOut(), volume, () -> VolumeViews.one(volume));
     Warnings.tell(volume, output.format(), spec.commandLine().getErr());
+  }
+
+  static final class Converter implements ITypeConverter<NewSize> {
+    @Override
+    public NewSize convert(String text) {
+      try {
+        return NewSize.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
   }
 }

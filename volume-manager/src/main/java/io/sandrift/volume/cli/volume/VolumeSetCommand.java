@@ -35,7 +35,11 @@ import picocli.CommandLine.Spec;
       ExitCode.DENIED_LINE
     },
     footerHeading = "%nExamples:%n",
-    footer = {"  sandrift volume set db --multipath", "  sandrift volume set db --no-multipath"})
+    footer = {
+      "  sandrift volume set db --multipath",
+      "  sandrift volume set db --no-multipath",
+      "  sandrift volume set db --service-class gold"
+    })
 final class VolumeSetCommand implements Runnable {
 
   @Parameters(

@@ -64,7 +64,7 @@ async function policyForm(existing) {
         numbers: compared(wanted),
         notes: [
           kind.sentence,
-          existing ? `The class has ${many(now.volumes, "volume")}.` : "A volume gets its class when it is created.",
+          existing ? `The class has ${many(now.volumes, "volume")}.` : "Each volume's page can change its class.",
         ],
         command: ["policy", "set", name, policy, { link }, ...given.flatMap((pair) => ["-p", pair.join("=")])],
         run: async () => ({

@@ -1,6 +1,7 @@
 // Limits and guarantees of a volume or a service class.
 import { get, send } from "../data/api.js";
-import { count, exactSize, many, parseCount, parseRate, rate } from "../ui/format.js";
+import { parseCount, parseRate } from "../data/parse.js";
+import { count, exactSize, many, rate } from "../ui/format.js";
 import { textField } from "./fields.js";
 
 const LIMITS = [
@@ -68,10 +69,10 @@ async function limitsForm(title, path, target, note) {
     title,
     submit: "Set limits",
     fields: LIMITS.map(field),
-    plan(values) {
-      const wanted = byLimit("name", ({ name, unset, parse }) =>
-        /^(none)?$/i.test(values[name]) ? unset : parse(values[name].toLowerCase()),
-      );
+    async plan(values) {
+      const wanted = {};
+      for (const { name, unset, parse } of LIMITS)
+        wanted[name] = /^(none)?$/i.test(values[name]) ? unset : await parse(values[name]);
       const inForce = byLimit("name", (limit) => (isSet(limit, wanted) ? wanted : ofClass)?.[limit.name]);
       const slows =
         use?.iops > (inForce.maxIops || Infinity) || use?.bytesPerSecond > (inForce.maxBytesPerSecond || Infinity);

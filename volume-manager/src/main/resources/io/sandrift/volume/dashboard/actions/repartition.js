@@ -1,6 +1,7 @@
 // Plan, run, pause, cancel and undo moves of partitions.
 import { get, send, withQuery } from "../data/api.js";
-import { count, duration, exactSize, many, parseRate, rate, ratio, size } from "../ui/format.js";
+import { parseRate } from "../data/parse.js";
+import { count, duration, exactSize, many, rate, ratio, size } from "../ui/format.js";
 import { asChoices, column, numberColumn, table } from "../ui/table.js";
 import { disclosure } from "../ui/widgets.js";
 import { checkField, choiceField, textField } from "./fields.js";
@@ -66,7 +67,7 @@ export const makePlan = {
         textField("limit", "Maximum rate", { isOptional: true, placeholder: "none", hint: "For example 100 MiB/s" }),
       ],
       async plan({ goal, server, limit }) {
-        const bytesPerSecond = limit ? parseRate(limit) : 0;
+        const bytesPerSecond = limit ? await parseRate(limit) : 0;
         const { moves, summary, numbers, start } = (previews[`${goal} ${server}`] ??= await previewMoves(
           server ? { [goal]: [server] } : { rebalance: goal },
         ));

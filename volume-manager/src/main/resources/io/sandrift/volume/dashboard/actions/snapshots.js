@@ -1,6 +1,7 @@
 // Take, publish, roll back to, delete and schedule snapshots.
 import { get, send, withQuery } from "../data/api.js";
-import { ago, duration, parseCount, size, sum, time } from "../ui/format.js";
+import { parseCount, parseInterval } from "../data/parse.js";
+import { ago, duration, size, sum, time } from "../ui/format.js";
 import { volumeLink } from "../ui/widgets.js";
 import { checkField, textField } from "./fields.js";
 import { getVolume } from "./volumes.js";
@@ -133,18 +134,10 @@ export const rollBack = {
   },
 };
 
-const UNIT_SECONDS = { m: 60, h: 3600, d: 86400, w: 604800 };
-
-function intervalSeconds(text) {
-  const [, number, unit] = /^(\d+)([mhdw])$/.exec(text) ?? [];
-  if (!unit) throw new Error(`'${text}' is not an interval. Write 15m, 1h, 1d or 2w.`);
-  return number * UNIT_SECONDS[unit];
-}
-
 function compared(before, after) {
   const kept = (schedules) => sum(schedules, (each) => each.keep);
   const reach = (schedules) =>
-    schedules.length ? duration(Math.max(...schedules.map((each) => each.keep * intervalSeconds(each.every)))) : "–";
+    schedules.length ? duration(Math.max(...schedules.map((each) => each.keep * each.everySeconds))) : "–";
   return [
     ["Scheduled snapshots kept", kept(before), kept(after)],
     ["They reach back up to", reach(before), reach(after)],
@@ -161,19 +154,16 @@ export const addSchedule = {
     return {
       title: `Schedule snapshots of ${volume}`,
       fields: [
-        textField("every", "Every", { value: "1h", hint: "For example 15m, 1h, 1d or 2w" }),
+        textField("every", "Every", { value: "1h", hint: "For example 15m, 1h, daily or 2 weeks" }),
         textField("keep", "Keep", { value: "24" }),
       ],
-      plan(values) {
-        const wanted = { every: values.every.toLowerCase().replace(" ", ""), keep: parseCount(values.keep) };
-        const addedTo = (present) => [
-          ...present.filter((each) => each.everySeconds !== intervalSeconds(wanted.every)),
-          wanted,
-        ];
+      async plan(values) {
+        const wanted = { ...(await parseInterval(values.every)), keep: await parseCount(values.keep) };
+        const addedTo = (present) => [...present.filter((each) => each.every !== wanted.every), wanted];
         return {
           numbers: compared(schedules, addedTo(schedules)),
           notes: ["A schedule deletes the oldest of its own snapshots. It replaces a schedule with the same interval."],
-          command: ["snapshot", "schedule", volume, wanted],
+          command: ["snapshot", "schedule", volume, { every: wanted.every, keep: wanted.keep }],
           async run() {
             const after = await send("PUT", path, { schedules: addedTo((await get(path)).schedules) });
             return { text: "The schedule is set.", numbers: compared(schedules, after.schedules) };

@@ -1,8 +1,9 @@
 // Create, clone, grow, replicate and delete volumes.
 import { get, send, withQuery } from "../data/api.js";
 import { classNames, usedBytesOf } from "../data/cluster.js";
+import { parseNewSize, parseSize } from "../data/parse.js";
 import { read } from "../data/queries.js";
-import { exactSize, many, parseSize, size } from "../ui/format.js";
+import { exactSize, many, size } from "../ui/format.js";
 import { asChoices } from "../ui/table.js";
 import { link, row, stateBadge } from "../ui/widgets.js";
 import { checkField, choiceField, textField } from "./fields.js";
@@ -23,8 +24,8 @@ async function promising(bytes) {
   };
 }
 
-function volumeSize(text, blockBytes) {
-  const bytes = parseSize(text, blockBytes);
+function volumeSize(wantedBytes, blockBytes) {
+  const bytes = Math.ceil(wantedBytes / blockBytes) * blockBytes;
   const [least, most] = SIZE_RANGE;
   if (bytes < least || bytes > most)
     throw new Error(`A volume has ${size(least)} to ${size(most)}, not ${size(bytes)}.`);
@@ -35,7 +36,7 @@ const nameField = (value) => textField("name", "Name", { value, hint: "Lower-cas
 
 async function classField(value) {
   const suggestions = classNames(await get("/v1/policies"));
-  return textField("serviceClass", "Service class", { value, suggestions, hint: "It can't be changed later." });
+  return textField("serviceClass", "Service class", { value, suggestions, hint: "A new name makes a new class." });
 }
 
 async function create(spec) {
@@ -70,7 +71,7 @@ export const createVolume = {
       checkField("multipath", "Its hosts run multipathing"),
     ],
     async plan({ name, wanted, replicas, serviceClass, open, multipath }) {
-      const sizeBytes = volumeSize(wanted, 512);
+      const sizeBytes = volumeSize(await parseSize(wanted), 512);
       const { promised, warnings } = await promising(sizeBytes * replicas);
       const flags = {
         size: exactSize(sizeBytes),
@@ -129,11 +130,11 @@ export const growVolume = {
       fields: [
         textField("wanted", "New size", {
           placeholder: `more than ${size(volume.sizeBytes)}`,
-          hint: "A volume can't shrink again.",
+          hint: "Or +5 GiB to add that much. A volume can't shrink again.",
         }),
       ],
       async plan({ wanted }) {
-        const sizeBytes = volumeSize(wanted, volume.blockBytes);
+        const sizeBytes = volumeSize(await parseNewSize(wanted, volume.sizeBytes), volume.blockBytes);
         if (sizeBytes <= volume.sizeBytes) throw new Error(`Give more than the present ${size(volume.sizeBytes)}.`);
         const { promised, warnings } = await promising((sizeBytes - volume.sizeBytes) * volume.replicas);
         return {
@@ -151,6 +152,30 @@ export const growVolume = {
           },
         };
       },
+    };
+  },
+};
+
+export const setClass = {
+  id: "class",
+  label: "Change class",
+  role: "operator",
+  async open(name) {
+    const [volume, policies] = await Promise.all([getVolume(name), get("/v1/policies")]);
+    const classes = (after) => [["Service class", volume.serviceClass, after]];
+    return {
+      title: `Service class of ${name}`,
+      fields: [await classField(volume.serviceClass)],
+      plan: ({ serviceClass }) => ({
+        numbers: classes(serviceClass),
+        notes: ["The class's limits apply at once, and its policy to new logins."],
+        warnings: [!classNames(policies).includes(serviceClass) && `No volume or policy has the class ${serviceClass}.`],
+        command: ["volume", "set", name, { "service-class": serviceClass }],
+        async run() {
+          const { warnings } = await send("PATCH", `/v1/volumes/${name}`, { serviceClass });
+          return { text: `${name} has the class ${serviceClass}.`, numbers: classes(serviceClass), warnings };
+        },
+      }),
     };
   },
 };
@@ -223,14 +248,15 @@ export const deleteVolume = {
   async open(name) {
     const volume = await getVolume(name);
     const { promised } = await promising(-volume.sizeBytes * volume.replicas);
-    const needsForce = Boolean(volume.sessions || volume.snapshots || volume.missing);
+    const mayBeMounted = Boolean(volume.sessions || volume.missing);
     return {
       title: `Delete ${name}`,
       fields: [
         textField("typed", `Type “${name}” to confirm`, { isOptional: true }),
-        needsForce && checkField("force", "Force: cut off its hosts, and delete its snapshots"),
+        volume.snapshots > 0 && checkField("withSnapshots", `Delete its ${many(volume.snapshots, "snapshot")} too`),
+        (mayBeMounted || volume.snapshots > 0) && checkField("disconnect", "Cut off hosts that have it mounted"),
       ],
-      plan: ({ typed, force }) => ({
+      plan: ({ typed, withSnapshots, disconnect }) => ({
         numbers: [
           !volume.relatives && ["Used by all copies", size(volume.allocatedBytes), size(0)],
           ["Sessions", volume.sessions, 0],
@@ -240,12 +266,12 @@ export const deleteVolume = {
         warnings: ["All its data are deleted. This can't be undone.", volume.missing],
         notes: [volume.relatives && "Related volumes stay, and keep the data that they share with it."],
         obstacle:
-          typed !== name
-            ? "Type the volume's name to confirm."
-            : needsForce && !force && "It may be in use, or has snapshots. Tick “Force” to go on.",
-        command: ["volume", "delete", name, { yes: true, force }],
+          (typed !== name && "Type the volume's name to confirm.") ||
+          (volume.snapshots > 0 && !withSnapshots && "It has snapshots. Tick the box to delete them too.") ||
+          (mayBeMounted && !disconnect && "It may be in use. Unmount it, or tick the box to cut its hosts off."),
+        command: ["volume", "delete", name, { yes: true, "with-snapshots": withSnapshots, disconnect }],
         async run() {
-          await send("DELETE", withQuery(`/v1/volumes/${name}`, { force }));
+          await send("DELETE", withQuery(`/v1/volumes/${name}`, { withSnapshots, disconnect }));
           const freed = !volume.relatives && `${size(volume.allocatedBytes)} is freed in the background.`;
           return { text: `Volume ${name} is deleted.`, notes: [freed], leaveTo: "#/volumes" };
         },

@@ -1,4 +1,4 @@
-// Numbers, sizes and times as text, and sizes from text.
+// Numbers, sizes and times as text.
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
@@ -14,23 +14,6 @@ export function size(bytes) {
 export function exactSize(bytes) {
   const unit = UNITS.findLastIndex((_, power) => bytes % 1024 ** power === 0);
   return `${bytes / 1024 ** unit}${UNITS[unit]}`;
-}
-
-/** As the command line reads it: G and GiB are binary, GB is decimal. Rounds up to whole blocks. */
-export function parseSize(text, blockBytes = 1) {
-  const [, number, prefix, rest] = /^(\d+(?:\.\d+)?)\s*(?:([kmgtp])(ib?|b)?|b)?$/.exec(text.toLowerCase()) ?? [];
-  const unit = prefix ? (rest === "b" ? 1000 : 1024) ** ("kmgtp".indexOf(prefix) + 1) : 1;
-  const bytes = Math.ceil(Math.round(number * unit) / blockBytes) * blockBytes;
-  if (!Number.isSafeInteger(bytes))
-    throw new Error(`'${text}' is not a size. Write a number and a unit, such as 10 GiB.`);
-  return bytes;
-}
-
-export const parseRate = (text) => parseSize(text.replace(/\/s$/i, ""));
-
-export function parseCount(text) {
-  if (!/^(\d+|\d{1,3}(,\d{3})+)$/.test(text)) throw new Error(`'${text}' is not a whole number.`);
-  return Number(text.replaceAll(",", ""));
 }
 
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });

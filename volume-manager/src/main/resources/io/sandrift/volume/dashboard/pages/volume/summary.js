@@ -1,6 +1,7 @@
 // A volume's use beside its limits, its properties, and how to mount it.
 import { actionButton } from "../../actions/dialog.js";
 import { describeLimits, limitVolume } from "../../actions/limits.js";
+import { setClass } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
 import { limitMeter } from "../../parts/volumes.js";
 import { box } from "../../ui/dom.js";
@@ -55,7 +56,7 @@ function propertiesPanel(volume) {
   const { origin, relatives } = volume;
   return panel(
     "Properties",
-    null,
+    actionButton(setClass, volume.name),
     facts({
       Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
       Replicas: volume.redundancy?.summary ?? volume.replicas,

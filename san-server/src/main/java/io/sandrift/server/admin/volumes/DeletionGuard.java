@@ -1,0 +1,77 @@
+package io.sandrift.server.admin.volumes;
+
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+
+/** Refuses to delete a volume if that would destroy or disturb more than the caller has allowed. */
+public final class DeletionGuard {
+
+  private static final String DISCONNECT =
+      "repeat with --disconnect (disconnect=true in a request)";
+
+  /** Knows who has published snapshots mounted. */
+  @FunctionalInterface
+  public interface SnapshotMounts {
+    /**
+     * @param override how the caller can go on regardless
+     * @throws Problem 409 unless all servers say that nobody has it mounted
+     */
+    void requireNone(SnapshotName snapshot, String override);
+  }
+
+  private final UsageQuery shares;
+  private final LineageLookup families;
+  private final SnapshotMounts mounts;
+
+  DeletionGuard(UsageQuery shares, LineageLookup families, SnapshotMounts mounts) {
+    this.shares = shares;
+    this.families = families;
+    this.mounts = mounts;
+  }
+
+  /**
+   * @throws Problem 409
+   */
+  void check(Volume volume, boolean mayDisconnect, boolean mayDeleteSnapshots) {
+    if (mayDisconnect && mayDeleteSnapshots) {
+      return;
+    }
+    if (!mayDisconnect) {
+      requireUnmounted(volume);
+    }
+    List<Snapshot> snapshots = families.of(volume).snapshotsOf(volume);
+    if (!mayDeleteSnapshots && !snapshots.isEmpty()) {
+      throw new Problem(
+          409,
+          "volume-has-snapshots",
+          "volume '%s' has %s, which would go with it; repeat with --with-snapshots (withSnapshots=true in a request)"
+              .formatted(volume.name(), Words.counted(snapshots.size(), "snapshot")));
+    }
+    snapshots.stream()
+        .filter(snapshot -> snapshot.point().isPublished())
+        .forEach(snapshot -> mounts.requireNone(snapshot.name(), DISCONNECT));
+  }
+
+  private void requireUnmounted(Volume volume) {
+    UsageQuery.Share total = UsageQuery.total(shares.of(volume.id()).values());
+    if (!total.missing().isEmpty()) {
+      throw new Problem(
+          409,
+          "server-silent",
+          "who has volume '%s' mounted isn't known everywhere: %s; or %s"
+              .formatted(volume.name(), total.missing(), DISCONNECT));
+    }
+    if (total.sessions() > 0) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "volume '%s' is mounted by %s; unmount it there first, or %s to cut them off"
+              .formatted(volume.name(), Words.counted(total.sessions(), "session"), DISCONNECT));
+    }
+  }
+}

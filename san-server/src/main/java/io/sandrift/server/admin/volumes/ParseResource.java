@@ -1,0 +1,55 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.volume.catalog.Bandwidth;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.NewSize;
+import io.sandrift.volume.schedule.Interval;
+import io.sandrift.volume.text.Counts;
+
+/** {@code /v1/parse}: reads typed values for the dashboard, with the commands' own parsers. */
+public final class ParseResource implements AdminResource {
+
+  private static final int MOST_CHARACTERS = 100;
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.get("/v1/parse/{kind}", Role.VIEWER, ParseResource::answer);
+  }
+
+  private static void answer(Exchange exchange) {
+    String text = exchange.parameter("text").orElse("");
+    if (text.length() > MOST_CHARACTERS) {
+      throw new Problem(422, "a value has at most " + MOST_CHARACTERS + " characters");
+    }
+    try {
+      exchange.answer(parse(exchange.path("kind"), text));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ObjectNode parse(String kind, String text) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    return switch (kind) {
+      case "size" -> answer.put("value", ByteSize.parse(text).bytes());
+      case "rate" -> answer.put("value", Bandwidth.parse(text).bytes());
+      case "count" -> answer.put("value", Counts.parse(text));
+      case "new-size" -> {
+        NewSize size = NewSize.parse(text);
+        yield answer.put("value", size.size().bytes()).put("added", size.isAdded());
+      }
+      case "interval" -> {
+        Interval interval = Interval.parse(text);
+        yield answer.put("value", interval.length().toSeconds()).put("name", interval.toString());
+      }
+      default -> throw new Problem(404, "the kinds are size, new-size, rate, count and interval");
+    };
+  }
+}

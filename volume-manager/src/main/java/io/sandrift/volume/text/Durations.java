@@ -1,0 +1,83 @@
+package io.sandrift.volume.text;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lengths of time as people type them: {@code 500ms}, {@code 1h30m}, {@code 1 day}, {@code daily}.
+ */
+public final class Durations {
+
+  private static final int MOST_CHARACTERS = 40;
+  private static final String AMOUNT = "([0-9]{1,9}(?:\\.[0-9]{1,3})?)\\h*([a-z]+)\\h*";
+  private static final Pattern PART = Pattern.compile(AMOUNT);
+  private static final Pattern PARTS = Pattern.compile("(?:" + AMOUNT + "){1,4}");
+  private static final Pattern CAPITAL_M = Pattern.compile("[0-9]\\h*M(?![A-Za-z])");
+
+  private Durations() {}
+
+  /**
+   * @throws IllegalArgumentException if the text is no length of time, or may mean two
+   */
+  public static Duration parse(String typed) {
+    refuseCapitalM(typed);
+    String text =
+        switch (typed.strip().toLowerCase(Locale.ROOT)) {
+          case "0" -> "0s";
+          case "hourly" -> "1h";
+          case "daily" -> "1d";
+          case "weekly" -> "1w";
+          default -> typed.strip().toLowerCase(Locale.ROOT);
+        };
+    if (text.contains("mo")) {
+      throw refusal(typed, "has no fixed length; write days or weeks, such as 30d");
+    }
+    if (!PARTS.matcher(text).matches()) {
+      throw noDuration(typed);
+    }
+    Duration sum = Duration.ZERO;
+    for (Matcher part = PART.matcher(text); part.find(); ) {
+      long unitMillis = unit(part.group(2)).orElseThrow(() -> noDuration(typed)).toMillis();
+      BigDecimal millis = new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitMillis));
+      if (millis.stripTrailingZeros().scale() > 0) {
+        throw refusal(typed, "is no whole number of milliseconds");
+      }
+      sum = sum.plusMillis(millis.longValueExact());
+    }
+    return sum;
+  }
+
+  /** Some tools read {@code 1M} as a month, and others as a minute. */
+  static void refuseCapitalM(String typed) {
+    if (CAPITAL_M.matcher(typed).find()) {
+      throw refusal(typed, "may mean minutes or months; write 1m for a minute, or 30d for a month");
+    }
+  }
+
+  /** Empty unless the lower-case word is a unit of fixed length. */
+  static Optional<Duration> unit(String word) {
+    return Optional.ofNullable(
+        switch (word) {
+          case "ms", "msec", "millisecond", "milliseconds" -> Duration.ofMillis(1);
+          case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
+          case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
+          case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
+          case "d", "day", "days" -> Duration.ofDays(1);
+          case "w", "week", "weeks" -> Duration.ofDays(7);
+          default -> null;
+        });
+  }
+
+  private static IllegalArgumentException noDuration(String typed) {
+    return refusal(typed, "is no length of time; write a number and a unit, such as 15m, 1h or 2d");
+  }
+
+  private static IllegalArgumentException refusal(String typed, String why) {
+    return new IllegalArgumentException(
+        "'" + Visible.line(Words.shortened(typed, MOST_CHARACTERS)) + "' " + why);
+  }
+}
