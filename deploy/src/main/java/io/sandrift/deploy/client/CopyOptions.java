@@ -3,6 +3,7 @@ package io.sandrift.deploy.client;
 import io.sandrift.deploy.copy.Checkpoint;
 import io.sandrift.deploy.copy.Copy;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.SizeConverter;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ final class CopyOptions {
   @Option(
       names = "--rate",
       paramLabel = "SIZE",
-      converter = SizeConverter.class,
+      converter = RateConverter.class,
       description = "The most to copy each second (default: no limit).")
   private @Nullable ByteSize rate;
 

@@ -252,7 +252,8 @@ public final class VolumeTargets implements LunPresenter {
   @Override
   public void changed(LunSpec before, LunSpec now) {
     String target = now.targetName();
-    if (now.volume().live().multipath() != before.volume().live().multipath()) {
+    if (now.volume().live().multipath() != before.volume().live().multipath()
+        || !now.volume().fixed().serviceClass().equals(before.volume().fixed().serviceClass())) {
       publish(now, Objects.requireNonNull(targets.find(target), target).opening());
     }
     if (now.sizeBytes() > before.sizeBytes()) {

@@ -41,8 +41,10 @@ import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.AccessResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
+import io.sandrift.server.admin.volumes.ParseResource;
 import io.sandrift.server.admin.volumes.RecoveryResource;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
+import io.sandrift.server.admin.volumes.ServiceClasses;
 import io.sandrift.server.admin.volumes.VolumeDefaultsResource;
 import io.sandrift.server.admin.volumes.VolumeMapResource;
 import io.sandrift.server.admin.volumes.VolumeUse;
@@ -162,6 +164,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
 
     LineageLookup families = new LineageLookup(catalog, mirror);
     Qos qos = volumes.qos();
+    Mounts mounts = new Mounts(distribution.lists());
     VolumeUse use = new VolumeUse(qos, cluster::servers, questions);
     VolumeWatches watches =
         parts.add(
@@ -183,7 +186,17 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                     admission,
                     redundancies,
                     families,
-                    snapshots::clone)
+                    snapshots::clone,
+                    mounts::requireNone,
+                    new ServiceClasses(
+                        mirror::volumes,
+                        List.of(
+                            qos.classes()::names,
+                            () -> distribution.policies().keySet(),
+                            () ->
+                                status.members().stream()
+                                    .flatMap(member -> member.services().stream())
+                                    .toList())))
                 .showing(use::fieldsOf)
                 .warningOf(history::warnings),
             new SnapshotsResource(
@@ -191,7 +204,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                 families,
                 parts.add(new SnapshotSizes(snapshots::usage)),
                 volumes.hosting(),
-                new Mounts(distribution.lists()),
+                mounts,
                 link),
             new LimitsResource(catalog, qos.classes(), use, link),
             new WhyResource(catalog, qos.classes(), watches, cluster::servers, link),
@@ -199,6 +212,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
             new SessionsResource(distribution, moves, catalog, status),
             new DisconnectResource(distribution),
             new VolumeDefaultsResource(admission),
+            new ParseResource(),
             new OperationsResource(repartitioner, distribution, removal, moves),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(history.trends(), ground.self(), history::keepers, questions, clock),

@@ -362,7 +362,7 @@ public final class ServerSettings {
   public static final Setting<Long> STORE_SCRUB_RATE =
       declare(
           "store.scrub-rate",
-          SettingType.size(1L << 20, 1L << 40),
+          SettingType.rate(1L << 20, 1L << 40),
           32L << 20,
           "Most that a scrub reads in a second.");
 
