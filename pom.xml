@@ -81,6 +81,13 @@
       </dependency>
       <dependency>
         <groupId>io.sandrift</groupId>
+        <artifactId>load-monitor</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.sandrift</groupId>
         <artifactId>volume-manager</artifactId>
         <version>${project.version}</version>
       </dependency>
