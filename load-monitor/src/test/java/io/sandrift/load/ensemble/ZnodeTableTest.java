@@ -12,38 +12,22 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
 class ZnodeTableTest {
   private record Count(int n) {}
 
-  private static TestingServer server;
-  private static CuratorFramework zookeeper;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
 
   private final String root = "/" + UUID.randomUUID();
   private final ZnodeTable<Count> here = started();
   private final ZnodeTable<Count> there = started();
-
-  @BeforeAll
-  static void startZooKeeper() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-  }
-
-  @AfterAll
-  static void stopZooKeeper() throws Exception {
-    zookeeper.close();
-    server.close();
-  }
 
   @AfterEach
   void close() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Samples;
 import java.io.IOException;
@@ -22,14 +23,12 @@ import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node's control process with its instances, over real sockets and a real ZooKeeper. */
 @Tag("I13")
@@ -37,24 +36,15 @@ import org.junit.jupiter.api.Timeout;
 class NodeMonitorTest {
 
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static TestingServer server;
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private CuratorFramework zookeeper;
   private NodeMonitor monitor;
 
-  @BeforeAll
-  static void startZooKeeper() throws Exception {
-    server = new TestingServer();
-  }
-
-  @AfterAll
-  static void stopZooKeeper() throws Exception {
-    server.close();
-  }
-
   @BeforeEach
   void start() throws Exception {
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryForever(50));
+    zookeeper = CuratorFrameworkFactory.newClient(ENSEMBLE.connectString(), new RetryForever(50));
     zookeeper.start();
     monitor = new NodeMonitor("host-1", loopback(0), zookeeper, Clock.systemUTC());
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,15 +12,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("M6")
 @Tag("I2")
@@ -30,22 +28,15 @@ class DesignationLogTest {
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final ExecutorService otherThread = Executors.newSingleThreadExecutor();
-  private TestingServer server;
-  private CuratorFramework zookeeper;
 
-  @BeforeEach
-  void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-  }
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
 
   @AfterEach
   void stop() throws Exception {
     thread.shutdownNow();
     otherThread.shutdownNow();
-    zookeeper.close();
-    server.close();
   }
 
   @Test

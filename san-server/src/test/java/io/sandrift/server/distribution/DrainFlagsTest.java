@@ -3,19 +3,18 @@ package io.sandrift.server.distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.time.Instant;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,8 +24,9 @@ class DrainFlagsTest {
   private static final ServerId A = new ServerId("server-a");
   private static final Instant EMPTIED = Instant.ofEpochMilli(1_000_000);
 
-  private TestingServer server;
-  private CuratorFramework zookeeper;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
   private DrainFlags flags;
 
   /** Another server's. */
@@ -34,9 +34,6 @@ class DrainFlagsTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
     flags = new DrainFlags(zookeeper);
     flags.start(() -> {});
     others = new DrainFlags(zookeeper);
@@ -47,8 +44,6 @@ class DrainFlagsTest {
   void stop() throws Exception {
     others.close();
     flags.close();
-    zookeeper.close();
-    server.close();
   }
 
   @Test

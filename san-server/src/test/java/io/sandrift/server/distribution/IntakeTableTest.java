@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.policy.IntakeChange;
 import io.sandrift.server.distribution.policy.IntakeState;
@@ -11,15 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("I7")
 @Timeout(90)
@@ -30,15 +29,14 @@ class IntakeTableTest {
   private static final Instant NOW = Instant.ofEpochMilli(1_000_000);
 
   private final List<IntakeState> heard = new CopyOnWriteArrayList<>();
-  private TestingServer server;
-  private CuratorFramework zookeeper;
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
   private IntakeTable board;
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
     board = new IntakeTable(zookeeper, heard::add);
     board.start();
   }
@@ -46,8 +44,6 @@ class IntakeTableTest {
   @AfterEach
   void stop() throws Exception {
     board.close();
-    zookeeper.close();
-    server.close();
   }
 
   @Test

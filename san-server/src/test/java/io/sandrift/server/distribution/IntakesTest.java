@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.service.IntakeClaim;
@@ -21,14 +22,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One server's part in the intakes: with a real ZooKeeper, scripted others, and virtual time. */
 @Timeout(90)
@@ -43,8 +42,10 @@ class IntakesTest {
   private final ScriptedPeers peers = new ScriptedPeers();
   private final Alone surroundings = new Alone(B, C);
   private volatile Instant now = Instant.ofEpochSecond(1_000_000);
-  private TestingServer server;
-  private CuratorFramework zookeeper;
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
   private Intakes intakes;
 
   private final class Moved extends Clock {
@@ -66,9 +67,6 @@ class IntakesTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
     Clock clock = new Moved();
     surroundings.hearAll(now);
     Map<String, String> values = Map.of("choice", "identifier");
@@ -92,8 +90,6 @@ class IntakesTest {
     intakes.close();
     thread.shutdownNow();
     waiting.shutdownNow();
-    zookeeper.close();
-    server.close();
   }
 
   /** What another server announces. */

@@ -2,6 +2,7 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.util.List;
@@ -9,15 +10,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("M6")
 @Timeout(90)
@@ -29,21 +27,14 @@ class MasterElectionTest {
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final List<String> elections = new CopyOnWriteArrayList<>();
-  private TestingServer server;
-  private CuratorFramework zookeeper;
 
-  @BeforeEach
-  void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-  }
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
 
   @AfterEach
   void stop() throws Exception {
-    zookeeper.close();
     thread.shutdownNow();
-    server.close();
   }
 
   @Test

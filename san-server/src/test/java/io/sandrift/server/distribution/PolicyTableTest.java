@@ -2,28 +2,26 @@ package io.sandrift.server.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(90)
 class PolicyTableTest {
 
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
   @Test
   @Tag("I7")
   void anImpossibleSilenceThatIsStoredIsRaisedAndToldUntilThePolicyIsSetAnew() throws Exception {
-    try (TestingServer server = new TestingServer();
-        CuratorFramework zookeeper =
-            CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-        PolicyTable board = new PolicyTable(zookeeper, service -> {})) {
-      zookeeper.start();
+    CuratorFramework zookeeper = ENSEMBLE.client();
+    try (PolicyTable board = new PolicyTable(zookeeper, service -> {})) {
       String stored = "{\"policy\":\"intake\",\"link\":\"relay\",\"values\":{\"silence\":\"0.2\"}}";
       zookeeper
           .create()

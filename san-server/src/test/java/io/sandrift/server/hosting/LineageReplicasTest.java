@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.AllocationRun;
 import io.sandrift.server.block.BlockRequest;
@@ -44,14 +45,12 @@ import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,8 +66,10 @@ class LineageReplicasTest {
   private static final int SIZE = 16 * UNIT;
   private static final int PARTITIONS = 2;
   private static final int BLOCK = 4096;
-  private static TestingServer ensemble;
-  private static CuratorFramework zookeeper;
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
   private static int volumes;
 
   @TempDir Path directory;
@@ -82,20 +83,6 @@ class LineageReplicasTest {
 
   /** A host that is logged in at C. */
   private StripedDevice host;
-
-  @BeforeAll
-  static void startZooKeeper() throws Exception {
-    ensemble = new TestingServer();
-    zookeeper =
-        CuratorFrameworkFactory.newClient(ensemble.getConnectString(), new RetryOneTime(50));
-    zookeeper.start();
-  }
-
-  @AfterAll
-  static void stopZooKeeper() throws Exception {
-    zookeeper.close();
-    ensemble.close();
-  }
 
   @BeforeEach
   void startServers() throws Exception {
@@ -358,7 +345,7 @@ class LineageReplicasTest {
   @Test
   void aSecondaryWithoutZooKeeperHoldsNoFlushUp() throws Exception {
     try (CuratorFramework own =
-        CuratorFrameworkFactory.newClient(ensemble.getConnectString(), new RetryOneTime(50))) {
+        CuratorFrameworkFactory.newClient(ENSEMBLE.connectString(), new RetryOneTime(50))) {
       own.start();
       clientOfNextServer = own;
       restart(B, 0);

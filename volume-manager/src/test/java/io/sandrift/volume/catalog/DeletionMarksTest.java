@@ -3,6 +3,7 @@ package io.sandrift.volume.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -14,11 +15,11 @@ import java.util.List;
 import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
-import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What stays of deleted volumes in a real ZooKeeper, and for how long. */
 @Timeout(120)
@@ -28,7 +29,8 @@ class DeletionMarksTest {
   private static final ServerId BETA = new ServerId("beta");
   private static final Set<ServerId> BOTH = Set.of(ALPHA, BETA);
 
-  private TestingServer server;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
   private CuratorFramework zookeeper;
   private ZooKeeperVolumeCatalog catalog;
   private DeletionMarks marks;
@@ -36,8 +38,7 @@ class DeletionMarksTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = Ensemble.at(server.getConnectString()).client(Duration.ofSeconds(20));
+    zookeeper = Ensemble.at(ENSEMBLE.connectString()).client(Duration.ofSeconds(20));
     zookeeper.start();
     catalog = new ZooKeeperVolumeCatalog(zookeeper, Instant::now);
     marks = new DeletionMarks(zookeeper, () -> Instant.now().plus(later));
@@ -50,7 +51,6 @@ class DeletionMarksTest {
   void stop() throws Exception {
     catalog.close();
     zookeeper.close();
-    server.close();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -23,16 +24,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The catalog and the partition maps against a real ZooKeeper. */
 @Timeout(30)
@@ -44,35 +41,22 @@ class ZooKeeperVolumeCatalogTest {
   private static final ServerId BETA = new ServerId("beta");
   private static final Duration SOON = Duration.ofSeconds(10);
 
-  private static TestingServer server;
-  private CuratorFramework zookeeper;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
   private ZooKeeperVolumeCatalog catalog;
   private PartitionMaps maps;
 
-  @BeforeAll
-  static void startZooKeeper() throws Exception {
-    server = new TestingServer();
-  }
-
-  @AfterAll
-  static void stopZooKeeper() throws Exception {
-    server.close();
-  }
-
   @BeforeEach
   void connect() {
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
-    zookeeper.start();
     catalog =
         new ZooKeeperVolumeCatalog(zookeeper, () -> Instant.parse("2026-11-21T00:00:00.123456Z"));
     maps = new PartitionMaps(zookeeper);
   }
 
   @AfterEach
-  void empty() {
-    catalog.list().forEach(volume -> catalog.delete(volume.name()));
+  void close() {
     catalog.close();
-    zookeeper.close();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -14,16 +15,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The records of plans against a real ZooKeeper. */
 @Tag("S12")
@@ -35,31 +32,19 @@ class PlanRecordsTest {
   private static final ServerId B = new ServerId("b");
   private static final Duration SOON = Duration.ofSeconds(20);
 
-  private static TestingServer server;
-  private CuratorFramework zookeeper;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
   private PlanRecords records;
-
-  @BeforeAll
-  static void startZooKeeper() throws Exception {
-    server = new TestingServer();
-  }
-
-  @AfterAll
-  static void stopZooKeeper() throws Exception {
-    server.close();
-  }
 
   @BeforeEach
   void connect() {
-    zookeeper = connection();
     records = new PlanRecords(zookeeper, () -> NOW);
   }
 
   @AfterEach
-  void empty() throws Exception {
+  void close() {
     records.close();
-    zookeeper.delete().deletingChildrenIfNeeded().forPath("/sandrift/repartition");
-    zookeeper.close();
   }
 
   @Test
@@ -86,7 +71,7 @@ class PlanRecordsTest {
     records.watch(() -> {});
     PlanRecord begun = begun(plan(VolumeId.random(), 1));
     await().atMost(SOON).until(() -> records.cached().equals(List.of(begun)));
-    try (CuratorFramework elsewhere = connection();
+    try (CuratorFramework elsewhere = ENSEMBLE.client();
         PlanRecords others = new PlanRecords(elsewhere, () -> NOW)) {
       others.update(begun.id(), record -> record.as(PlanState.PAUSED, NOW, "asked to"));
     }
@@ -102,7 +87,7 @@ class PlanRecordsTest {
   void aReportLastsAsLongAsTheOneWhoMadeIt() {
     PlanRecord begun = begun(plan(VolumeId.random(), 1));
     MoveReport report = new MoveReport(A, "partition 0 of v to b", 5, 10, 2.5);
-    try (CuratorFramework elsewhere = connection();
+    try (CuratorFramework elsewhere = ENSEMBLE.client();
         PlanRecords others = new PlanRecords(elsewhere, () -> NOW)) {
       others.report(begun.id(), new MoveReport(A, "beginning", 0, 10, 0));
       others.report(begun.id(), report);
@@ -154,12 +139,5 @@ class PlanRecordsTest {
 
   private static Move move(VolumeId volume, int partition) {
     return new Move(new VolumeName("v"), volume, partition, A, B, 1L << 30);
-  }
-
-  private static CuratorFramework connection() {
-    CuratorFramework client =
-        CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
-    client.start();
-    return client;
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.Volume;
@@ -19,7 +20,6 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,21 +29,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("S11")
 class RewindGuardTest {
-  private static TestingServer ensemble;
-  private static CuratorFramework zookeeper;
-  private static CatalogMirror mirror;
+
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
+  private final CatalogMirror mirror = new CatalogMirror(zookeeper);
 
   @TempDir private Path directory;
   private final AtomicLong seconds = new AtomicLong();
@@ -53,27 +52,14 @@ class RewindGuardTest {
   private Volume db;
   private byte[] backup;
 
-  @BeforeAll
-  static void connect() throws Exception {
-    ensemble = new TestingServer();
-    zookeeper =
-        CuratorFrameworkFactory.newClient(ensemble.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-    zookeeper.blockUntilConnected();
-    mirror = new CatalogMirror(zookeeper);
-    mirror.start();
-  }
-
-  @AfterAll
-  static void disconnect() throws IOException {
+  @AfterEach
+  void closeMirror() {
     mirror.close();
-    zookeeper.close();
-    ensemble.close();
   }
 
   @BeforeEach
   void backUpAVolumeWithASnapshot() throws Exception {
-    catalog.names().forEach(catalog::delete);
+    mirror.start();
     db = catalog.create(spec("db")).volume();
     new PartitionMaps(zookeeper)
         .findOrPlace(db, () -> List.of(PartitionEntry.first(List.of(new ServerId("a")))));

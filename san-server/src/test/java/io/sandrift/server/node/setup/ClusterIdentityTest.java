@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -13,13 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.UUID;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a server must have to be one of the cluster: the secret, and the data that it left. */
@@ -30,21 +27,9 @@ class ClusterIdentityTest {
 
   @TempDir Path directory;
 
-  private TestingServer server;
-  private CuratorFramework zookeeper;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
-  @BeforeEach
-  void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
-    zookeeper.start();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    zookeeper.close();
-    server.close();
-  }
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
 
   @Test
   void aServerThatComesAgainWithItsDataIsTaken() throws Exception {

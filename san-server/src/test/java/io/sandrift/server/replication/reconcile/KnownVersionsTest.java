@@ -2,53 +2,36 @@ package io.sandrift.server.replication.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DeletionMarks;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("S12")
 class KnownVersionsTest {
 
   private static final ServerId OTHER = new ServerId("other");
 
-  private static TestingServer server;
-  private static CuratorFramework zookeeper;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework zookeeper = ENSEMBLE.client();
 
   private long now;
   private boolean hasLeft;
   private final KnownVersions versions = new KnownVersions(zookeeper, id -> hasLeft, () -> now);
 
-  @BeforeAll
-  static void start() throws Exception {
-    server = new TestingServer();
-    zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-    zookeeper.start();
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    zookeeper.close();
-    server.close();
-  }
-
   @BeforeEach
   void anotherServerHasBeenHere() throws Exception {
-    zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(DeletionMarks.SERVERS);
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + OTHER);
   }
 

@@ -3,51 +3,33 @@ package io.sandrift.server.iscsi.portal.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryOneTime;
-import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Who holds a group portal, by a real ZooKeeper and in virtual time. No session ever expires. */
 @Tag("S7")
 @Timeout(60)
 class HolderElectionTest {
 
-  private static TestingServer server;
-  private static CuratorFramework one;
-  private static CuratorFramework two;
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CuratorFramework one = ENSEMBLE.client();
+  private final CuratorFramework two = ENSEMBLE.client();
 
   private final String portal = UUID.randomUUID().toString();
   private final HolderElection holder = election(one, "a");
   private final HolderElection other = election(two, "b");
   private BooleanSupplier isUnreachable = () -> false;
   private long now;
-
-  @BeforeAll
-  static void connect() throws Exception {
-    server = new TestingServer();
-    one = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
-    two = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
-    one.start();
-    two.start();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    one.close();
-    two.close();
-    server.close();
-  }
 
   @BeforeEach
   void elect() throws Exception {
