@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
  * What reader and writer agree on.
  *
  * <pre>
- * backup = magic(16) version(4) HEADER (DATA | ZERO)* END
+ * backup = magic(16) version(4) HEADER (DATA | ZERO | LOST)* END
  * record = kind(4) offset(8) length(8) sum(4) [payload(length) sum(4)]
  * </pre>
  *
@@ -18,6 +18,9 @@ final class BackupFormat {
   static final String MAGIC = "SANDRIFT BACKUP\n";
   static final int VERSION = 1;
 
+  /** The same with {@link #LOST} records. Written only when damage is to be skipped. */
+  static final int VERSION_WITH_LOST = 2;
+
   /** Of kind, offset and length. */
   static final int HEAD_BYTES = 20;
 
@@ -25,6 +28,9 @@ final class BackupFormat {
   static final int DATA = 2;
   static final int ZERO = 3;
   static final int END = 4;
+
+  /** A range that couldn't be read when the backup was made. */
+  static final int LOST = 5;
 
   private BackupFormat() {}
 

@@ -1,18 +1,18 @@
 package io.sandrift.deploy.backup;
 
 import io.sandrift.deploy.copy.Chunk;
+import io.sandrift.deploy.copy.Damage;
 import io.sandrift.deploy.copy.Source;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a backup. It gives no chunk whose checksum is wrong, and ends only where the backup does.
+ * Reads a backup. It gives no data whose checksum is wrong, and ends only where the backup does,
+ * unless it is told to skip damage.
  */
 public final class BackupReader implements Source {
 
@@ -22,31 +22,52 @@ public final class BackupReader implements Source {
    */
   private static final int TOLERATED_BYTES = 4;
 
-  private record Head(int kind, long offset, long length) {}
+  /** Of the magic and the format's number. */
+  private static final int PREFIX_BYTES = BackupFormat.MAGIC.length() + Integer.BYTES;
 
-  private final InputStream in;
-  private final CRC32C sum = new CRC32C();
+  private record Head(int kind, long offset, long length) {
+    static Head of(ByteBuffer bytes) {
+      return new Head(bytes.getInt(), bytes.getLong(), bytes.getLong());
+    }
+  }
+
+  private final RecordInput in;
+  private final Damage damage;
   private final BackupHeader header;
-  private long position;
   private long recordPosition;
 
   /** Where in the volume the last chunk ended. */
   private long reached;
 
-  /** Reads the header. The stream stays the caller's to close. */
+  /** Read already; it follows the records that were lost. */
+  private @Nullable Head afterGap;
+
+  /** One that fails at the first damage. */
   public BackupReader(InputStream in) throws IOException {
-    this.in = in;
+    this(in, Damage.refused());
+  }
+
+  /** Reads the header. The stream stays the caller's to close. */
+  public BackupReader(InputStream in, Damage damage) throws IOException {
+    this.in = new RecordInput(in);
+    this.damage = damage;
     this.header = readHeader();
   }
 
   /** Whether the stream begins like a backup; it is left where it was. */
   public static boolean recognizes(BufferedInputStream in) throws IOException {
-    byte[] magic = BackupFormat.magic();
-    in.mark(magic.length);
-    byte[] first = in.readNBytes(magic.length);
+    in.mark(PREFIX_BYTES);
+    byte[] first = in.readNBytes(PREFIX_BYTES);
     in.reset();
-    return IntStream.range(0, first.length).filter(i -> first[i] == magic[i]).count()
-        >= magic.length - TOLERATED_BYTES;
+    return wrongBytesInMagic(first) + Math.max(0, BackupFormat.MAGIC.length() - first.length)
+        <= TOLERATED_BYTES;
+  }
+
+  private static long wrongBytesInMagic(byte[] first) {
+    byte[] magic = BackupFormat.magic();
+    return IntStream.range(0, Math.min(first.length, magic.length))
+        .filter(i -> first[i] != magic[i])
+        .count();
   }
 
   public BackupHeader header() {
@@ -54,86 +75,139 @@ public final class BackupReader implements Source {
   }
 
   private BackupHeader readHeader() throws IOException {
-    if (!Arrays.equals(summed(BackupFormat.MAGIC.length()), BackupFormat.magic())) {
-      throw new IOException(
-          "it doesn't begin as a backup does: it is damaged, compressed, or a raw image");
+    byte[] prefix = in.peek(PREFIX_BYTES);
+    if (wrongBytesInMagic(prefix) > TOLERATED_BYTES) {
+      throw new IOException("it doesn't begin as a backup does: it is damaged, or a raw image");
     }
-    int version = ByteBuffer.wrap(summed(Integer.BYTES)).getInt();
-    if (version != BackupFormat.VERSION) {
-      throw new IOException(
-          "the backup is of format "
-              + Integer.toUnsignedString(version)
-              + ", and this program reads "
-              + BackupFormat.VERSION
-              + ": it needs a newer Sandrift, or is damaged");
+    byte[] first = in.read(PREFIX_BYTES + BackupFormat.HEAD_BYTES, damage.isSkipped());
+    ByteBuffer fields = ByteBuffer.wrap(first == null ? prefix : first);
+    requireKnownFormat(fields.getInt(BackupFormat.MAGIC.length()));
+    if (first == null) {
+      throw damagedHeader();
     }
-    Head head = readHead();
-    require(head.kind() == BackupFormat.HEADER, "is no header");
-    return BackupHeader.decode(readPayload(head));
+    recordPosition = PREFIX_BYTES;
+    Head head = Head.of(fields.position(PREFIX_BYTES));
+    require(wrongBytesInMagic(first) == 0 && head.kind() == BackupFormat.HEADER, "is no header");
+    byte[] payload = readPayload(head);
+    if (payload == null) {
+      throw damagedHeader();
+    }
+    return BackupHeader.decode(payload);
+  }
+
+  private static void requireKnownFormat(int version) throws IOException {
+    if (version != BackupFormat.VERSION && version != BackupFormat.VERSION_WITH_LOST) {
+      throw new IOException(
+          "the backup is of format %s, and this program reads up to %d: it needs a newer Sandrift, or is damaged (--skip-damaged corrects one flipped bit)"
+              .formatted(Integer.toUnsignedString(version), BackupFormat.VERSION_WITH_LOST));
+    }
+  }
+
+  private IOException damagedHeader() throws IOException {
+    String cause = "the backup is damaged: its header has a wrong checksum";
+    damage.found(cause);
+    return new IOException(cause + ", and more than one bit of it is wrong; use another copy");
   }
 
   @Override
   public @Nullable Chunk next() throws IOException {
+    Head head = afterGap;
+    afterGap = null;
+    try {
+      return head == null ? readRecord() : chunkOf(head);
+    } catch (RecordInput.Truncated e) {
+      return lostUntil(endOfVolume(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private @Nullable Chunk readRecord() throws IOException {
     Head head = readHead();
+    if (head != null) {
+      return chunkOf(head);
+    }
+    String cause = damaged("has a wrong checksum, after byte " + reached + " of the volume");
+    damage.found(cause);
+    while (head == null) {
+      in.skipToNextRecord();
+      head = readHead();
+    }
+    return lostUntil(head.kind() == BackupFormat.END ? endOfVolume() : head, cause);
+  }
+
+  /** Stands for the last record, when that is known or lost. */
+  private Head endOfVolume() {
+    return new Head(BackupFormat.END, header.sizeBytes(), 0);
+  }
+
+  /** Goes on with a record, after others whose ranges aren't known. */
+  private @Nullable Chunk lostUntil(Head next, String cause) throws IOException {
+    require(next.offset() >= reached && next.offset() <= header.sizeBytes(), "is out of order");
+    Chunk gap = Chunk.lost(reached, next.offset() - reached);
+    damage.lost(gap.offset(), gap.length(), cause);
+    reached = gap.end();
+    afterGap = next;
+    // An increment's gap may be mostly unchanged, and zeros would destroy what the base has there.
+    return gap.length() > 0 && header.base() == null ? gap : next();
+  }
+
+  private @Nullable Chunk chunkOf(Head head) throws IOException {
     boolean mayHaveGaps = header.base() != null;
     if (head.kind() == BackupFormat.END) {
       require(mayHaveGaps || reached == header.sizeBytes(), "ends it before the volume's end");
-      require(in.read() < 0, "is its last, but more follows");
+      require(in.isAtEnd(), "is its last, but more follows");
       return null;
     }
     require(
-        head.kind() == BackupFormat.DATA || head.kind() == BackupFormat.ZERO,
+        head.kind() == BackupFormat.DATA
+            || head.kind() == BackupFormat.ZERO
+            || head.kind() == BackupFormat.LOST,
         "is of an unknown kind");
     require(mayHaveGaps ? head.offset() >= reached : head.offset() == reached, "is out of order");
     require(
         head.length() > 0 && head.length() <= header.sizeBytes() - head.offset(),
         "is not within the volume");
     require((head.offset() | head.length()) % header.blockBytes() == 0, "is not of whole blocks");
-    reached = head.offset() + head.length();
-    return head.kind() == BackupFormat.ZERO
-        ? Chunk.zeros(head.offset(), head.length())
-        : Chunk.of(head.offset(), ByteBuffer.wrap(readPayload(head)));
+    Chunk chunk = contentOf(head);
+    reached = chunk.end();
+    return chunk;
   }
 
-  private Head readHead() throws IOException {
-    recordPosition = position;
-    ByteBuffer head = ByteBuffer.wrap(checked(BackupFormat.HEAD_BYTES));
-    return new Head(head.getInt(), head.getLong(), head.getLong());
-  }
-
-  private byte[] readPayload(Head head) throws IOException {
-    require(head.length() >= 0 && head.length() <= Chunk.MAX_DATA_BYTES, "is too long");
-    return checked((int) head.length());
-  }
-
-  private byte[] checked(int length) throws IOException {
-    byte[] bytes = summed(length);
-    require(
-        ByteBuffer.wrap(read(Integer.BYTES)).getInt() == (int) sum.getValue(),
-        "has a wrong checksum");
-    return bytes;
-  }
-
-  private byte[] summed(int length) throws IOException {
-    byte[] bytes = read(length);
-    sum.update(bytes);
-    return bytes;
-  }
-
-  private byte[] read(int length) throws IOException {
-    byte[] bytes = new byte[length];
-    int got = in.readNBytes(bytes, 0, length);
-    position += got;
-    if (got < length) {
-      throw new IOException("the backup is truncated: it breaks off after " + position + " bytes");
+  private Chunk contentOf(Head head) throws IOException {
+    if (head.kind() == BackupFormat.ZERO) {
+      return Chunk.zeros(head.offset(), head.length());
     }
-    return bytes;
+    byte[] payload = head.kind() == BackupFormat.DATA ? readPayload(head) : null;
+    if (payload != null) {
+      return Chunk.of(head.offset(), ByteBuffer.wrap(payload));
+    }
+    String range = Damage.bytes(head.offset(), head.length()) + " of the volume";
+    damage.lost(
+        head.offset(),
+        head.length(),
+        head.kind() == BackupFormat.LOST
+            ? "the backup lacks " + range + ", which were damaged when it was made"
+            : damaged("has a wrong checksum, and holds " + range));
+    return Chunk.lost(head.offset(), head.length());
+  }
+
+  private @Nullable Head readHead() throws IOException {
+    recordPosition = in.position();
+    byte[] bytes = in.read(BackupFormat.HEAD_BYTES, damage.isSkipped());
+    return bytes == null ? null : Head.of(ByteBuffer.wrap(bytes));
+  }
+
+  private byte @Nullable [] readPayload(Head head) throws IOException {
+    require(head.length() >= 0 && head.length() <= Chunk.MAX_DATA_BYTES, "is too long");
+    return in.read((int) head.length(), damage.isSkipped());
   }
 
   private void require(boolean holds, String otherwise) throws IOException {
     if (!holds) {
-      throw new IOException(
-          "the backup is damaged: the record at byte " + recordPosition + " " + otherwise);
+      throw new IOException(damaged(otherwise));
     }
+  }
+
+  private String damaged(String how) {
+    return "the backup is damaged: the record at byte " + recordPosition + " " + how;
   }
 }

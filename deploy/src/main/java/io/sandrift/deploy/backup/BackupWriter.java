@@ -24,9 +24,18 @@ public final class BackupWriter implements Sink {
 
   /** Writes the header. The stream stays the caller's to close. */
   public static BackupWriter begin(OutputStream out, BackupHeader header) throws IOException {
+    return begin(out, header, false);
+  }
+
+  /**
+   * @param takesLost whether chunks may be lost ones, which needs the newer format
+   */
+  public static BackupWriter begin(OutputStream out, BackupHeader header, boolean takesLost)
+      throws IOException {
     BackupWriter writer = new BackupWriter(out);
+    int version = takesLost ? BackupFormat.VERSION_WITH_LOST : BackupFormat.VERSION;
     writer.write(ByteBuffer.wrap(BackupFormat.magic()));
-    writer.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, BackupFormat.VERSION));
+    writer.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, version));
     writer.writeRecord(BackupFormat.HEADER, 0, ByteBuffer.wrap(header.encode()));
     return writer;
   }
@@ -34,10 +43,12 @@ public final class BackupWriter implements Sink {
   @Override
   public void put(Chunk chunk) throws IOException {
     ByteBuffer data = chunk.data();
-    if (data != null || chunk.offset() != zeros.end()) {
+    if (data != null || chunk.isLost() || chunk.offset() != zeros.end()) {
       writeZeros();
     }
-    if (data == null) {
+    if (chunk.isLost()) {
+      writeHead(BackupFormat.LOST, chunk.offset(), chunk.length());
+    } else if (data == null) {
       zeros = Chunk.zeros(chunk.offset() - zeros.length(), zeros.length() + chunk.length());
     } else {
       writeRecord(BackupFormat.DATA, chunk.offset(), data);

@@ -79,7 +79,7 @@ final class BackupExport {
     }
     if (job.options().isVerify()) {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(partial))) {
-        BackupReader written = new BackupReader(in);
+        BackupReader written = new BackupReader(in, job.damage());
         job.copy().verify(written, disk, written.header().coveredBytes());
       }
     }
@@ -116,9 +116,9 @@ final class BackupExport {
             snapshot.sizeBytes(),
             disk.blockBytes());
     job.tell(header + ".");
-    BackupWriter writer = BackupWriter.begin(out, header);
+    BackupWriter writer = BackupWriter.begin(out, header, job.damage().isSkipped());
     Ranges ranges = base == null ? disk.rangesFrom(0) : job.changes(base.name(), snapshot);
-    job.copy().run(new EndpointSource(disk, ranges), writer, header.coveredBytes());
+    job.copy().run(new EndpointSource(disk, ranges, job.damage()), writer, header.coveredBytes());
     requireSame(snapshot);
     if (base != null) {
       requireSame(base);

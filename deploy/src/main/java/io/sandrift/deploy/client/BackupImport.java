@@ -7,6 +7,7 @@ import io.sandrift.deploy.backup.BackupReader;
 import io.sandrift.deploy.backup.SnapshotIdentity;
 import io.sandrift.deploy.copy.Disk;
 import io.sandrift.deploy.copy.EndpointSink;
+import io.sandrift.deploy.copy.Sink;
 import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.CommandFailure;
@@ -18,41 +19,48 @@ import io.sandrift.volume.lineage.SnapshotName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 
 /** Restores a backup, and leaves a snapshot by which the next increment finds its base. */
 final class BackupImport {
 
   private final CopyJob job;
   private final VolumeAddress volume;
-  private final Place place;
+  private final ImportSource source;
   private final boolean overwrite;
 
-  BackupImport(CopyJob job, Place place, boolean overwrite) {
+  BackupImport(CopyJob job, ImportSource source, boolean overwrite) {
     this.job = job;
     this.volume = job.volume();
-    this.place = place;
+    this.source = source;
     this.overwrite = overwrite;
   }
 
-  void check(InputStream in) throws IOException {
-    BackupReader backup = new BackupReader(in);
+  void check() throws IOException {
+    BackupReader backup = reader(source.content());
     job.tell(backup.header() + ".");
     job.copy().check(backup, backup.header().coveredBytes());
-    job.tell("It is complete, and all its checksums are right.");
+    if (!job.damage().ranges().isEmpty()) {
+      job.damage().report().forEach(job::tell);
+      throw new IOException(
+          "the backup is damaged; an import with --skip-damaged restores the rest");
+    }
+    job.tell(
+        job.damage().isSkipped()
+            ? "All its data can be restored with --skip-damaged."
+            : "It is complete, and all its checksums are right.");
   }
 
-  void run(InputStream in) throws IOException {
-    job.onFailureSay("nothing was written");
+  void run() throws IOException {
     volume.givenUrl().map(job::url).ifPresent(this::requireOwnTarget);
-    BackupReader backup = new BackupReader(in);
+    ImportMark mark = ImportMark.find(job);
+    BackupReader backup = reader(source.content());
     BackupHeader header = backup.header();
     job.tell(header + ".");
-    if (!place.isStream()) {
+    if (!source.isPipe()) {
       // The check may take hours: refuse first what can be, and look again afterwards.
       requireSuitable(header);
-      try (InputStream again = place.read()) {
-        job.copy().check(new BackupReader(again), header.coveredBytes());
+      try (InputStream again = source.again()) {
+        job.copy().check(reader(again), header.coveredBytes());
       }
     }
     requireSuitable(header);
@@ -61,20 +69,41 @@ final class BackupImport {
         base == null
             ? "repeat with --overwrite"
             : "repeat after 'sandrift snapshot rollback " + requireAt(base) + "'";
+    String name = "the backup of " + header.snapshot();
+    if (volume.state().isEmpty()) {
+      volume.create(header.sizeBytes(), header.blockBytes());
+      job.tell("Created volume '" + volume.name() + "'.");
+      job.onFailureSay("volume '" + volume.name() + "' was created, and is empty");
+      mark.begin(name, remedy);
+    }
     Disk disk = openLargeEnough(header);
-    job.onFailureSay("volume '" + volume.name() + "' may be restored in part; " + remedy);
-    job.copy()
-        .run(
-            backup,
-            base == null ? EndpointSink.replacing(disk) : EndpointSink.updating(disk),
-            header.coveredBytes());
+    Sink sink = base == null ? EndpointSink.replacing(disk) : EndpointSink.updating(disk);
+    job.copy().run(backup, mark.beginAtFirstChunk(name, remedy, sink), header.coveredBytes());
     if (job.options().isVerify()) {
-      try (InputStream again = place.read()) {
-        job.copy().verify(new BackupReader(again), disk, header.coveredBytes());
+      try (InputStream again = source.again()) {
+        job.copy().verify(reader(again), disk, header.coveredBytes());
       }
     }
-    job.onFailureSay("the volume is restored, but lacks the snapshot that an increment needs");
-    mark(header.snapshot().restoredTo(volume.name()));
+    finish(mark, header.snapshot().restoredTo(volume.name()));
+  }
+
+  private BackupReader reader(InputStream in) throws IOException {
+    return new BackupReader(in, job.damage());
+  }
+
+  /**
+   * Hosts stay out until the snapshot is taken. If that fails, the volume is whole all the same.
+   */
+  private void finish(ImportMark mark, SnapshotName snapshot) {
+    try {
+      takeAnew(snapshot);
+    } catch (CommandFailure e) {
+      mark.end();
+      job.onFailureSay("the volume is restored, but lacks the snapshot that an increment needs");
+      throw e;
+    }
+    mark.end();
+    job.tell("Restored. The next increment needs the snapshot " + snapshot + ".");
   }
 
   /** The checks and the snapshot go by the volume's name, so the data must go there too. */
@@ -146,11 +175,7 @@ final class BackupImport {
   }
 
   private Disk openLargeEnough(BackupHeader header) throws IOException {
-    Optional<VolumeAddress.State> state = volume.state();
-    if (state.isEmpty()) {
-      volume.create(header.sizeBytes(), header.blockBytes());
-      job.tell("Created volume '" + volume.name() + "'.");
-    } else if (state.get().sizeBytes() < header.sizeBytes()) {
+    if (volume.state().filter(state -> state.sizeBytes() < header.sizeBytes()).isPresent()) {
       volume.grow(header.sizeBytes());
       job.tell("Grew volume '" + volume.name() + "' to " + new ByteSize(header.sizeBytes()) + ".");
     }
@@ -163,14 +188,13 @@ final class BackupImport {
     return new Disk(device, true);
   }
 
-  private void mark(SnapshotName name) {
+  private void takeAnew(SnapshotName name) {
     VolumeSnapshots snapshots = volume.snapshots();
     // One of an earlier restore has the same bytes, but all written since counts as changed.
     if (snapshots.of(volume.name()).stream().anyMatch(each -> each.name().equals(name))) {
       snapshots.delete(name);
     }
     snapshots.take(name);
-    job.tell("Restored. The next increment needs the snapshot " + name + ".");
   }
 
   private CommandFailure refusal(int exitCode, String what) {

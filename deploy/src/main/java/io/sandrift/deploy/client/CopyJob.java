@@ -5,6 +5,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.deploy.copy.Copy;
+import io.sandrift.deploy.copy.Damage;
 import io.sandrift.deploy.copy.Range;
 import io.sandrift.deploy.copy.Ranges;
 import io.sandrift.iscsi.text.IscsiName;
@@ -17,6 +18,7 @@ import io.sandrift.volume.files.FileFailure;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 
 /** One run of export or import. It opens disks, and cleans up however the run ends. */
 final class CopyJob {
@@ -33,6 +35,7 @@ final class CopyJob {
   private final InitiatorOptions login;
   private final Initiator initiator;
   private final Cleanup cleanup;
+  private final Damage damage;
   private volatile String consequence = "";
   private volatile boolean isInterrupted;
 
@@ -44,6 +47,7 @@ final class CopyJob {
     this.login = how.options(2 * Copy.DEPTH);
     this.initiator = new Initiator(login);
     this.cleanup = new Cleanup(err);
+    this.damage = options.newDamage();
   }
 
   static void run(
@@ -54,10 +58,13 @@ final class CopyJob {
     try (job.initiator;
         job.cleanup) {
       work.run(job);
+      job.damage.report().forEach(job::tell);
     } catch (IOException e) {
       job.fail(ExitCode.FAILURE, FileFailure.told(e), e);
     } catch (CommandFailure e) {
       job.fail(e.exitCode(), String.valueOf(e.getMessage()), e);
+    } catch (UncheckedIOException | IllegalArgumentException e) {
+      job.fail(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     } finally {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
@@ -100,6 +107,15 @@ final class CopyJob {
 
   Copy copy() {
     return options.newCopy(err);
+  }
+
+  Damage damage() {
+    return damage;
+  }
+
+  /** Who logs in to the volume, unless an administrator's pass does. */
+  String initiatorName() {
+    return login.initiatorName().toString();
   }
 
   Cleanup cleanup() {

@@ -2,6 +2,7 @@ package io.sandrift.deploy.client;
 
 import io.sandrift.deploy.copy.Checkpoint;
 import io.sandrift.deploy.copy.Copy;
+import io.sandrift.deploy.copy.Damage;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.RateConverter;
 import io.sandrift.volume.cli.SizeConverter;
@@ -13,8 +14,17 @@ import picocli.CommandLine.Option;
 /** The options of copying a whole volume. */
 final class CopyOptions {
 
-  @Option(names = "--verify", description = "Read both sides again afterwards, and compare.")
+  @Option(
+      names = "--verify",
+      description = "Read what both sides have allocated again afterwards, and compare.")
   private boolean verify;
+
+  @Option(
+      names = "--skip-damaged",
+      description =
+          "Go on past ranges that can't be read or have a wrong checksum, and list them. Their data"
+              + " are missing from the copy.")
+  private boolean skipDamaged;
 
   @Option(
       names = "--restart",
@@ -45,6 +55,10 @@ final class CopyOptions {
 
   boolean isVerify() {
     return verify;
+  }
+
+  Damage newDamage() {
+    return skipDamaged ? Damage.skipped() : Damage.refused();
   }
 
   /** Whether this run resumes from an earlier run's progress. */

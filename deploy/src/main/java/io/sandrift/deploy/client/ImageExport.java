@@ -5,6 +5,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.deploy.backup.SnapshotIdentity;
 import io.sandrift.deploy.copy.Checkpoint;
 import io.sandrift.deploy.copy.Disk;
+import io.sandrift.deploy.copy.Endpoint;
 import io.sandrift.deploy.copy.EndpointSource;
 import io.sandrift.deploy.copy.Image;
 import io.sandrift.deploy.copy.StreamSink;
@@ -24,8 +25,13 @@ final class ImageExport {
   private final CopyJob job;
   private final Place place;
   private final boolean overwrite;
+  private final boolean isLiteral;
 
-  ImageExport(CopyJob job, Place place, boolean overwrite) {
+  /**
+   * @param isLiteral whether a disk with another sector size gets the bytes all the same
+   */
+  ImageExport(CopyJob job, Place place, boolean overwrite, boolean isLiteral) {
+    this.isLiteral = isLiteral;
     this.job = job;
     this.place = place;
     this.overwrite = overwrite;
@@ -35,6 +41,13 @@ final class ImageExport {
    * @param name null for the volume as it is
    */
   void run(@Nullable SnapshotName name) throws IOException {
+    if (name == null && job.volume().givenUrl().isEmpty()) {
+      job.volume()
+          .imports()
+          .incomplete()
+          .ifPresent(
+              from -> job.tell("Warning: the volume is incomplete; an import hasn't ended."));
+    }
     Snapshot snapshot = name == null ? null : job.volume().snapshots().get(name);
     BlockDevice device = snapshot == null ? job.openVolume() : job.openSnapshot(snapshot);
     String source =
@@ -53,20 +66,24 @@ final class ImageExport {
     try (OutputStream out = place.write()) {
       job.onFailureSay("what came out so far is no whole copy");
       job.copy()
-          .run(new EndpointSource(ours, ours.rangesFrom(0)), new StreamSink(out), ours.sizeBytes());
+          .run(
+              new EndpointSource(ours, ours.rangesFrom(0), job.damage()),
+              new StreamSink(out),
+              ours.sizeBytes());
     }
   }
 
   private void toDisk(Disk ours, String source) throws IOException {
     DeviceUrl url = job.url(place.text());
     BlockDevice theirs = job.openDisk(url);
+    ImageCopy.requireSameSectors(job, ours.blockBytes(), theirs.blockBytes(), isLiteral);
     Checkpoint checkpoint =
         job.options().checkpoint(source, url + " " + theirs.info().serial(), ours.sizeBytes());
     if (!job.options().goesOnFrom(checkpoint)) {
       requireConsent(url.toString());
       checkpoint.delete();
     }
-    ImageCopy.run(job, ours, new Disk(theirs, false), checkpoint);
+    copy(ours, new Disk(theirs, false), checkpoint);
   }
 
   private void toFile(Disk ours, String source) throws IOException {
@@ -86,8 +103,14 @@ final class ImageExport {
         }
         checkpoint.delete();
       }
-      ImageCopy.run(job, ours, image, checkpoint);
+      copy(ours, image, checkpoint);
     }
+  }
+
+  private void copy(Disk ours, Endpoint to, Checkpoint checkpoint) throws IOException {
+    ImageCopy.requireFit(ours.sizeBytes(), to.sizeBytes(), to.blockBytes());
+    ImageCopy.run(
+        job, ours, to, checkpoint, advice -> job.onFailureSay("the copy is incomplete; " + advice));
   }
 
   private void requireConsent(String destination) {

@@ -32,13 +32,14 @@ import picocli.CommandLine.Spec;
       ClientExit.FAILURE_LINE,
       ExitCode.USAGE_LINE,
       ExitCode.NOT_FOUND_LINE + " or snapshot",
-      "4:the destination has data, and --overwrite wasn't given",
+      "4:the destination has data, and --overwrite wasn't given; or its sectors have another size",
       ClientExit.UNREACHABLE_LINE
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  sandrift volume export db --snapshot sunday --to sunday.backup",
       "  sandrift volume export db --snapshot monday --since sunday --to monday.backup",
+      "  sandrift volume export db --snapshot sunday --to rest.backup --skip-damaged",
       "  sandrift volume export db --to db.img",
       "  set -o pipefail; sandrift volume export db --to - | gzip > db.img.gz",
       "  sandrift volume export db --to iscsi://192.0.2.7/iqn.2001-04.com.example:new/1 --overwrite"
@@ -112,7 +113,7 @@ public final class VolumeExportCommand implements Runnable {
           if (isBackup && newer != null) {
             new BackupExport(job, place, overwrite).run(newer, older);
           } else {
-            new ImageExport(job, place, overwrite).run(newer);
+            new ImageExport(job, place, overwrite, format == CopyFormat.raw).run(newer);
           }
         });
   }

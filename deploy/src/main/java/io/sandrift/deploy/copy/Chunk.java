@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A part of a volume on its way.
  *
  * @param data on the heap, from position 0, and never changed; null for zeros, of any length
+ * @param isLost whether the source couldn't give these bytes; zeros stand in for them
  */
-public record Chunk(long offset, long length, @Nullable ByteBuffer data) {
+public record Chunk(long offset, long length, @Nullable ByteBuffer data, boolean isLost) {
 
   public static final int MAX_DATA_BYTES = 1 << 20;
 
@@ -20,11 +21,15 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data) {
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(MAX_DATA_BYTES);
 
   public static Chunk of(long offset, ByteBuffer data) {
-    return new Chunk(offset, data.remaining(), data.slice());
+    return new Chunk(offset, data.remaining(), data.slice(), false);
   }
 
   public static Chunk zeros(long offset, long length) {
-    return new Chunk(offset, length, null);
+    return new Chunk(offset, length, null, false);
+  }
+
+  public static Chunk lost(long offset, long length) {
+    return new Chunk(offset, length, null, true);
   }
 
   /** The requested number of zeros, at most {@link #MAX_DATA_BYTES}. */
@@ -34,6 +39,10 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data) {
 
   public long end() {
     return offset + length;
+  }
+
+  boolean isZero() {
+    return data == null || data.equals(zeroBytes(length));
   }
 
   long dataBytes() {
@@ -53,7 +62,9 @@ public record Chunk(long offset, long length, @Nullable ByteBuffer data) {
         at = Math.min(at + GRAIN_BYTES, data.limit());
       } while (at < data.limit() && isZero(data, at) == isZero);
       runs.add(
-          new Chunk(offset + begin, at - begin, isZero ? null : data.slice(begin, at - begin)));
+          isZero
+              ? zeros(offset + begin, at - begin)
+              : of(offset + begin, data.slice(begin, at - begin)));
     }
     return runs;
   }

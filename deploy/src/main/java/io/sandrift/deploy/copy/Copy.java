@@ -30,22 +30,28 @@ public final class Copy {
     move(source, sink, totalBytes, null);
   }
 
-  /** Copies what an earlier run has left, and notes now and then how much is durable. */
-  public void resume(Endpoint from, Endpoint to, Checkpoint checkpoint) throws IOException {
+  /**
+   * Copies what an earlier run has left, and notes now and then how much is durable. Nothing is
+   * noted beyond a damaged range, so that the run which ends the copy lists them all.
+   */
+  public void resume(Endpoint from, Endpoint to, Checkpoint checkpoint, Damage damage)
+      throws IOException {
     long begin = checkpoint.done();
     if (begin > 0) {
       err.println(new ByteSize(begin).exact() + " were copied by an earlier run; going on there.");
       err.flush();
     }
     move(
-        new EndpointSource(from, from.rangesFrom(begin)),
+        new EndpointSource(from, from.rangesFrom(begin), damage),
         EndpointSink.replacing(to),
         from.sizeBytes() - begin,
         checkpoint);
-    checkpoint.write(from.sizeBytes());
+    if (damage.ranges().isEmpty()) {
+      checkpoint.write(from.sizeBytes());
+    }
   }
 
-  /** Compares what the source gives with what is read from the endpoint, zeros too. */
+  /** Compares what the source gives with what the endpoint has, zeros too. */
   public void verify(Source source, Endpoint endpoint, long totalBytes) throws IOException {
     scan(source, new Comparison(endpoint), new Progress(err, "verified", totalBytes));
   }
@@ -62,6 +68,7 @@ public final class Copy {
       done += chunk.length();
       progress.at(done);
     }
+    sink.settle();
     progress.end(done);
   }
 
@@ -73,6 +80,7 @@ public final class Copy {
     long read = 0;
     long data = 0;
     long noted = 0;
+    boolean isIntact = true;
     for (Chunk chunk = source.next(); chunk != null; chunk = source.next()) {
       for (Chunk run : chunk.thinned()) {
         sink.put(run);
@@ -80,7 +88,8 @@ public final class Copy {
       }
       done += chunk.length();
       read += chunk.dataBytes();
-      if (checkpoint != null && read - noted >= checkpoint.stepBytes()) {
+      isIntact &= !chunk.isLost();
+      if (checkpoint != null && isIntact && read - noted >= checkpoint.stepBytes()) {
         sink.settle();
         checkpoint.write(chunk.end());
         noted = read;

@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 /** A file, with holes where the other side has zeros. */
 public final class Image implements Endpoint {
 
+  private final Path file;
   private final FileChannel channel;
   private final long sizeBytes;
   private final boolean isRegular;
 
   /** Opens a file to be read. */
   public Image(Path file) throws IOException {
+    this.file = file;
     if (Files.isDirectory(file)) {
       // It has a size, and could be opened.
       throw new FileSystemException(file.toString(), null, "it is a directory");
@@ -33,11 +35,31 @@ public final class Image implements Endpoint {
    * @param sizeBytes how long it will be
    */
   public Image(Path file, long sizeBytes) throws IOException {
+    this.file = file;
     this.channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     this.sizeBytes = sizeBytes;
     this.isRegular = Files.isRegularFile(file);
+  }
+
+  private Image(Image whole, long sizeBytes) {
+    this.file = whole.file;
+    this.channel = whole.channel;
+    this.sizeBytes = sizeBytes;
+    this.isRegular = whole.isRegular;
+  }
+
+  /** The same open file without its last bytes. */
+  public Image withoutLast(int bytes) {
+    return new Image(this, sizeBytes - bytes);
+  }
+
+  @Override
+  public Ranges rangesFrom(long offset) {
+    return isRegular
+        ? new Ranges(offset, sizeBytes, at -> FileHoles.at(file, at, sizeBytes))
+        : Endpoint.super.rangesFrom(offset);
   }
 
   @Override

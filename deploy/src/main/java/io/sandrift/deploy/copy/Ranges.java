@@ -32,6 +32,11 @@ public final class Ranges {
     return new Ranges(only.offset(), only.end(), at -> new Page(List.of(only), only.end()));
   }
 
+  /** The same up to an earlier end; only before any range is taken. */
+  Ranges before(long earlierEnd) {
+    return new Ranges(nextPage, Math.min(end, earlierEnd), pages);
+  }
+
   public boolean isEmpty() throws IOException {
     while (fetched.isEmpty() && nextPage < end) {
       Page page = pages.at(nextPage);

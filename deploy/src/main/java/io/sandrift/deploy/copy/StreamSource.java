@@ -1,32 +1,44 @@
 package io.sandrift.deploy.copy;
 
+import io.sandrift.deploy.copy.format.VirtualDisk;
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A raw image from a pipe, whose length nobody knows before its end. */
 public final class StreamSource implements Source {
 
-  private final InputStream in;
+  private final BufferedInputStream in;
   private final Endpoint destination;
+  private final boolean dropsVhdFooter;
   private long done;
 
   /**
    * @param destination what it has to fit
+   * @param dropsVhdFooter whether it may turn out to be a fixed VHD
    */
-  public StreamSource(InputStream in, Endpoint destination) {
+  public StreamSource(BufferedInputStream in, Endpoint destination, boolean dropsVhdFooter) {
     this.in = in;
     this.destination = destination;
+    this.dropsVhdFooter = dropsVhdFooter;
   }
 
   @Override
   public @Nullable Chunk next() throws IOException {
-    byte[] part = in.readNBytes(Chunk.MAX_DATA_BYTES);
-    Chunk chunk = Chunk.of(done, ByteBuffer.wrap(part));
+    ByteBuffer part = ByteBuffer.wrap(in.readNBytes(Chunk.MAX_DATA_BYTES));
+    int footer = part.limit() - VirtualDisk.VHD_FOOTER_BYTES;
+    if (dropsVhdFooter
+        && footer >= 0
+        && VirtualDisk.isFixedVhdFooter(
+            part.slice(footer, VirtualDisk.VHD_FOOTER_BYTES), done + footer)
+        && isAtEnd()) {
+      part.limit(footer);
+    }
+    Chunk chunk = Chunk.of(done, part);
     done = chunk.end();
     if (done == 0) {
-      throw new IOException("the input is empty; the volume is as it was");
+      throw new IOException("the input is empty");
     }
     if (done > destination.sizeBytes()) {
       throw new IOException(
@@ -40,9 +52,16 @@ public final class StreamSource implements Source {
               + done
               + " bytes, which are no whole blocks of "
               + destination.blockBytes()
-              + "; was it cut off, or is it compressed?");
+              + "; was it cut off?");
     }
-    return part.length == 0 ? null : chunk;
+    return chunk.length() == 0 ? null : chunk;
+  }
+
+  private boolean isAtEnd() throws IOException {
+    in.mark(1);
+    boolean isAtEnd = in.read() < 0;
+    in.reset();
+    return isAtEnd;
   }
 
   public long bytesRead() {

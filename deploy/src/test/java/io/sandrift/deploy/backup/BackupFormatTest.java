@@ -90,7 +90,7 @@ class BackupFormatTest {
 
   @Test
   void aLaterFormatIsNamed() throws IOException {
-    assertRefused(ByteBuffer.wrap(sample()).putInt(16, 2).array(), "is of format 2");
+    assertRefused(ByteBuffer.wrap(sample()).putInt(16, 3).array(), "is of format 3");
   }
 
   @Test

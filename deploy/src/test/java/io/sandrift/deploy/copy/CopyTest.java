@@ -29,8 +29,8 @@ class CopyTest {
     Checkpoint checkpoint = Checkpoint.of(files, "from", "to", 4, 1);
     try (Image from = image("from", "data");
         Image to = new Image(files.resolve("to"), 4)) {
-      copy.resume(from, to, checkpoint);
-      copy.resume(from, to, checkpoint);
+      copy.resume(from, to, checkpoint, Damage.refused());
+      copy.resume(from, to, checkpoint, Damage.refused());
     }
     assertThat(files.resolve("to")).hasContent("data");
   }

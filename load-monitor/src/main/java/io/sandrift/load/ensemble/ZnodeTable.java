@@ -1,6 +1,7 @@
 package io.sandrift.load.ensemble;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,9 @@ import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,6 +24,7 @@ import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
@@ -71,6 +76,7 @@ public final class ZnodeTable<T> implements AutoCloseable {
    */
   private final Set<String> ahead = new HashSet<>();
 
+  private final CountDownLatch loaded = new CountDownLatch(1);
   private volatile boolean isStarted;
 
   private ZnodeTable(
@@ -104,7 +110,23 @@ public final class ZnodeTable<T> implements AutoCloseable {
   public void start() {
     isStarted = true;
     cache.listenable().addListener((type, before, now) -> heard(before, now));
+    cache
+        .listenable()
+        .addListener(CuratorCacheListener.builder().forInitialized(loaded::countDown).build());
     cache.start();
+  }
+
+  /** Waits until the copy has all that ZooKeeper had at {@link #start}. */
+  public void awaitLoaded(Duration limit) {
+    asking(
+        "read",
+        "",
+        () -> {
+          if (!loaded.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new TimeoutException("no answer in " + limit.toSeconds() + " s");
+          }
+          return true;
+        });
   }
 
   public Optional<T> cached(String key) {

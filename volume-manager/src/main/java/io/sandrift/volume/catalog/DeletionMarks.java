@@ -53,7 +53,11 @@ public final class DeletionMarks {
    * What is kept by a volume's id beside its own znode. A map is left if an older server deleted.
    */
   private static final List<String> BY_ID =
-      List.of("/sandrift/access/", "/sandrift/nexuses/", ZooKeeperVolumeCatalog.MAPS + "/");
+      List.of(
+          "/sandrift/access/",
+          "/sandrift/imports/",
+          "/sandrift/nexuses/",
+          ZooKeeperVolumeCatalog.MAPS + "/");
 
   /** How long leftovers are reckoned with at a server that is away. */
   static final Duration LEFTOVERS_LIMIT = Duration.ofDays(30);

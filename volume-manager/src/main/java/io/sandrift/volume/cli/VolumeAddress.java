@@ -156,6 +156,10 @@ public final class VolumeAddress {
     return new VolumeSnapshots(server());
   }
 
+  public VolumeImports imports() {
+    return new VolumeImports(this::server, name());
+  }
+
   /** The same one throughout: a token may be readable only once. */
   private synchronized AdminClient server() {
     AdminClient known = server;

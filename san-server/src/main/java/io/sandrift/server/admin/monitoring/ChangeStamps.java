@@ -27,6 +27,7 @@ public final class ChangeStamps {
   private static final Map<String, String> SUBJECTS =
       Map.ofEntries(
           Map.entry("volumes", "volumes"),
+          Map.entry("imports", "volumes"),
           Map.entry("maps", "maps"),
           Map.entry("lineages", "snapshots"),
           Map.entry("schedules", "schedules"),

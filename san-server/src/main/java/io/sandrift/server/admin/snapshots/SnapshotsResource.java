@@ -15,6 +15,7 @@ import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -38,6 +39,7 @@ public final class SnapshotsResource implements AdminResource {
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
   private final Mounts mounts;
+  private final ImportMarks imports;
   private final ZooKeeperStatus coordination;
 
   public SnapshotsResource(
@@ -46,12 +48,14 @@ public final class SnapshotsResource implements AdminResource {
       SnapshotSizes sizes,
       ServedVolumes served,
       Mounts mounts,
+      ImportMarks imports,
       ZooKeeperStatus coordination) {
     this.snapshots = snapshots;
     this.families = families;
     this.sizes = sizes;
     this.served = served;
     this.mounts = mounts;
+    this.imports = imports;
     this.coordination = coordination;
   }
 
@@ -157,12 +161,14 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   private void rollBack(Exchange exchange) {
-    SnapshotName to = find(exchange).name();
+    Snapshot snapshot = find(exchange);
+    SnapshotName to = snapshot.name();
     exchange.expectNoFields();
     if (!exchange.flag("force")) {
       mounts.requireNone(to.volume());
     }
     Point before = snapshots.rollBack(to);
+    imports.rolledBack(snapshot.volume().id(), snapshot.point().number());
     exchange.answer(
         JsonNodeFactory.instance
             .objectNode()

@@ -104,6 +104,11 @@ public final class AccessLists implements AutoCloseable {
     return of(volume).admits(initiator, from) || passes.isFor(volume, initiator);
   }
 
+  /** Whether the initiator's name is that of a pass for the volume. Doesn't block. */
+  public boolean isPass(VolumeId volume, String initiator) {
+    return passes.isFor(volume, initiator);
+  }
+
   /**
    * Lets one command in to copy the volume, for an hour or two, whatever its list says.
    *

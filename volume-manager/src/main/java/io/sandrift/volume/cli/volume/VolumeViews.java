@@ -5,6 +5,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.snapshot.SnapshotViews;
+import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
 import java.util.Set;
 
@@ -24,7 +25,7 @@ final class VolumeViews {
           volume.path("online").asBoolean() ? "yes" : "no",
           volume.path("sessions").asText(),
           copies(volume.path("redundancy")),
-          volume.at("/redundancy/state").asText("-"),
+          volume.has("import") ? "incomplete" : volume.at("/redundancy/state").asText("-"),
           volume.path("urls").path(0).asText("-"));
     }
     return table;
@@ -42,6 +43,7 @@ final class VolumeViews {
     if (volume.path("replicas").asInt() > 1 && !volume.has("countedAt")) {
       table.row("Used by all copies", size(volume, "allocatedBytes"));
     }
+    incomplete(table, volume);
     lineage(table, volume);
     VolumeProperties.ALL.stream()
         .filter(property -> volume.has(property.field()) && !property.isLimit())
@@ -59,6 +61,21 @@ final class VolumeViews {
         .row("Target", volume.path("target").asText());
     volume.path("urls").forEach(url -> table.row("URL", url.asText()));
     return table;
+  }
+
+  private static void incomplete(TextTable pairs, JsonNode volume) {
+    if (volume.has("import")) {
+      pairs
+          .row(
+              "Content",
+              "incomplete, and closed to hosts: an import began at %s, and hasn't ended"
+                  .formatted(volume.at("/import/began").asText()))
+          .row("Import from", Visible.line(volume.at("/import/source").asText()))
+          .row(
+              "If it was cut off",
+              "repeat it, roll back to an earlier snapshot, or 'sandrift volume import %s --give-up'"
+                  .formatted(volume.path("name").asText()));
+    }
   }
 
   private static void lineage(TextTable pairs, JsonNode volume) {

@@ -1,15 +1,17 @@
 // How a volume's state and use are shown, in lists and on its page.
 import { readCluster } from "../data/cluster.js";
-import { meter, stateBadge } from "../ui/widgets.js";
+import { badge, meter, stateBadge } from "../ui/widgets.js";
 
 /** A volume is at its limit if its commands spend this share of their time waiting for it. */
 const LIMITED_SHARE = 0.2;
 
-export function volumeBadges({ name, redundancy, use }) {
+export function volumeBadges({ name, redundancy, use, import: unfinished }) {
   // Without ZooKeeper the volume's own record may be old; the cluster's status is not.
   const unserved = ["unreachable", "failing-over"].find((state) => readCluster()?.volumes?.[state]?.includes(name));
+  const state = unserved ?? redundancy?.state ?? "opening";
   return [
-    stateBadge(unserved ?? redundancy?.state ?? "opening"),
+    unfinished && badge("incomplete", "warn"),
+    !(unfinished && state === "whole") && stateBadge(state),
     use?.limitedShare > LIMITED_SHARE && stateBadge("at-limit"),
   ];
 }

@@ -1,11 +1,12 @@
 // One volume: its head, and the tab that the address names.
 import { actionButton } from "../../actions/dialog.js";
+import { giveUpImport } from "../../actions/imports.js";
 import { takeSnapshot } from "../../actions/snapshots.js";
 import { deleteVolume, growVolume } from "../../actions/volumes.js";
 import { isNotFound, read } from "../../data/queries.js";
 import { eventLog } from "../../parts/events.js";
 import { volumeBadges } from "../../parts/volumes.js";
-import { link, loading, notFound, pageHead, tabs, volumeLink } from "../../ui/widgets.js";
+import { link, loading, moment, notFound, notice, pageHead, soft, tabs, volumeLink } from "../../ui/widgets.js";
 import { accessTab } from "./access.js";
 import { replicasTab } from "./replicas.js";
 import { snapshotsTab } from "./snapshots.js";
@@ -19,6 +20,15 @@ const TABS = new Map([
   ["replicas", ["Replicas", replicasTab]],
   ["history", ["History", (volume) => eventLog(volume.name)]],
 ]);
+
+function importNotice({ name, import: { source, began } }) {
+  return notice(
+    "warn",
+    "This volume is incomplete, and closed to hosts until its import ends.",
+    soft("The import from ", source, " began at ", moment(began), ". If it was cut off, repeat it, or roll back."),
+    actionButton(giveUpImport, name),
+  );
+}
 
 export function volumePage(name, tab = "") {
   const path = `/v1/volumes/${name.toLowerCase()}`;
@@ -38,6 +48,7 @@ export function volumePage(name, tab = "") {
         [growVolume, takeSnapshot, deleteVolume].map((action) => actionButton(action, volume.name)),
       ],
     }),
+    volume.import && importNotice(volume),
     tabs(`#/volumes/${volume.name}`, titles, tab),
     whyPanel(volume.name),
     drawTab(volume),

@@ -1,0 +1,176 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.iscsi.access.ImportMark;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.text.Words;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** {@code /v1/volumes/{name}/import}: the mark of a volume that an import has written in part. */
+public final class ImportResource implements AdminResource {
+
+  private static final String PATH = "/v1/volumes/{name}/import";
+  private static final int MAX_SOURCE_LENGTH = 1024;
+
+  private final VolumeCatalog catalog;
+  private final Predicate<VolumeId> exists;
+  private final Lineages lineages;
+  private final ImportMarks marks;
+  private final ZooKeeperStatus coordination;
+  private final InstantSource clock;
+
+  /**
+   * @param exists whether a volume is still there; doesn't ask ZooKeeper
+   */
+  public ImportResource(
+      VolumeCatalog catalog,
+      Predicate<VolumeId> exists,
+      Lineages lineages,
+      ImportMarks marks,
+      ZooKeeperStatus coordination,
+      InstantSource clock) {
+    this.catalog = catalog;
+    this.exists = exists;
+    this.lineages = lineages;
+    this.marks = marks;
+    this.coordination = coordination;
+    this.clock = clock;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .get(PATH, Role.VIEWER, this::show)
+        .put(PATH, Role.OPERATOR, this::begin)
+        .put(PATH + "/initiator", Role.OPERATOR, this::admit)
+        .delete(PATH, Role.OPERATOR, this::end);
+  }
+
+  /** Adds the field {@code import} to other fields of the volumes that are incomplete. */
+  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
+    return volume -> {
+      ObjectNode fields = others.apply(volume);
+      marks.cached(volume.id()).ifPresent(mark -> fields.set("import", view(mark)));
+      return fields;
+    };
+  }
+
+  /** The cluster's other warnings, and one that names the incomplete volumes. */
+  public List<String> warningsAfter(List<String> others) {
+    return Stream.concat(others.stream(), warnings().stream()).toList();
+  }
+
+  private List<String> warnings() {
+    List<String> names =
+        marks.cached().entrySet().stream()
+            .filter(mark -> exists.test(mark.getKey()))
+            .map(mark -> mark.getValue().volume().value())
+            .sorted()
+            .toList();
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            "incomplete, and closed to hosts until an import ends: "
+                + Words.listed(names)
+                + "; see 'sandrift volume show "
+                + names.get(0)
+                + "'");
+  }
+
+  private void show(Exchange exchange) {
+    exchange.answer(
+        marks
+            .read(volume(exchange).id())
+            .map(ImportResource::view)
+            .orElseGet(() -> JsonNodeFactory.instance.objectNode().put("incomplete", false)));
+  }
+
+  private void begin(Exchange exchange) {
+    Volume volume = volume(exchange);
+    RequestBody body = exchange.body("source", "initiator");
+    String source = body.text("source");
+    if (source.length() > MAX_SOURCE_LENGTH) {
+      throw new Problem(422, "source has more than " + MAX_SOURCE_LENGTH + " characters");
+    }
+    ImportMark mark =
+        new ImportMark(
+            UUID.randomUUID().toString(),
+            volume.name(),
+            source,
+            clock.instant().truncatedTo(ChronoUnit.SECONDS),
+            initiator(body),
+            lineages.read(volume.lineage()).number());
+    marks.update(volume.id(), earlier -> Optional.of(earlier.map(mark::after).orElse(mark)));
+    exchange.answer(view(mark));
+  }
+
+  private void admit(Exchange exchange) {
+    Volume volume = volume(exchange);
+    String initiator = initiator(exchange.body("initiator"));
+    exchange.answer(
+        marks
+            .update(volume.id(), mark -> mark.map(its -> its.withInitiator(initiator)))
+            .map(ImportResource::view)
+            .orElseThrow(
+                () -> new Problem(409, "volume '" + volume.name() + "' has no import under way")));
+  }
+
+  private void end(Exchange exchange) {
+    Volume volume = volume(exchange);
+    Optional<String> id = exchange.parameter("id");
+    Optional<ImportMark> left =
+        marks.update(
+            volume.id(), mark -> mark.filter(its -> id.isPresent() && !its.id().equals(id.get())));
+    if (left.isPresent()) {
+      throw new Problem(
+          409,
+          "another import into volume '"
+              + volume.name()
+              + "' began meanwhile, so it may hold parts of both; import again, alone");
+    }
+    exchange.done();
+  }
+
+  private static String initiator(RequestBody body) {
+    try {
+      return IscsiName.normalised(new IscsiName(body.text("initiator")).value());
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Volume volume(Exchange exchange) {
+    coordination.require();
+    return VolumesResource.find(exchange, catalog);
+  }
+
+  private static ObjectNode view(ImportMark mark) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("incomplete", true)
+        .put("id", mark.id())
+        .put("source", mark.source())
+        .put("began", mark.began().toString())
+        .put("initiator", mark.initiator());
+  }
+}

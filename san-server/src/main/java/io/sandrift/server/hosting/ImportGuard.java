@@ -1,0 +1,64 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.server.iscsi.Target;
+import io.sandrift.server.iscsi.TargetGuard;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.ImportMark;
+import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.volume.catalog.VolumeId;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes an incomplete volume to all but the importing command and administrators' copies. Its
+ * published snapshots stay open. It lets in nobody whom the other guard refuses.
+ */
+public final class ImportGuard implements TargetGuard {
+
+  private final TargetGuard other;
+  private final ImportMarks marks;
+  private final AccessLists lists;
+  private final Function<String, Optional<VolumeId>> volumes;
+
+  /**
+   * @param volumes which volume a target's name stands for, if it is presented
+   */
+  public ImportGuard(
+      TargetGuard other,
+      ImportMarks marks,
+      AccessLists lists,
+      Function<String, Optional<VolumeId>> volumes) {
+    this.other = other;
+    this.marks = marks;
+    this.lists = lists;
+    this.volumes = volumes;
+  }
+
+  @Override
+  public boolean admits(Target target, String initiator, InetAddress from) {
+    return other.admits(target, initiator, from)
+        && volumes.apply(target.name()).filter(id -> keepsOut(id, target, initiator)).isEmpty();
+  }
+
+  private boolean keepsOut(VolumeId volume, Target target, String initiator) {
+    ImportMark mark = marks.cached(volume).orElse(null);
+    return mark != null
+        && target.name().equals(mark.volume().targetName())
+        && !IscsiName.normalised(initiator).equals(mark.initiator())
+        && !lists.isPass(volume, initiator);
+  }
+
+  @Override
+  public @Nullable Authentication authentication(Target target, String initiator) {
+    return other.authentication(target, initiator);
+  }
+
+  @Override
+  public Authentication discovery() {
+    return other.discovery();
+  }
+}

@@ -1,0 +1,104 @@
+package io.sandrift.server.iscsi.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+
+/**
+ * The marks of incomplete volumes: {@code /sandrift/imports/<volume id>} in ZooKeeper, and a copy
+ * in memory by which logins are judged. A mark outlives the command that made it. Safe for all
+ * threads; methods that ask ZooKeeper block, and throw {@link CatalogException}.
+ */
+public final class ImportMarks implements AutoCloseable {
+
+  private static final String ROOT = "/sandrift/imports";
+  private static final int FORMAT = 1;
+  private static final Duration LOAD_LIMIT = Duration.ofSeconds(60);
+
+  private final ZnodeTable<ImportMark> table;
+
+  public ImportMarks(CuratorFramework zookeeper) {
+    this.table =
+        ZnodeTable.beneath(
+            zookeeper,
+            ROOT,
+            new ZnodeTable.Format<>(
+                ImportMarks::encode, ImportMarks::decode, CatalogException::new));
+  }
+
+  /** Returns when all marks are in memory, so that no host slips in after a restart. */
+  public void start() {
+    table.start();
+    table.awaitLoaded(LOAD_LIMIT);
+  }
+
+  /** Doesn't block. */
+  public Optional<ImportMark> cached(VolumeId volume) {
+    return table.cached(volume.toString());
+  }
+
+  /** Doesn't block. May include volumes that were just deleted. */
+  public Map<VolumeId, ImportMark> cached() {
+    Map<VolumeId, ImportMark> all = new HashMap<>();
+    table.cached().forEach((key, mark) -> all.put(VolumeId.parse(key), mark));
+    return all;
+  }
+
+  public Optional<ImportMark> read(VolumeId volume) {
+    return table.read(volume.toString());
+  }
+
+  /**
+   * @param change may be called more than once
+   */
+  public Optional<ImportMark> update(VolumeId volume, UnaryOperator<Optional<ImportMark>> change) {
+    return table.update(volume.toString(), change);
+  }
+
+  /** Gives an import up if its volume was rolled back to a snapshot from before it. */
+  public void rolledBack(VolumeId volume, long snapshotNumber) {
+    update(volume, mark -> mark.filter(its -> its.lineageNumber() < snapshotNumber));
+  }
+
+  private static byte[] encode(ImportMark mark) {
+    return Json.bytes(
+        Json.MAPPER
+            .createObjectNode()
+            .put("format", FORMAT)
+            .put("id", mark.id())
+            .put("volume", mark.volume().value())
+            .put("source", mark.source())
+            .put("began", mark.began().toString())
+            .put("initiator", mark.initiator())
+            .put("lineageNumber", mark.lineageNumber()));
+  }
+
+  /** Any format is read: a mark that is ignored would open its volume. */
+  private static ImportMark decode(ChildData znode) throws IOException {
+    JsonNode mark = Json.MAPPER.readTree(znode.getData());
+    return new ImportMark(
+        mark.required("id").asText(),
+        new VolumeName(mark.required("volume").asText()),
+        mark.path("source").asText(),
+        Instant.parse(mark.required("began").asText()),
+        mark.path("initiator").asText(),
+        mark.path("lineageNumber").asLong());
+  }
+
+  @Override
+  public void close() {
+    table.close();
+  }
+}

@@ -1,0 +1,86 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.catalog.VolumeName;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The admin API's mark of a volume that an import has begun to write, and not finished. */
+public final class VolumeImports {
+
+  /** The longest name of a source that a server keeps. */
+  public static final int MAX_SOURCE_LENGTH = 1024;
+
+  private final Supplier<AdminClient> server;
+  private final String path;
+
+  VolumeImports(Supplier<AdminClient> server, VolumeName volume) {
+    this.server = server;
+    this.path = ApiPaths.VOLUMES + "/" + volume + "/import";
+  }
+
+  /** A source's name as a server keeps it. */
+  public static String shortened(String source) {
+    return source.substring(Math.max(0, source.length() - MAX_SOURCE_LENGTH));
+  }
+
+  /** Whether the volume exists, and the server is new enough to mark it. */
+  public boolean areMarked() {
+    return ifFound(() -> server.get().get(path)).isPresent();
+  }
+
+  /** The source of the import that hasn't ended, if there is one. */
+  public Optional<String> incomplete() {
+    return ifFound(() -> server.get().get(path))
+        .filter(mark -> mark.path("incomplete").asBoolean())
+        .map(mark -> mark.path("source").asText());
+  }
+
+  /**
+   * Marks the volume, and closes it to all but this initiator and administrators' copies.
+   *
+   * @return the mark's id; empty if the server is too old
+   */
+  public Optional<String> begin(String source, String initiator) {
+    JsonNode request =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("source", shortened(source))
+            .put("initiator", initiator);
+    return ifFound(() -> server.get().put(path, request)).map(mark -> mark.path("id").asText());
+  }
+
+  /** Lets another initiator in by the mark that is there. */
+  public void admit(String initiator) {
+    server
+        .get()
+        .put(
+            path + "/initiator", JsonNodeFactory.instance.objectNode().put("initiator", initiator));
+  }
+
+  /**
+   * Removes the mark.
+   *
+   * @throws CommandFailure if another import has begun since
+   */
+  public void end(String id) {
+    server.get().delete(path + "?id=" + id);
+  }
+
+  /** Removes whatever mark there is. */
+  public void giveUp() {
+    server.get().delete(path);
+  }
+
+  private static Optional<JsonNode> ifFound(Supplier<JsonNode> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+}
