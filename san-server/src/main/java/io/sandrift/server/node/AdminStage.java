@@ -39,6 +39,7 @@ import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.AccessResource;
+import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.ParseResource;
@@ -170,6 +171,14 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
         parts.add(
             new VolumeWatches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
     watches.start();
+    ImportResource imports =
+        new ImportResource(
+            catalog,
+            id -> mirror.volumes().stream().anyMatch(volume -> volume.id().equals(id)),
+            snapshots.lineages(),
+            volumes.imports(),
+            link,
+            clock);
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, shares, link, redundancies),
@@ -177,6 +186,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
             new ServerResource(status),
             scrub.resource(status, questions),
             access,
+            imports,
             new VolumesResource(
                     catalog,
                     volumes.hosting(),
@@ -197,7 +207,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                                 status.members().stream()
                                     .flatMap(member -> member.services().stream())
                                     .toList())))
-                .showing(use::fieldsOf)
+                .showing(all -> imports.addedTo(use.fieldsOf(all)))
                 .warningOf(history::warnings),
             new SnapshotsResource(
                 snapshots,
@@ -205,6 +215,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                 parts.add(new SnapshotSizes(snapshots::usage)),
                 volumes.hosting(),
                 mounts,
+                volumes.imports(),
                 link),
             new LimitsResource(catalog, qos.classes(), use, link),
             new WhyResource(catalog, qos.classes(), watches, cluster::servers, link),
@@ -238,7 +249,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                     redundancies,
                     link,
                     new NodeRoles(distribution, cluster.portals().group()))
-                .warningOf(history::warnings),
+                .warningOf(() -> imports.warningsAfter(history.warnings())),
             new UsersResource(users, clock));
     AdminServer server =
         parts.add(

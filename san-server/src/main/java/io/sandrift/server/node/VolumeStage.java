@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.DeletionSweep;
 import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.NewVolumeIds;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.TargetSearch;
@@ -16,6 +17,7 @@ import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.snapshot.RewindGuard;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.iscsi.qos.Qos;
@@ -55,6 +57,7 @@ record VolumeStage(
     VolumeCatalog catalog,
     CatalogMirror mirror,
     AccessLists access,
+    ImportMarks imports,
     Schedules schedules,
     NodeLoad load,
     OnlineVolumes online,
@@ -177,11 +180,20 @@ record VolumeStage(
                 ground.zookeeper(),
                 ClusterSecret.find(settings, ground.zookeeper()),
                 settings.get(ServerSettings.ACCESS_OPEN)));
+    ImportMarks imports = parts.add(new ImportMarks(ground.zookeeper()));
     try {
       mirror.start();
       access.start();
+      imports.start();
       rewind.start(clone -> access.change(clone.id(), list -> list.opened(false)));
-      portals.server().guardBy(new VolumeGuard(access, targets::idOf, authentication));
+      portals
+          .server()
+          .guardBy(
+              new ImportGuard(
+                  new VolumeGuard(access, targets::idOf, authentication),
+                  imports,
+                  access,
+                  targets::idOf));
       hosting.start();
       // A clone has data at once, so it must not be served before its access list is known.
       hosting.beforeEachClone(access::catchUp);
@@ -221,6 +233,7 @@ record VolumeStage(
         catalog,
         mirror,
         access,
+        imports,
         schedules,
         load,
         online,
