@@ -211,7 +211,7 @@ public record Ensemble(
       // Waits for a connection, and fails if ZooKeeper has refused us.
       client.checkExists().forPath("/");
       @Nullable List<ClientInfo> known = client.getZookeeperClient().getZooKeeper().whoAmI();
-      // A lost connection's answer is null.
+      // A lost connection's answer is null. Before 3.7, ZooKeeper hangs up at this request.
       if (known != null) {
         if (known.stream().anyMatch(info -> isUs(info, identity))) {
           return;
@@ -228,9 +228,8 @@ public record Ensemble(
     throw new EnsembleException(
         "ZooKeeper at "
             + connectString
-            + " was lost "
-            + QUESTIONS
-            + " times; is its quorum there?");
+            + " answers, but hangs up when asked who we are, as versions before 3.7 do;"
+            + " zookeeper.user needs ZooKeeper 3.7 or newer");
   }
 
   private static boolean isUs(ClientInfo info, Identity identity) {

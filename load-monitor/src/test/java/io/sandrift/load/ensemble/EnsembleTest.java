@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.Identity.Scheme;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +18,17 @@ import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.ServerCnxn;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class EnsembleTest {
@@ -178,6 +187,31 @@ class EnsembleTest {
 
   private static String ofMany(int number) {
     return "/sandrift/many/" + new UUID(number, number);
+  }
+
+  @Test
+  void aZooKeeperThatIsTooOldForUsersIsNamedAsTheCause(@TempDir File data) throws Exception {
+    ZooKeeperServer old =
+        new ZooKeeperServer(data, data, 500) {
+          @Override
+          public void submitRequest(Request request) {
+            if (request.type == OpCode.whoAmI) {
+              request.cnxn.close(ServerCnxn.DisconnectReason.SERVER_SHUTDOWN);
+            } else {
+              super.submitRequest(request);
+            }
+          }
+        };
+    ServerCnxnFactory listener =
+        ServerCnxnFactory.createFactory(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
+    listener.startup(old);
+    Ensemble ensemble = new Ensemble("127.0.0.1:" + listener.getLocalPort(), null, US, false);
+    try (CuratorFramework client = started(ensemble)) {
+      assertThatThrownBy(() -> ensemble.settle(client)).hasMessageContaining("3.7 or newer");
+    } finally {
+      listener.shutdown();
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -31,8 +32,10 @@ final class Destinations {
   /**
    * @param held how many transfers of this server it counts
    * @param isBusy whether it has turned a wish down
+   * @param hasAnswered if not, it counts as having no room
    */
-  private record Heard(long roomBytes, int held, boolean isBusy, long at, long validNanos) {}
+  private record Heard(
+      boolean hasAnswered, long roomBytes, int held, boolean isBusy, long at, long validNanos) {}
 
   private final PeerRpc calls;
   private final LongSupplier nanoTime;
@@ -47,6 +50,12 @@ final class Destinations {
   boolean mayHaveRoom(ServerId server, long bytes) {
     Heard last = heard.get(server);
     return last == null || JoinAdmission.fits(bytes, last.roomBytes());
+  }
+
+  /** Whether it has lately said that it hasn't. Silence, as of a starting server, says nothing. */
+  boolean lacksRoom(ServerId server, long bytes) {
+    Heard last = heard.get(server);
+    return last != null && last.hasAnswered() && !mayHaveRoom(server, bytes);
   }
 
   /** Whether it has lately said that it uses its reserve. */
@@ -73,7 +82,7 @@ final class Destinations {
     Set<ServerId> servers = new HashSet<>(heard.keySet());
     servers.addAll(underWay.keySet());
     servers.addAll(wished.keySet());
-    record Call(ServerId server, Request request, CompletableFuture<Answer> answer) {}
+    record Call(ServerId server, Request request, CompletableFuture<Optional<Answer>> answer) {}
     List<Call> made = new ArrayList<>();
     for (ServerId server : servers) {
       Request request =
@@ -85,7 +94,8 @@ final class Destinations {
     }
     Map<ServerId, BitSet> admitted = new HashMap<>();
     for (Call call : made) {
-      Answer answer = call.answer().join();
+      Optional<Answer> given = call.answer().join();
+      Answer answer = given.orElseGet(() -> new Answer(0, new BitSet()));
       int taken = answer.admitted().cardinality();
       long now = nanoTime.getAsLong();
       // One that restarts, or is full, is soon asked again; one that hangs seldom, as all wait for
@@ -94,6 +104,7 @@ final class Destinations {
       heard.put(
           call.server(),
           new Heard(
+              given.isPresent(),
               answer.roomBytes(),
               call.request().underWay().size() + taken,
               taken < call.request().wished().size(),
@@ -112,14 +123,15 @@ final class Destinations {
         || (last.held() > 0 && age(last) >= RENEWAL_NANOS);
   }
 
-  private CompletableFuture<Answer> call(ServerId server, Request request) {
+  private CompletableFuture<Optional<Answer>> call(ServerId server, Request request) {
     return calls
         .ask(server, AdmissionMessages.TOPIC, request.encode(), ANSWER_LIMIT)
         .thenApply(Answer::decode)
+        .thenApply(Optional::of)
         .exceptionally(
             failure -> {
               LOG.debug("server {} doesn't say whether it takes replicas", server, failure);
-              return new Answer(0, new BitSet());
+              return Optional.empty();
             });
   }
 

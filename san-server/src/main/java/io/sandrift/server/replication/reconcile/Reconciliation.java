@@ -239,7 +239,7 @@ final class Reconciliation {
           new ReplicaBuilder.Wish(volume.volume(), partition, led, build, transfer, copies);
       round.wishes.add(wish);
       hasNoRoom = builds.destination(wish).isEmpty();
-      round.withoutRoom += hasNoRoom && build.cause().isUrgent() ? 1 : 0;
+      round.withoutRoom += builds.fitsNowhere(wish) && build.cause().isUrgent() ? 1 : 0;
     }
     for (Move move : moves) {
       if (move.isPending(entry)) {
@@ -301,7 +301,7 @@ final class Reconciliation {
     } else if (round.withoutRoom > 0 && !hasWarnedOfRoom) {
       hasWarnedOfRoom = true;
       LOG.warn(
-          "{} partitions lack a replica, and no server that answers has room for it; add a server,"
+          "{} partitions lack a replica, and no server that may take it has room; add a server,"
               + " or delete something",
           round.withoutRoom);
     }

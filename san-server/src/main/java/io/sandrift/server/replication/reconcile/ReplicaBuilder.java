@@ -68,6 +68,12 @@ final class ReplicaBuilder {
         .findFirst();
   }
 
+  /** Whether every candidate has answered that it lacks room. */
+  boolean fitsNowhere(Wish wish) {
+    return wish.step().candidates().stream()
+        .allMatch(server -> destinations.lacksRoom(server, wish.transfer().bytes()));
+  }
+
   /** Whether a server that takes replicas in has begun to use its reserve. */
   boolean isOverfull(ServerId server) {
     return destinations.isOverfull(server);

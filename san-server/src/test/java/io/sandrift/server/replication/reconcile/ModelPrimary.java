@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -45,6 +46,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
 
   final Set<ServerId> present = new TreeSet<>(ids("abc"));
   final Set<ServerId> full = new HashSet<>();
+  final Set<ServerId> silent = new HashSet<>();
   final Map<Integer, Map<ServerId, Long>> toCopy = new HashMap<>();
   final MoveOrders orders = new MoveOrders(() -> this.isHeldBack, () -> {});
   boolean isUpgraded = true;
@@ -191,6 +193,9 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   @Override
   public CompletableFuture<byte[]> call(ServerId to, String topic, byte[] request, Duration limit) {
     questions++;
+    if (silent.contains(to)) {
+      return CompletableFuture.failedFuture(new TimeoutException());
+    }
     long room = full.contains(to) ? 0 : 1L << 30;
     return CompletableFuture.completedFuture(
         admissions
