@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
@@ -101,6 +102,24 @@ class NodeIT {
           .isInstanceOf(StartupException.class)
           .hasMessageContaining("'twin' is taken");
     }
+  }
+
+  @Test
+  void aRefusedStartLeavesAnEmptyDirectoryEmpty() throws Exception {
+    Path mountPoint = Files.createDirectory(directory.resolve("unmounted"));
+    try (TestingServer ensemble = new TestingServer()) {
+      SettingsReader settings =
+          settings()
+              .flag(ServerSettings.ZOOKEEPER_CONNECT, ensemble.getConnectString())
+              .flag(ServerSettings.SERVER_ID, "one");
+      try (Node first = node(settings)) {
+        first.start();
+      }
+      try (Node again = node(settings.flag(ServerSettings.DATA_DIR, mountPoint.toString()))) {
+        assertThatThrownBy(again::start).hasMessageContaining("is its disk mounted");
+      }
+    }
+    assertThat(mountPoint).isEmptyDirectory();
   }
 
   @Test

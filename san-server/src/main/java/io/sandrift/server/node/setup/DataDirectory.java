@@ -107,6 +107,12 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Whether no server has ever started on it. It may be a mount point without its disk. */
+  public static boolean isNew(Path directory) {
+    return Files.notExists(directory.resolve("server.json"))
+        && Files.notExists(directory.resolve(STORE).resolve("store.json"));
+  }
+
   public ServerId serverId() {
     return serverId;
   }

@@ -50,26 +50,7 @@ public final class DataIdentity {
       }
       String loss = DirectoryLoss.of(server, zookeeper);
       if (!settings.get(ServerSettings.STORE_REPLACES).equals(known)) {
-        boolean isRegistered =
-            zookeeper.checkExists().forPath(Membership.SERVERS + "/" + server) != null;
-        throw new SetupException(
-            (isRegistered
-                    ? "server.id '"
-                        + server
-                        + "' is taken by a server that is registered now: give this one another, or"
-                        + " stop that one. If they are the same: "
-                    : "")
-                + "server '"
-                + server
-                + "' had its partitions in data directory "
-                + known
-                + ", and this is "
-                + dataId
-                + "; is its disk mounted, and data-dir right? If the old directory is lost for"
-                + " good, set store.replaces="
-                + known
-                + " to begin anew: "
-                + loss);
+        throw refusal(zookeeper, server, known, dataId.toString(), loss);
       }
       zookeeper.setData().forPath(path, ours);
       String words = "server " + server + " begins anew with another data directory: " + loss;
@@ -78,12 +59,59 @@ public final class DataIdentity {
     } catch (SetupException e) {
       throw e;
     } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      throw new SetupException(
-          "the record of this server's data at " + path + " can't be read (" + e + ")", e);
+      throw unreadable(path, e);
     }
+  }
+
+  /**
+   * Makes sure that this server may begin on an empty directory. Changes nothing.
+   *
+   * @throws SetupException if the cluster knows another directory of this server, and the settings
+   *     don't say that it is replaced
+   */
+  public static void requireMayBeginEmpty(CuratorFramework zookeeper, NodeSettings settings)
+      throws SetupException {
+    String id = settings.get(ServerSettings.SERVER_ID);
+    if (id.isEmpty()) {
+      return;
+    }
+    ServerId server = new ServerId(id);
+    String path = DeletionMarks.SERVERS + "/" + server;
+    try {
+      String known = new String(zookeeper.getData().forPath(path), StandardCharsets.US_ASCII);
+      if (!settings.get(ServerSettings.STORE_REPLACES).equals(known)) {
+        throw refusal(zookeeper, server, known, "empty", DirectoryLoss.of(server, zookeeper));
+      }
+    } catch (KeeperException.NoNodeException e) {
+      // The server is new to the cluster.
+    } catch (SetupException e) {
+      throw e;
+    } catch (Exception e) {
+      throw unreadable(path, e);
+    }
+  }
+
+  private static SetupException refusal(
+      CuratorFramework zookeeper, ServerId server, String known, String found, String loss)
+      throws Exception {
+    boolean isRegistered =
+        zookeeper.checkExists().forPath(Membership.SERVERS + "/" + server) != null;
+    String taken =
+        "server.id '%s' is taken by a server that is registered now: give this one another, or stop that one. If they are the same: "
+            .formatted(server);
+    return new SetupException(
+        (isRegistered ? taken : "")
+            + ("server '%s' had its partitions in data directory %s, and this is %s; is its disk mounted, and data-dir right?"
+                    + " If the old directory is lost for good, set store.replaces=%s to begin anew: %s")
+                .formatted(server, known, found, known, loss));
+  }
+
+  private static SetupException unreadable(String path, Exception cause) {
+    if (cause instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+    return new SetupException(
+        "the record of this server's data at " + path + " can't be read (" + cause + ")", cause);
   }
 
   /**
