@@ -212,3 +212,20 @@ tests:
       - eval_time: 4m
         alertname: SandriftStoreFullSoon
         exp_alerts: []
+
+  - name: ZooKeeper is away for minutes, and not just for an election
+    interval: 1m
+    input_series:
+      - series: sandrift_zookeeper_connected{instance="s1:8480"}
+        values: 1 0 1 0x10
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: SandriftZooKeeperAway
+      - eval_time: 4m
+        alertname: SandriftZooKeeperAway
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "s1:8480"}
+            exp_annotations:
+              summary: "s1:8480 can't reach ZooKeeper"
+              description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
+              runbook: docs/operating.md#zookeeper-is-away

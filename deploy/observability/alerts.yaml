@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Check: promtool check rules alerts.yaml; test: promtool test rules alerts-test.yaml.
-# Each names the part of docs/operating.md that says what to do.
+# Each names the part of the manual that says what to do. AlertRulesIT makes each fire by a real outage.
 groups:
   - name: sandrift
     rules:
@@ -193,14 +193,14 @@ groups:
           description: "Give it more by SANDRIFT_JAVA_OPTS=-Xmx..., or lower limits.sessions."
           runbook: docs/operating.md#memory
 
-      - alert: SandriftGossipFailing
-        expr: rate(sandrift_gossip_failures_total[5m]) > 0.1
-        for: 5m
+      - alert: SandriftZooKeeperAway
+        expr: sandrift_zookeeper_connected == 0
+        for: 1m
         labels:
-          severity: warning
+          severity: critical
         annotations:
-          summary: "{{ $labels.instance }} can't tell or read load in ZooKeeper"
-          description: "It decides on old numbers meanwhile; mounted volumes are served."
+          summary: "{{ $labels.instance }} can't reach ZooKeeper"
+          description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
           runbook: docs/operating.md#zookeeper-is-away
 
       - alert: SandriftCatalogOutdated

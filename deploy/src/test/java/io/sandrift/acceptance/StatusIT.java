@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What operators and orchestrators are told before they stop a server. */
 @Tag("S11")
+@Tag("long")
 class StatusIT {
 
   private static final Duration SOON = Duration.ofSeconds(90);

@@ -63,6 +63,7 @@ record History(
     Measurements metrics = volumes.load().measurements();
     metrics.tell(ServerMetrics.STORE_PROMISED, () -> promises.bytesAt(self));
     metrics.tell(ServerMetrics.STORE_FULL_IN, () -> capacity.fullIn().toSeconds());
+    metrics.tell(ServerMetrics.ZOOKEEPER_CONNECTED, () -> link.awaySince().isEmpty() ? 1 : 0);
     for (AlertType type : AlertType.values()) {
       metrics.tell(
           ServerMetrics.ALERTS,
