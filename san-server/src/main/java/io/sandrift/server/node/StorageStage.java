@@ -45,6 +45,7 @@ record StorageStage(
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
   static StorageStage open(NodeSettings settings, OpenParts parts) throws SetupException {
+    checkBeforeFirstWrite(settings);
     DataDirectory directory =
         parts.add(
             DataDirectory.open(
@@ -154,16 +155,41 @@ record StorageStage(
       throws SetupException {
     CuratorFramework client =
         parts.add(ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT)));
+    awaitConnection(ensemble, client);
+    try {
+      settle(ensemble, client, directory.zookeeperAccess());
+    } catch (EnsembleException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+    return client;
+  }
+
+  /** An empty directory may be the mount point of a missing disk, so a refusal must not fill it. */
+  private static void checkBeforeFirstWrite(NodeSettings settings) throws SetupException {
+    if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()
+        || !DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)))) {
+      return;
+    }
+    Ensemble ensemble = ZooKeeperAccess.ofSettings(settings);
+    try (CuratorFramework client =
+        ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT))) {
+      awaitConnection(ensemble, client);
+      ensemble.settleAgain(client);
+      DataIdentity.requireMayBeginEmpty(client, settings);
+    } catch (EnsembleException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static void awaitConnection(Ensemble ensemble, CuratorFramework client)
+      throws SetupException {
     client.start();
     try {
       if (client.blockUntilConnected((int) ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        settle(ensemble, client, directory.zookeeperAccess());
-        return client;
+        return;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (EnsembleException e) {
-      throw new SetupException(String.valueOf(e.getMessage()), e);
     }
     throw new SetupException(
         "no ZooKeeper answers at "

@@ -344,6 +344,13 @@ public final class ServerMetrics {
 
   // ---- Gossip.
 
+  public static final Metric ZOOKEEPER_CONNECTED =
+      gauge(
+          "sandrift_zookeeper_connected",
+          "",
+          null,
+          "1 while this server reaches ZooKeeper, else 0.");
+
   public static final Metric GOSSIP_WRITES =
       counter("sandrift_gossip_writes", "", null, "Samples that this server has told the others.");
 
