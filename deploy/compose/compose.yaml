@@ -15,8 +15,7 @@ x-server: &server
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # Native libraries are unpacked into /tmp and run from there.
-  tmpfs: ["/tmp:exec,size=256m,mode=1777"]
+  tmpfs: ["/tmp:size=256m,mode=1777"]
   stop_grace_period: 60s
   depends_on: [zookeeper-1, zookeeper-2, zookeeper-3]
 

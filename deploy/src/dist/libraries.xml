@@ -28,14 +28,15 @@
     </sequential>
   </macrodef>
 
-  <!-- Copies a jar without its native libraries, except those that match "keep". -->
+  <!-- Copies a jar without its native libraries, and adds the nested files. -->
   <macrodef name="trim">
     <attribute name="jar"/>
-    <attribute name="keep" default="none"/>
+    <element name="files" implicit="true" optional="true"/>
     <sequential>
-      <zip destfile="${linux}/@{jar}-linux.jar" filesonly="true" roundup="false">
+      <!-- A local time, so that the bytes are the same in every time zone. -->
+      <zip destfile="${linux}/@{jar}-linux.jar" filesonly="true" modificationtime="01/01/2000 12:00 PM">
         <zipfileset src="${lib}/@{jar}.jar" excludes="**/*.so **/*.dll **/*.dylib **/*.jnilib **/*.a"/>
-        <zipfileset src="${lib}/@{jar}.jar" includes="@{keep}"/>
+        <files/>
       </zip>
     </sequential>
   </macrodef>
@@ -53,7 +54,13 @@
       <fileset dir="${lib}" excludes="rocksdbjni-*.jar jna-${jna.version}.jar snappy-java-*.jar netty-*-osx-*.jar netty-*-windows-*.jar"/>
     </copy>
     <trim jar="rocksdbjni-${rocksdb.version}"/>
-    <trim jar="jna-${jna.version}" keep="**/linux-x86-64/* **/linux-aarch64/*"/>
-    <trim jar="snappy-java-${snappy.version}" keep="**/Linux/x86_64*/* **/Linux/aarch64/*"/>
+    <trim jar="jna-${jna.version}">
+      <!-- Not from the jar, whose entries have times that would make the result depend on the time zone. -->
+      <zipfileset file="${lib}/native/linux-x86_64/libjnidispatch.so" prefix="com/sun/jna/linux-x86-64"/>
+      <zipfileset file="${lib}/native/linux-aarch64/libjnidispatch.so" prefix="com/sun/jna/linux-aarch64"/>
+    </trim>
+    <trim jar="snappy-java-${snappy.version}">
+      <zipfileset src="${lib}/snappy-java-${snappy.version}.jar" includes="**/Linux/x86_64*/* **/Linux/aarch64/*"/>
+    </trim>
   </target>
 </project>
