@@ -263,7 +263,6 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
-            # Native libraries are unpacked here and run from here.
             - name: tmp
               mountPath: /tmp
             - name: own

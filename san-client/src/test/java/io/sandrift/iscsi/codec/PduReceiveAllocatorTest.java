@@ -83,7 +83,7 @@ class PduReceiveAllocatorTest {
   @ParameterizedTest
   @EnumSource
   void pdusOfAllSizesArriveUnharmed(Transport transport) throws Exception {
-    assumeTrue(transport.isAvailable(), "native epoll needs Linux on x86_64");
+    assumeTrue(transport.isAvailable(), "native epoll needs Linux on x86-64 or ARM64");
     Random random = new Random(7);
     int[] lengths = new int[200];
     for (int i = 0; i < lengths.length; i++) {
