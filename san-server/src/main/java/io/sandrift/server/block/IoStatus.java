@@ -37,5 +37,11 @@ public enum IoStatus {
   /**
    * A repeated request may have been carried out before, and no replica is left that would know.
    */
-  IN_DOUBT
+  IN_DOUBT,
+
+  /**
+   * A flush has succeeded, but writes that it should have covered may have been lost before. Never
+   * sent between servers; see {@link LossNotice}.
+   */
+  WRITES_LOST
 }

@@ -5,6 +5,7 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.replication.protocol.CloseReadiness;
+import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestOutcome;
@@ -44,6 +45,7 @@ public final class LineageReplicas {
   private final LineageStorage store;
   private final LineageGates owned;
   private final BatchedTask fences;
+  private final IdleSync idleSync;
   private final Set<Reply> awaited = new HashSet<>();
   private volatile Volume volume;
   private volatile int minInSync;
@@ -70,6 +72,7 @@ public final class LineageReplicas {
     this.map = map;
     this.store = store;
     this.owned = owned;
+    this.idleSync = new IdleSync(store);
     this.fences =
         new BatchedTask(
             site.loop(),
@@ -281,8 +284,16 @@ public final class LineageReplicas {
         () ->
             custodies.stream()
                 .map(ReplicaLifecycle::readiness)
-                .reduce(CloseReadiness.READY, CloseReadiness::worse),
+                .reduce(
+                    idleSync.isDirty() ? CloseReadiness.MARKED : CloseReadiness.READY,
+                    CloseReadiness::worse),
         site.loop()::soon);
+  }
+
+  /** Has the marks cleared and the volume synced now, so that it can be closed. */
+  public CompletableFuture<Void> prepareToClose() {
+    site.loop().soon(idleSync::hasten);
+    return forEachReplica(Replica::clearMarks);
   }
 
   /** Has each replica here do something, on the loop. */
@@ -332,6 +343,10 @@ public final class LineageReplicas {
 
   LineageStorage store() {
     return store;
+  }
+
+  IdleSync idleSync() {
+    return idleSync;
   }
 
   LineageGates owned() {

@@ -5,6 +5,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -22,7 +23,8 @@ record LineageStorage(
     LineageLedger ledger,
     DiskWatch watch,
     BooleanSupplier hasRoom,
-    BatchedTask syncs) {
+    BatchedTask syncs)
+    implements IdleSync.Disk {
 
   static LineageStorage of(
       Volume volume,
@@ -42,13 +44,24 @@ record LineageStorage(
   }
 
   /** Watched from here on, since the thread that is to begin it may hang at the disk. */
-  void sync(Consumer<Boolean> then) {
+  @Override
+  public void sync(Consumer<Boolean> then) {
     watch.syncs.begin();
     syncs.ask(
         isDone -> {
           watch.syncs.end();
           then.accept(isDone);
         });
+  }
+
+  @Override
+  public boolean isClean() {
+    return ledger.isClean();
+  }
+
+  @Override
+  public void setClean() {
+    ledger.setClean();
   }
 
   private static void flush(LineageStore extents, Consumer<Boolean> then) {

@@ -111,6 +111,10 @@ final class ReplicaLifecycle {
     FaultPoint.reach(site.self(), "placed");
     if (lent == null) {
       lent = volume.owned().lend(number);
+      if (isPrimary()) {
+        // As a single copy it was written past the ledger.
+        volume.store().ledger().setDirty();
+      }
     }
     if (lent == null) {
       isBusy = true;
@@ -119,7 +123,8 @@ final class ReplicaLifecycle {
     }
     StoredCopy copy =
         new StoredCopy(volume.store(), volume.owned().lineageGate(), number, site.loop());
-    Replica replica = site.replicas().add(new PartitionId(volume.id(), number), copy, entry);
+    Replica replica =
+        site.replicas().add(new PartitionId(volume.id(), number), copy, entry, volume.idleSync());
     partition =
         new ReplicatedPartition(
             replica, copy, lent, volume.store(), site.loop(), volume::minInSync);

@@ -12,6 +12,7 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stage that takes the requests of replicated partitions, and hands all others on. Safe for all
@@ -23,11 +24,17 @@ final class ReplicaStage implements Stage {
   private final ReplicationContext site;
   private final Stage next;
 
+  /**
+   * The map at the opening, if it counts losses. Those of single copies are counted before that.
+   */
+  private final @Nullable PartitionMap withLosses;
+
   ReplicaStage(LineageReplicas volume, ReplicationContext site, Stage next) {
     this.volume = volume;
     this.layout = volume.store().layout();
     this.site = site;
     this.next = next;
+    this.withLosses = volume.map().losses() > 0 ? volume.map() : null;
   }
 
   @Override
@@ -50,11 +57,22 @@ final class ReplicaStage implements Stage {
   }
 
   private void toSingleCopy(BlockRequest request) {
-    if (volume.minInSync() > 1 && request.operation().isChange()) {
+    if ((volume.minInSync() > 1 && request.operation().isChange()) || missesALoss(request)) {
       request.end(IoStatus.MOVED);
     } else {
       next.submit(request);
     }
+  }
+
+  /** Whether the sender must read a newer map, to learn that writes were lost. */
+  private boolean missesALoss(BlockRequest request) {
+    if (withLosses == null) {
+      return false;
+    }
+    return request.operation().concernsBytes()
+        ? PartitionEntry.losses(request.epoch())
+            < withLosses.entry(layout.partitionOf(request.unit())).losses()
+        : request.epoch() < withLosses.version();
   }
 
   /**

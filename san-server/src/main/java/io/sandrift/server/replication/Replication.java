@@ -79,6 +79,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    * @param servers that are registered now
    * @param suspect told of each server that has fallen out of a set
    * @param hasLeases whether this machine's clock can be relied on
+   * @param unsureWait how long a copy that lost power waits for members that may not have
    */
   public Replication(
       ServerId self,
@@ -89,7 +90,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       PeerCalls calls,
       Supplier<Set<ServerId>> servers,
       Consumer<ServerId> suspect,
-      boolean hasLeases) {
+      boolean hasLeases,
+      Duration unsureWait) {
     this.store = store;
     this.ledger = ledger;
     this.messages = messages;
@@ -102,7 +104,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         new ReplicationContext(
             self,
             loop,
-            new Replicas(self, new SecureRandom().nextLong(), around, hasLeases),
+            new Replicas(self, new SecureRandom().nextLong(), around, hasLeases, unsureWait),
             entries,
             new PeerRpc(calls),
             suspect,

@@ -79,7 +79,7 @@ final class StoreOpener {
               new IndexDatabase(
                   directory.resolve("index"), directory.resolve("synced"), layer, listeners));
       RunRecord run = new RunRecord(layer, directory.resolve("run"));
-      boolean hasLostPower = hasIndex && hasLostPower(run);
+      boolean hasLostPower = hasLostPower(run) && hasIndex;
       Map<VolumeId, Long> generations = hasIndex ? load(index) : Map.of();
       boolean hasJournal =
           Files.exists(superblock)

@@ -51,6 +51,41 @@ class RunRecordTest {
     }
   }
 
+  @Test
+  void aRemountWithoutARebootCountsAsALoss() throws IOException {
+    files.mountAs("17");
+    record().noteRunning();
+    assertThat(record().hasKeptAllWrites()).isTrue();
+
+    files.mountAs("18");
+
+    assertThat(record().hasKeptAllWrites()).isFalse();
+  }
+
+  @Test
+  void aRunThatDidNotKnowItsMountIsJudgedByTheBoot() throws IOException {
+    record().noteRunning();
+
+    files.mountAs("17");
+
+    assertThat(record().hasKeptAllWrites()).isTrue();
+  }
+
+  @Test
+  void aLossIsRememberedUntilItIsReported() throws Exception {
+    record().noteFailedSync();
+    ExtentStore.open(directory, StoreOptions.DEFAULT, files).close();
+
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      assertThat(store.run().hasUnreportedLoss()).isTrue();
+      store.run().noteLossReported();
+    }
+
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      assertThat(store.run().hasUnreportedLoss()).isFalse();
+    }
+  }
+
   private RunRecord record() {
     return new RunRecord(files, directory.resolve("run"));
   }

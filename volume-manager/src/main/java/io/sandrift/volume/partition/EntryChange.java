@@ -12,7 +12,7 @@ record EntryChange(int partition, PartitionEntry to, CompletableFuture<Partition
 
   /** Whether it follows on the partition's entry among these. */
   boolean fits(List<PartitionEntry> entries) {
-    return entries.get(partition).epoch() == to.epoch() - 1;
+    return to.follows(entries.get(partition));
   }
 
   boolean isTakeoverIn(PartitionMap map) {

@@ -9,13 +9,19 @@ import java.util.stream.Stream;
  * Where one partition is.
  *
  * @param epoch 1 or more; each change of this entry adds one, and a request that carries an older
- *     one is refused by the replicas
+ *     one is refused by the replicas. Its billions count {@linkplain #losses() losses}
  * @param replicas the servers that are to hold the partition's bytes, at least one, in order of
  *     preference, none twice
  * @param inSync those of them that hold every acknowledged write, at least one: the <i>set</i>. It
  *     has an order of its own; the first is the primary
  */
 public record PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId> inSync) {
+
+  /**
+   * What a loss adds to the epoch. Counted there, it is kept by every version and every format that
+   * keeps epochs.
+   */
+  private static final long LOSS = 1_000_000_000;
 
   public PartitionEntry {
     replicas = List.copyOf(replicas);
@@ -63,6 +69,26 @@ public record PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId>
   /** The next entry, with this set. */
   public PartitionEntry next(List<ServerId> set) {
     return new PartitionEntry(epoch + 1, replicas, set);
+  }
+
+  /** The next entry, with a set that may lack writes which were acknowledged but not flushed. */
+  public PartitionEntry afterLoss(List<ServerId> set) {
+    return new PartitionEntry(epoch + 1 + LOSS, replicas, set);
+  }
+
+  /** How often the partition may have lost unflushed writes. */
+  public long losses() {
+    return losses(epoch);
+  }
+
+  /** The same as of an epoch. */
+  public static long losses(long epoch) {
+    return epoch / LOSS;
+  }
+
+  /** Whether this entry can be the next one after that. */
+  public boolean follows(PartitionEntry before) {
+    return epoch == before.epoch + 1 || epoch == before.epoch + 1 + LOSS;
   }
 
   /** The next entry, in which the server is last in the set. */

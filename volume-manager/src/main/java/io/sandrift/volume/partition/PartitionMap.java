@@ -64,4 +64,13 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
     }
     return false;
   }
+
+  /** The sum of its entries' {@linkplain PartitionEntry#losses() losses}; it never falls. */
+  public long losses() {
+    long losses = 0;
+    for (PartitionEntry entry : entries) {
+      losses += entry.losses();
+    }
+    return losses;
+  }
 }

@@ -107,7 +107,7 @@ final class LineageClosing {
   private CompletableFuture<CloseReadiness> carryOut(Order order, ClosableLineage volume) {
     return switch (order.step()) {
       case ASK -> readiness(order, volume);
-      case CLEAR -> each(volume, Replica::clearMarks);
+      case CLEAR -> volume.replicas().prepareToClose().thenApply(done -> CloseReadiness.READY);
       case PAUSE ->
           readiness(order, volume)
               .thenCompose(

@@ -34,8 +34,16 @@ public final class Ledger implements AutoCloseable {
    * @param id what was written under another id counts for nothing
    * @param volumes those that it has at the start; the ledgers of others are dropped
    * @param isHealthy false from its first failed sync on
+   * @param hasLostWrites whether unsynced writes of an earlier run may be lost
    */
-  public record Store(String id, Set<VolumeId> volumes, BooleanSupplier isHealthy) {}
+  public record Store(
+      String id, Set<VolumeId> volumes, BooleanSupplier isHealthy, boolean hasLostWrites) {
+
+    /** A store that has lost nothing. */
+    public Store(String id, Set<VolumeId> volumes, BooleanSupplier isHealthy) {
+      this(id, volumes, isHealthy, false);
+    }
+  }
 
   private Ledger(
       LedgerFiles files,
@@ -54,16 +62,24 @@ public final class Ledger implements AutoCloseable {
    * @throws IOException if the disk fails, or a newer version wrote it
    */
   public static Ledger open(Path directory, Store store) throws IOException {
-    return open(new DiskFiles(directory), store, BootId.current());
+    return open(directory, store, BootId.current());
   }
 
-  static Ledger open(LedgerFiles files, Store store, String bootId) throws IOException {
+  /**
+   * The same with the store's view of the page cache.
+   *
+   * @param cacheId changes when unsynced piece marks may be lost; empty if that can't be told
+   */
+  public static Ledger open(Path directory, Store store, String cacheId) throws IOException {
+    return open(new DiskFiles(directory), store, cacheId);
+  }
+
+  static Ledger open(LedgerFiles files, Store store, String cacheId) throws IOException {
     try {
       LedgerTables tables = LedgerTables.open(files, store.id());
-      RunRow run = RunRow.running(bootId);
+      RunRow run = RunRow.running(cacheId);
       LedgerWriter writer = new LedgerWriter(tables, run.boot(), store.isHealthy());
-      Map<VolumeId, LineageLedger> volumes =
-          new LedgerRecovery(tables, writer, store.volumes()).run(run);
+      Map<VolumeId, LineageLedger> volumes = new LedgerRecovery(tables, writer, store).run(run);
       writer.start();
       return new Ledger(files, tables, writer, volumes);
     } catch (IOException | RuntimeException e) {

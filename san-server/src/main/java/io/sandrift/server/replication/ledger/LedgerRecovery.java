@@ -36,12 +36,15 @@ final class LedgerRecovery {
   private final Map<Integer, RegionRow> spans = new TreeMap<>();
   private final Set<PartitionKey> withDamagedPages = new HashSet<>();
   private final List<Integer> orphanedRecords = new ArrayList<>();
-  private boolean isPowerLost;
+  private final boolean hasStoreLostWrites;
+  private boolean hasLostWrites;
+  private boolean arePagesLost;
 
-  LedgerRecovery(LedgerTables tables, LedgerWriter writer, Set<VolumeId> stored) {
+  LedgerRecovery(LedgerTables tables, LedgerWriter writer, Ledger.Store store) {
     this.tables = tables;
     this.writer = writer;
-    this.stored = stored;
+    this.stored = store.volumes();
+    this.hasStoreLostWrites = store.hasLostWrites();
   }
 
   /** Returns the ledgers of the store's volumes, with this run noted. */
@@ -52,25 +55,51 @@ final class LedgerRecovery {
     boolean areRecordsWhole = tables.records().read(this::restoreRecord);
     boolean areRegionsWhole =
         tables.regions().read((row, content) -> spans.put(row, RegionRow.read(content)));
-    isPowerLost = lastRun == null || !lastRun.leftAllWritesTo(thisRun);
+    restoreFlags(lastRun != null && lastRun.hasFlags());
+    // A failing disk may have taken the ledger's note of a failed sync, but not the store's.
+    hasLostWrites =
+        hasStoreLostWrites || lastRun == null || lastRun.state() == RunRow.State.SYNC_FAILED;
+    arePagesLost = hasLostWrites || lastRun == null || !lastRun.leftPieceMarksTo(thisRun);
     if (!areRecordsWhole && (lastRun != null || !volumes.isEmpty())) {
       LOG.error(
           "records in the ledger are damaged or missing. Their replicas count as new: they can't lead, and are copied again from other servers. If there is no other copy, see 'sandrift volume recover --help'. Check the data directory's disk");
     }
 
     checkPages();
-    if (isPowerLost || !areRegionsWhole || !withDamagedPages.isEmpty()) {
+    if (hasLostWrites || !areRegionsWhole || !withDamagedPages.isEmpty()) {
       doubtRecords(areRegionsWhole);
     }
     tables.records().erase(orphanedRecords);
     restoreMarks();
     tables.note(thisRun);
+    if (!hasLostWrites && lastRun != null && lastRun.state() == RunRow.State.CLOSED_IN_ORDER) {
+      volumes.values().forEach(LineageLedger::setClean);
+    }
     return volumes;
+  }
+
+  /**
+   * @param areCurrent false if a version ran in between that writes without changing them
+   */
+  private void restoreFlags(boolean areCurrent) throws IOException {
+    List<Integer> outdated = new ArrayList<>();
+    tables
+        .clean()
+        .read(
+            (row, content) -> {
+              CleanFlag.Row found = CleanFlag.Row.read(content);
+              if (areCurrent && stored.contains(found.volume())) {
+                volume(found.volume()).flag().restore(row, found.isClean());
+              } else {
+                outdated.add(row);
+              }
+            });
+    tables.clean().erase(outdated);
   }
 
   private void checkPages() throws IOException {
     tables.pieces().keepUpTo(spans.keySet().stream().reduce(0, Math::max));
-    if (isPowerLost) {
+    if (arePagesLost) {
       return; // no page is believed
     }
     for (Map.Entry<Integer, RegionRow> span : spans.entrySet()) {
@@ -106,7 +135,7 @@ final class LedgerRecovery {
         if (!record.isNone() && (!areRegionsWhole || withDamagedPages.contains(key))) {
           record = MARKS_LOST;
           withoutMarks++;
-        } else if (!record.isNone() && isPowerLost) {
+        } else if (!record.isNone() && hasLostWrites && !volume.getValue().isClean()) {
           record = record.unsure();
           unsure++;
         }
@@ -126,7 +155,7 @@ final class LedgerRecovery {
     }
     if (unsure > 0) {
       LOG.warn(
-          "the last run ended with a power cut or a failed sync: {} replicas may lack writes, and are unsure until they have caught up",
+          "the last run ended with a power cut, a remount or a failed sync: {} replicas may lack writes, and are unsure until they have caught up",
           unsure);
     }
   }
@@ -137,7 +166,7 @@ final class LedgerRecovery {
       int row = span.getKey();
       PartitionKey key = span.getValue().key();
       if (stored.contains(key.volume())) {
-        boolean isPageTrusted = !isPowerLost && !withDamagedPages.contains(key);
+        boolean isPageTrusted = !arePagesLost && !withDamagedPages.contains(key);
         volume(key.volume())
             .stored(key.partition())
             .marked()

@@ -3,13 +3,19 @@ package io.sandrift.server.replication.ledger;
 import java.io.IOException;
 
 /** All that the ledger keeps on the disk. */
-record LedgerTables(LedgerTable run, LedgerTable records, LedgerTable regions, PieceFile pieces) {
+record LedgerTables(
+    LedgerTable run,
+    LedgerTable records,
+    LedgerTable regions,
+    LedgerTable clean,
+    PieceFile pieces) {
 
   static LedgerTables open(LedgerFiles files, String storeId) throws IOException {
     return new LedgerTables(
         new LedgerTable(files, "run", storeId),
         new LedgerTable(files, "records", storeId),
         new LedgerTable(files, "regions", storeId),
+        new LedgerTable(files, "clean", storeId),
         new PieceFile(files));
   }
 

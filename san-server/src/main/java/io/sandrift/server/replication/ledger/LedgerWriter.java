@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.ledger;
 
 import io.sandrift.load.task.Worker;
+import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
@@ -31,6 +32,7 @@ final class LedgerWriter {
   private final BooleanSupplier isStoreHealthy;
   private final GroupCommit records;
   private final GroupCommit regions;
+  private final GroupCommit flags;
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final Worker thread = new Worker("ledger");
   private volatile boolean isHealthy = true;
@@ -49,6 +51,7 @@ final class LedgerWriter {
     this.isStoreHealthy = isStoreHealthy;
     this.records = new GroupCommit(tables.records(), this::wake);
     this.regions = new GroupCommit(tables.regions(), this::wake);
+    this.flags = new GroupCommit(tables.clean(), this::wake);
   }
 
   synchronized void start() {
@@ -67,10 +70,14 @@ final class LedgerWriter {
     thread.every(pause, this::commit);
   }
 
-  StoredPartition newPartition(PartitionKey key) {
+  CleanFlag newFlag(VolumeId volume) {
+    return new CleanFlag(volume, flags);
+  }
+
+  StoredPartition newPartition(PartitionKey key, CleanFlag flag) {
     use();
     return new StoredPartition(
-        new PartitionRecord(key, records), new ResyncBitmap(key, regions, tables.pieces()));
+        new PartitionRecord(key, records), new ResyncBitmap(key, regions, tables.pieces()), flag);
   }
 
   boolean isHealthy() {
@@ -132,6 +139,7 @@ final class LedgerWriter {
     boolean isDone = attempt(this::watchStore);
     isDone &= attempt(records::run);
     isDone &= attempt(regions::run);
+    isDone &= attempt(flags::run);
     if (isDone && !isHealthy) {
       isHealthy = true;
       LOG.info("the ledger can be written again");

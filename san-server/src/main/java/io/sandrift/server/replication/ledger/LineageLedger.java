@@ -14,6 +14,7 @@ public final class LineageLedger {
 
   private final VolumeId id;
   private final LedgerWriter writer;
+  private final CleanFlag flag;
 
   /** Those that are in use, or have marks. Guarded by this. */
   private final Map<Integer, StoredPartition> partitions = new TreeMap<>();
@@ -27,10 +28,12 @@ public final class LineageLedger {
   // What its partitions have given up and is yet to be erased. Owned by the ledger's thread.
   private final List<Integer> recordRows = new ArrayList<>();
   private final ArrayList<Integer> regionRows = new ArrayList<>();
+  private final List<Integer> flagRows = new ArrayList<>();
 
   LineageLedger(VolumeId id, LedgerWriter writer) {
     this.id = id;
     this.writer = writer;
+    this.flag = writer.newFlag(id);
   }
 
   /**
@@ -49,6 +52,25 @@ public final class LineageLedger {
   /** Whether a partition of a volume that isn't open has marks. */
   public synchronized boolean isMarked(int number) {
     return partitions.containsKey(number);
+  }
+
+  /** Whether all writes to its replicas are synced. Marking a piece ends that. */
+  public boolean isClean() {
+    return flag.isClean();
+  }
+
+  /** Notes that all writes to its replicas have ended, and were synced. Doesn't wait. */
+  public void setClean() {
+    flag.setClean();
+  }
+
+  /** Notes that a replica has writes which were made without marks. Doesn't wait. */
+  public void setDirty() {
+    flag.setDirty();
+  }
+
+  CleanFlag flag() {
+    return flag;
   }
 
   /** For startup, before any other use of this object. */
@@ -82,7 +104,7 @@ public final class LineageLedger {
   synchronized StoredPartition stored(int number) {
     StoredPartition partition = partitions.get(number);
     if (partition == null) {
-      partition = writer.newPartition(new PartitionKey(id, number));
+      partition = writer.newPartition(new PartitionKey(id, number), flag);
       partition.saved().restore(packed.row(number), packed.record(number));
       packed.remove(number);
       partitions.put(number, partition);
@@ -120,12 +142,14 @@ public final class LineageLedger {
       }
     }
     all.forEach(this::retirePartition);
+    flag.retire(flagRows::add);
   }
 
   /** Records go first, so that none is ever found without its marks. For the ledger's thread. */
   void erase(LedgerTables tables) throws IOException {
     retire();
     eraseRows(tables.records(), recordRows);
+    eraseRows(tables.clean(), flagRows);
     eraseRows(tables.regions(), regionRows);
   }
 

@@ -5,8 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** The one row that tells of the server's last run: state (1 byte), a hash of the boot id (16). */
-record RunRow(State state, UUID boot) {
+/**
+ * The one row that tells of the server's last run: state (1 byte), a hash of the page cache's id
+ * (16), and whether that run maintained the {@link CleanFlag}s (1). Earlier versions didn't.
+ */
+record RunRow(State state, UUID boot, boolean hasFlags) {
 
   static final int ROW = 1;
 
@@ -24,7 +27,11 @@ record RunRow(State state, UUID boot) {
     }
   }
 
-  /** A run that begins in this boot, whose id is empty if it is unknown. */
+  RunRow(State state, UUID boot) {
+    this(state, boot, true);
+  }
+
+  /** A run that begins with this page cache, whose id is empty if it is unknown. */
   static RunRow running(String bootId) {
     return new RunRow(
         State.RUNNING,
@@ -40,11 +47,11 @@ record RunRow(State state, UUID boot) {
             .filter(each -> each.code == code)
             .findAny()
             .orElse(State.SYNC_FAILED);
-    return new RunRow(state, new UUID(row.getLong(), row.getLong()));
+    return new RunRow(state, new UUID(row.getLong(), row.getLong()), row.get() == 1);
   }
 
-  /** Whether the next run finds all that this one wrote, synced or not. */
-  boolean leftAllWritesTo(RunRow next) {
+  /** Whether the next run finds all piece marks of this one, synced or not. */
+  boolean leftPieceMarksTo(RunRow next) {
     return switch (state) {
       case RUNNING -> boot.equals(next.boot) && !boot.equals(UNKNOWN_BOOT);
       case CLOSED_IN_ORDER -> true;
@@ -56,6 +63,7 @@ record RunRow(State state, UUID boot) {
     return LedgerTable.content()
         .put(state.code)
         .putLong(boot.getMostSignificantBits())
-        .putLong(boot.getLeastSignificantBits());
+        .putLong(boot.getLeastSignificantBits())
+        .put((byte) (hasFlags ? 1 : 0));
   }
 }

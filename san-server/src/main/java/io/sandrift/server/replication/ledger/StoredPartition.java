@@ -4,8 +4,9 @@ import io.sandrift.server.replication.protocol.ReplicaRecord;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
-/** A partition's ledger: a record and marks, each of which goes to the disk by itself. */
-record StoredPartition(PartitionRecord saved, ResyncBitmap marked) implements PartitionLedger {
+/** A partition's ledger: a record, marks and its volume's flag. Each is saved by itself. */
+record StoredPartition(PartitionRecord saved, ResyncBitmap marked, CleanFlag flag)
+    implements PartitionLedger {
 
   @Override
   public ReplicaRecord record() {
@@ -19,12 +20,20 @@ record StoredPartition(PartitionRecord saved, ResyncBitmap marked) implements Pa
 
   @Override
   public boolean mark(int first, int count) {
-    return marked.mark(first, count);
+    boolean isDirty = flag.setDirty();
+    return marked.mark(first, count) && isDirty;
   }
 
   @Override
   public void whenDurable(Consumer<Boolean> then) {
-    marked.whenDurable(then);
+    flag.whenDirty(
+        isDirty -> {
+          if (isDirty) {
+            marked.whenDurable(then);
+          } else {
+            then.accept(false);
+          }
+        });
   }
 
   @Override

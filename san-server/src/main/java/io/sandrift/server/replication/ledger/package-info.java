@@ -1,13 +1,14 @@
 /**
  * What a server's disk says of its replicas: their records, and which of their pieces have changed.
- * All volumes share seven files, so one commit serves all who wait.
+ * All volumes share nine files, so one commit serves all who wait.
  *
  * <pre>
  *   run.a, run.b          the boot in which the server last ran, and how that run ended
  *   records.a, records.b  a row for each replica's record
  *   regions.a, regions.b  a row for each span (1 GiB of a partition) that was ever marked: a bit
  *                         for each region of 16 MiB, durable before the region is written
- *   pieces                mapped; page n has a bit for each 64 KiB of the span in row n
+ *   clean.a, clean.b      a row for each volume: whether all writes to it are synced
+ *   pieces                 mapped; page n has a bit for each 64 KiB of the span in row n
  * </pre>
  *
  * <p>Opened by the node, after the store; called by replication, on event loops. One thread of its

@@ -10,19 +10,39 @@ import java.util.Set;
  * Whether a replica may lead, as far as its data go. Only members of the set have all that was
  * acknowledged. One that may have lost writes leads only if no other member can have kept them:
  * each says that it is unsure itself, or has an empty disk.
+ *
+ * <p>A member that stays silent may never return. So after a wait the unsure copy leads anyway. It
+ * has all that was flushed, and its {@link Takeover} counts the loss of the rest.
  */
 final class Candidacy {
 
   /** Between two questions to the same member. */
   private static final long PAUSE = Duration.ofMillis(500).toNanos();
 
+  /**
+   * However short the wait is, and however long this process was paused, members are asked this
+   * often. A running one can then open the volume and answer.
+   */
+  private static final int LEAST_QUESTIONS = 7;
+
   private final Replica replica;
+  private final ReplicaHost host;
   private final Set<ServerId> noBetter = new HashSet<>();
   private long epoch;
   private long askAt;
 
-  Candidacy(Replica replica) {
+  /** When the wait for silent members ends; set with the first question of an epoch. */
+  private long waitUntil;
+
+  private long unanswered;
+
+  /** Whether the copy was unsure when it was opened, and hasn't asked anybody yet. */
+  private boolean isWaitingSinceStart;
+
+  Candidacy(Replica replica, ReplicaHost host) {
     this.replica = replica;
+    this.host = host;
+    this.isWaitingSinceStart = replica.copy().record().isUnsure();
     this.askAt = replica.now();
   }
 
@@ -43,15 +63,24 @@ final class Candidacy {
     if (epoch != entry.epoch()) {
       epoch = entry.epoch();
       noBetter.clear();
+      // A closed volume may be opened long after the start, and has waited all that time.
+      waitFrom(isWaitingSinceStart ? host.startedAt() : now);
+      isWaitingSinceStart = false;
     }
     Set<ServerId> unknown = new HashSet<>(entry.inSync());
     unknown.remove(replica.self());
     unknown.removeAll(noBetter);
     if (!unknown.isEmpty() && now - askAt >= 0) {
       askAt = now + PAUSE;
+      unanswered++;
       unknown.forEach(server -> ask(server, entry));
     }
-    return unknown.isEmpty();
+    return unknown.isEmpty() || (now - waitUntil >= 0 && unanswered >= LEAST_QUESTIONS);
+  }
+
+  private void waitFrom(long since) {
+    waitUntil = since + host.unsureWait();
+    unanswered = 0;
   }
 
   private void ask(ServerId server, PartitionEntry entry) {
@@ -65,6 +94,9 @@ final class Candidacy {
               if (epoch == asked
                   && (answer == Answer.Standing.UNSURE || answer == Answer.Standing.NONE)) {
                 noBetter.add(server);
+              } else if (answer == Answer.Standing.SURE) {
+                // It will take over once it reaches ZooKeeper.
+                waitFrom(replica.now());
               }
             });
   }

@@ -4,8 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +19,23 @@ public final class Replicas {
 
   private final ReplicaHost host;
   private final Map<PartitionId, Replica> replicas = new HashMap<>();
+  private final Map<Replica, IdleSync> syncOf = new HashMap<>();
+  private final Set<IdleSync> syncs = new LinkedHashSet<>();
 
   /** Replicas that go by all rules, and clear their marks once a minute. */
-  public Replicas(ServerId self, long process, ReplicaEnvironment around, boolean hasLeases) {
-    this(self, process, around, hasLeases, Duration.ofMinutes(1), SafetyRule.Book.ALL);
+  public Replicas(
+      ServerId self,
+      long process,
+      ReplicaEnvironment around,
+      boolean hasLeases,
+      Duration unsureWait) {
+    this(self, process, around, hasLeases, unsureWait, Duration.ofMinutes(1), SafetyRule.Book.ALL);
   }
 
   /**
    * @param process a number that no other run of this server has
    * @param hasLeases whether clocks can be relied on
+   * @param unsureWait how long a copy that lost power waits for members that may not have
    * @param clearEvery how often marks are cleared
    */
   Replicas(
@@ -33,23 +43,37 @@ public final class Replicas {
       long process,
       ReplicaEnvironment around,
       boolean hasLeases,
+      Duration unsureWait,
       Duration clearEvery,
       SafetyRule.Book rules) {
     Leases leases = new Leases(process, rules);
     LeaseRenewals renewals = new LeaseRenewals(self, around, leases, replicas);
     this.host =
         new ReplicaHost(
-            self, process, around, leases, renewals, hasLeases, clearEvery.toNanos(), rules);
+            self,
+            process,
+            around,
+            leases,
+            renewals,
+            hasLeases,
+            clearEvery.toNanos(),
+            around.now(),
+            unsureWait.toNanos(),
+            rules);
   }
 
   /**
    * Takes up a partition that has a replica here.
    *
    * @param entry as read after this process has started
+   * @param sync shared by the partitions that one sync makes durable
    */
-  public Replica add(PartitionId partition, LocalCopy copy, PartitionEntry entry) {
+  public Replica add(PartitionId partition, LocalCopy copy, PartitionEntry entry, IdleSync sync) {
     Replica replica = new Replica(partition, host, copy, entry);
     replicas.put(partition, replica);
+    sync.add(replica);
+    syncOf.put(replica, sync);
+    syncs.add(sync);
     return replica;
   }
 
@@ -60,6 +84,10 @@ public final class Replicas {
    */
   public void remove(Replica replica, Runnable quiet) {
     replicas.remove(replica.partition(), replica);
+    IdleSync sync = syncOf.remove(replica);
+    if (sync != null && sync.remove(replica)) {
+      syncs.remove(sync);
+    }
     replica.close(quiet);
   }
 
@@ -86,6 +114,8 @@ public final class Replicas {
     host.renewals().tick(isWell);
     if (isWell) {
       replicas.values().forEach(Replica::tick);
+      long now = host.around().now();
+      syncs.forEach(sync -> sync.tick(now, host.rules()));
     }
   }
 

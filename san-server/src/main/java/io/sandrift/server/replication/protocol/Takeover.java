@@ -107,7 +107,9 @@ final class Takeover {
     PartitionEntry entry = replica.entry();
     List<ServerId> set = new ArrayList<>(List.of(replica.self()));
     entry.inSync().stream().filter(settled::containsKey).forEach(set::add);
-    wanted = entry.next(set);
+    boolean isLoss =
+        replica.copy().record().isUnsure() && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED);
+    wanted = isLoss ? entry.afterLoss(set) : entry.next(set);
     isChanging = true;
     replica
         .around()

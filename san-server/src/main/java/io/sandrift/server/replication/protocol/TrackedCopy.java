@@ -12,6 +12,8 @@ final class TrackedCopy {
   private List<Runnable> whenQuiet = new ArrayList<>();
   private ReplicaRecord record;
   private int writing;
+  private long writes;
+  private long syncedWrites;
 
   /** Whether the last sync has failed. One that only lacked space is followed by good ones. */
   private boolean hasFailed;
@@ -24,6 +26,7 @@ final class TrackedCopy {
 
   void write(Range range, Content content, Consumer<LocalCopy.Written> then) {
     writing++;
+    writes++;
     copy.write(
         range,
         content,
@@ -52,9 +55,11 @@ final class TrackedCopy {
    * whatever restarts.
    */
   void sync(Consumer<Boolean> then) {
+    long ended = writes - writing;
     copy.sync(
         isDone -> {
           hasFailed = !isDone;
+          syncedWrites = isDone ? ended : syncedWrites;
           if (!isDone && !record.isUnsure() && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED)) {
             // Not waited for: the disk that has just failed may never take it.
             save(record.unsure(), () -> {});
@@ -85,6 +90,20 @@ final class TrackedCopy {
   void inSync(long epoch, long sourceCleared, Runnable then) {
     ReplicaRecord sure = record.inSync(epoch, sourceCleared);
     save(hasFailed && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED) ? sure.unsure() : sure, then);
+  }
+
+  /** How many writes have begun. */
+  long writes() {
+    return writes;
+  }
+
+  /** Whether a sync has followed the last write, as far as this replica has seen. */
+  boolean isFlushed() {
+    return syncedWrites == writes;
+  }
+
+  boolean isWriting() {
+    return writing > 0;
   }
 
   boolean hasFailed() {

@@ -365,6 +365,9 @@ public final class BlockUnit {
               SenseData.of(
                   SenseKey.MEDIUM_ERROR,
                   writing ? AdditionalSense.WRITE_ERROR : AdditionalSense.UNRECOVERED_READ_ERROR));
+      // Not WRITE ERROR: Linux would repeat the flush, and its success would hide the loss.
+      case WRITES_LOST ->
+          check(SenseData.of(SenseKey.MEDIUM_ERROR, AdditionalSense.RECORDED_ENTITY_NOT_FOUND));
       case SPLIT ->
           check(SenseData.of(SenseKey.ILLEGAL_REQUEST, AdditionalSense.INVALID_FIELD_IN_CDB));
       case MISCOMPARE -> miscompare(0);

@@ -24,9 +24,14 @@ public interface FileLayer {
   /** How many bytes can still be written to the file system of {@code directory}. */
   long usableBytes(Path directory) throws IOException;
 
-  /** Changes whenever what was not synced may have been lost; empty if that can't be told. */
+  /** Changes with each boot of the machine; empty if that can't be told. */
   default String bootId() {
     return BootId.current();
+  }
+
+  /** Changes when the directory's file system is mounted anew; empty if that can't be told. */
+  default String mountId(Path directory) {
+    return "";
   }
 
   /**

@@ -6,44 +6,80 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 
 /**
- * How the store's last run ended, in a file of one sector: "closed", "sync failed", or "running"
- * and the boot id. A file that is missing or says anything else vouches for nothing. Safe for all
- * threads.
+ * Decides whether the last run's unsynced writes may be lost: after a reboot or a remount without
+ * an orderly stop, and after a failed sync. The store, the ledger and the notices to hosts all go
+ * by this one answer. Safe for all threads.
+ *
+ * <p>The file is one sector of lines. One that is missing or says anything else counts as a loss.
+ *
+ * <pre>
+ *   closed | sync failed | running BOOT-ID
+ *   mount MOUNT-ID                           while running, if it is known
+ *   loss unreported                          until {@link #noteLossReported}
+ * </pre>
  */
 public final class RunRecord {
 
   private static final int SECTOR_BYTES = 512;
   private static final String CLOSED = "closed";
   private static final String SYNC_FAILED = "sync failed";
+  private static final String MOUNT = "mount ";
+  private static final String LOSS_UNREPORTED = "loss unreported";
 
   private final FileLayer layer;
   private final Path path;
   private final String bootId;
+  private final String mountId;
+
+  /** What was written last. Guarded by this, like the next field. */
+  private String state = "";
+
+  private boolean hasUnreportedLoss;
 
   public RunRecord(FileLayer layer, Path path) {
     this.layer = layer;
     this.path = path;
     this.bootId = layer.bootId();
+    this.mountId = layer.mountId(Objects.requireNonNull(path.toAbsolutePath().getParent()));
   }
 
-  /** Whether all that the last run wrote is still there, synced or not. Changes nothing. */
-  public boolean hasKeptAllWrites() throws IOException {
-    if (layer.length(path) < 0) {
-      return false;
-    }
-    ByteBuffer found = ByteBuffer.allocate(SECTOR_BYTES);
-    try (ExtentFile file = layer.open(path)) {
-      file.read(found, 0);
-    }
-    found.flip();
-    return found.equals(sector(CLOSED)) || (!bootId.isEmpty() && found.equals(sector(running())));
+  /**
+   * Whether all that the last run wrote is still there, synced or not. To be called first; writes
+   * nothing.
+   */
+  public synchronized boolean hasKeptAllWrites() throws IOException {
+    List<String> lines = read();
+    boolean hasKept = lines.contains(CLOSED) || (isSameBoot(lines) && !wasRemounted(lines));
+    hasUnreportedLoss = !hasKept || lines.contains(LOSS_UNREPORTED);
+    return hasKept;
   }
 
-  /** To be called once the recovery from the last run is durable, and before the first write. */
+  /**
+   * Whether this start has found a loss, or an earlier one that ended before it had drawn all
+   * conclusions.
+   */
+  public synchronized boolean hasUnreportedLoss() {
+    return hasUnreportedLoss;
+  }
+
+  /** Changes with the page cache that holds unsynced writes; empty if that can't be told. */
+  public String cacheId() {
+    return bootId.isEmpty() ? "" : bootId + mountId;
+  }
+
+  /** To be called once the store's recovery is durable, and before the first write. */
   public void noteRunning() throws IOException {
-    write(running());
+    write(running() + (mountId.isEmpty() ? "" : "\n" + MOUNT + mountId));
+  }
+
+  /** To be called once the ledger and the partition maps record the loss, before any is served. */
+  public synchronized void noteLossReported() throws IOException {
+    hasUnreportedLoss = false;
+    write(state);
   }
 
   /** To be called once everything is durable. */
@@ -56,19 +92,38 @@ public final class RunRecord {
     write(SYNC_FAILED);
   }
 
+  private boolean isSameBoot(List<String> lines) {
+    return !bootId.isEmpty() && lines.contains(running());
+  }
+
+  /** Only if both runs know their mount: a recovery discards unflushed writes that are intact. */
+  private boolean wasRemounted(List<String> lines) {
+    return !mountId.isEmpty()
+        && lines.stream().anyMatch(line -> line.startsWith(MOUNT) && !line.equals(MOUNT + mountId));
+  }
+
   private String running() {
     return "running " + bootId;
   }
 
-  private synchronized void write(String state) throws IOException {
-    try (ExtentFile file = layer.open(path)) {
-      file.write(sector(state), 0);
-      file.sync();
+  private List<String> read() throws IOException {
+    if (layer.length(path) < 0) {
+      return List.of();
     }
+    ByteBuffer found = ByteBuffer.allocate(SECTOR_BYTES);
+    try (ExtentFile file = layer.open(path)) {
+      file.read(found, 0);
+    }
+    return new String(found.array(), StandardCharsets.UTF_8).lines().toList();
   }
 
-  private static ByteBuffer sector(String state) {
-    return ByteBuffer.wrap(
-        Arrays.copyOf((state + "\n").getBytes(StandardCharsets.UTF_8), SECTOR_BYTES));
+  private synchronized void write(String newState) throws IOException {
+    state = newState;
+    String text = state + "\n" + (hasUnreportedLoss ? LOSS_UNREPORTED + "\n" : "");
+    try (ExtentFile file = layer.open(path)) {
+      file.write(
+          ByteBuffer.wrap(Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), SECTOR_BYTES)), 0);
+      file.sync();
+    }
   }
 }

@@ -44,6 +44,11 @@ public final class SystemFiles implements FileLayer {
     }
   }
 
+  @Override
+  public String mountId(Path directory) {
+    return MountId.of(directory);
+  }
+
   private String fileSystemOf(Path file) throws IOException {
     Path directory = file.resolveSibling(".");
     String type = fileSystems.get(directory);

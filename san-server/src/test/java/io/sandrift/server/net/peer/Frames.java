@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class Frames {
     }
     frames.put("CALL", new CallFrame(9, "topic", text("request")));
     frames.put("PING", new PingFrame(0));
-    for (IoStatus status : IoStatus.values()) {
+    for (IoStatus status : EnumSet.complementOf(EnumSet.of(IoStatus.WRITES_LOST))) {
       frames.put(
           "ANSWER-" + status,
           new AnswerFrame(

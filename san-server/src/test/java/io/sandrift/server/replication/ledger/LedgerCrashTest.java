@@ -37,20 +37,29 @@ class LedgerCrashTest {
     List<Model> models = List.of(new Model(), new Model(), new Model());
     int boot = 0;
     boolean mayBeInOrder = false;
+    boolean hasStoreLostWrites = false;
     for (int run = 0; run < 20; run++) {
       CompletableFuture<Boolean> death =
           files.dieAfter(random.nextInt(random.nextBoolean() ? 30 : 200));
-      try (Ledger ledger = Ledger.open(files, STORE, "boot " + boot)) {
+      Ledger.Store store =
+          new Ledger.Store(STORE.id(), STORE.volumes(), () -> true, hasStoreLostWrites);
+      try (Ledger ledger = Ledger.open(files, store, "boot " + boot)) {
+        hasStoreLostWrites = false;
         LineageLedger volume = ledger.volume(VOLUME, models.size());
         for (int number = 0; number < models.size(); number++) {
           models.get(number).checkStart(volume.partition(number));
         }
         for (int step = 0; step < 50 && !death.isDone(); step++) {
+          if (random.nextInt(10) == 0) {
+            volume.setClean();
+            models.forEach(model -> model.isDirty = false);
+          }
           int number = random.nextInt(models.size());
           models.get(number).step(volume.partition(number), random, death);
         }
         mayBeInOrder = random.nextInt(3) == 0;
         if (mayBeInOrder) {
+          models.forEach(model -> model.isDirty = false);
           ledger.closeAfterStore();
         }
       } catch (IOException e) {
@@ -59,8 +68,9 @@ class LedgerCrashTest {
       if (random.nextBoolean()) {
         files.cutPower(random);
         boot++;
+        hasStoreLostWrites |= !mayBeInOrder;
         for (Model model : models) {
-          model.mustBeUnsure |= !mayBeInOrder;
+          model.mustBeUnsure |= !mayBeInOrder && models.stream().anyMatch(any -> any.isDirty);
         }
       }
     }
@@ -75,6 +85,9 @@ class LedgerCrashTest {
     long savedEpoch;
     long sentEpoch;
     boolean mustBeUnsure;
+
+    /** Whether it was written since the volume was last synced. */
+    boolean isDirty;
 
     void checkStart(PartitionLedger partition) {
       ReplicaRecord record = partition.record();
@@ -122,6 +135,7 @@ class LedgerCrashTest {
       young.set(first, first + count);
       if (Durably.marking(partition, first, count).join()) {
         written.set(first, first + count);
+        isDirty = true;
       }
     }
 

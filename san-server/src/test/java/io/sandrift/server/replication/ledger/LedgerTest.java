@@ -31,6 +31,7 @@ class LedgerTest {
 
   private final ForgetfulFiles files = new ForgetfulFiles();
   private final AtomicBoolean isStoreHealthy = new AtomicBoolean(true);
+  private boolean hasStoreLostWrites;
   private Ledger ledger;
 
   @BeforeEach
@@ -73,7 +74,8 @@ class LedgerTest {
   void aRebootAfterACloseInOrderChangesNothing() throws IOException {
     saveAndMark();
     ledger.closeAfterStore();
-    reboot();
+
+    rebootAfterStore();
 
     assertThat(partition(0).record()).isEqualTo(RECORD);
     assertThat(partition(0).marks().stream()).containsExactly(300);
@@ -85,7 +87,94 @@ class LedgerTest {
     openIn("");
     saveAndMark();
     ledger.close();
+    hasStoreLostWrites = true;
     openIn("");
+
+    assertThat(partition(0).record()).isEqualTo(RECORD.unsure());
+  }
+
+  @Test
+  void theStoresLossCountsWithinOneBoot() throws IOException {
+    saveAndMark();
+    ledger.close();
+    hasStoreLostWrites = true;
+
+    open();
+
+    assertThat(partition(0).record()).isEqualTo(RECORD.unsure());
+    assertThat(partition(0).marks().cardinality()).isEqualTo(256);
+  }
+
+  @Test
+  void aPowerCutAfterTheStoresCloseCostsOnlyThePieceMarks() throws IOException {
+    saveAndMark();
+
+    rebootAfterStore();
+
+    assertThat(partition(0).record()).isEqualTo(RECORD);
+    assertThat(partition(0).marks().cardinality()).isEqualTo(256);
+  }
+
+  @Test
+  void aCleanVolumeStaysSureInAPowerCut() throws IOException {
+    saveAndMark();
+    ledger.volume(VOLUME, 1024).setClean();
+
+    reboot();
+
+    assertThat(partition(0).record()).isEqualTo(RECORD);
+  }
+
+  @Test
+  void aVolumeIsCleanAfterACloseInOrder() throws IOException {
+    saveAndMark();
+    ledger.closeAfterStore();
+    open();
+
+    reboot();
+
+    assertThat(partition(0).record()).isEqualTo(RECORD);
+  }
+
+  @Test
+  void theFirstWriteToACleanVolumeWaitsUntilItIsDurablyDirty() throws IOException {
+    saveAndMark();
+    ledger.volume(VOLUME, 1024).setClean();
+    ledger.close();
+    open();
+    CompletableFuture<Boolean> disk = holdSyncs();
+
+    CompletableFuture<Boolean> marked = Durably.marking(partition(0), 300, 1);
+    assertThat(marked).isNotDone();
+    disk.complete(true);
+    assertThat(marked.join()).isTrue();
+    assertThat(partition(0).mark(300, 1)).isTrue();
+    reboot();
+
+    assertThat(partition(0).record()).isEqualTo(RECORD.unsure());
+  }
+
+  @Test
+  void aCleanVolumeIsWritableOnAFullDisk() throws IOException {
+    saveAndMark();
+    ledger.volume(VOLUME, 1024).setClean();
+    ledger.close();
+    open();
+    files.isFull = true;
+
+    assertThat(Durably.marking(partition(0), 300, 1).join()).isTrue();
+  }
+
+  @Test
+  void flagsAreNotBelievedAfterARunOfAnEarlierVersion() throws IOException {
+    saveAndMark();
+    ledger.volume(VOLUME, 1024).setClean();
+    ledger.close();
+    LedgerTables tables = LedgerTables.open(files, "store");
+    tables.run().read((row, content) -> {});
+    tables.note(new RunRow(RunRow.State.RUNNING, RunRow.running("first boot").boot(), false));
+
+    reboot();
 
     assertThat(partition(0).record()).isEqualTo(RECORD.unsure());
   }
@@ -269,10 +358,19 @@ class LedgerTest {
 
   private void openIn(String boot) throws IOException {
     ledger =
-        Ledger.open(files, new Ledger.Store("store", Set.of(VOLUME), isStoreHealthy::get), boot);
+        Ledger.open(
+            files,
+            new Ledger.Store("store", Set.of(VOLUME), isStoreHealthy::get, hasStoreLostWrites),
+            boot);
   }
 
   private void reboot() throws IOException {
+    hasStoreLostWrites = true;
+    rebootAfterStore();
+  }
+
+  /** The store was closed in order. */
+  private void rebootAfterStore() throws IOException {
     ledger.close();
     files.cutPower(new Random(1));
     openIn("second boot");

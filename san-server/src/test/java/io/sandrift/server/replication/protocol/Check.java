@@ -1,8 +1,11 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What must hold after every event. */
 final class Check {
@@ -20,6 +23,11 @@ final class Check {
   private final List<PartitionId> partitions;
   private final List<List<Register>> registers = new ArrayList<>();
   private final int[] sharedWrites;
+
+  /** A register's last acknowledged value, and how many losses its partition had counted then. */
+  private record Owed(int value, long losses) {}
+
+  private final Map<Register, Owed> owed = new HashMap<>();
 
   Check(World world, List<PartitionId> partitions, int pieces, boolean hasLeases) {
     this.world = world;
@@ -49,7 +57,26 @@ final class Check {
   }
 
   void acknowledged(PartitionId partition, int piece) {
-    register(partition, piece).acknowledged(hasLeases);
+    Register register = register(partition, piece);
+    register.acknowledged(hasLeases);
+    owed.put(register, new Owed(register.acknowledged(), world.entry(partition).losses()));
+  }
+
+  /**
+   * A new primary has what was acknowledged, or the entry counts a loss that hosts will hear of.
+   */
+  void leads(SimulatedServer server, PartitionId partition) {
+    PartitionEntry entry = world.entry(partition);
+    for (int i = 0; i < pieces && entry.primary().equals(server.id); i++) {
+      Owed last = owed.get(register(partition, i));
+      if (last != null
+          && server.copy(partition).value(i) < last.value()
+          && entry.losses() == last.losses()) {
+        fail(
+            "%s leads %d without %d at %d, and no loss is counted",
+            server.id, partition.number(), last.value(), i);
+      }
+    }
   }
 
   int[] acknowledged(PartitionId partition) {

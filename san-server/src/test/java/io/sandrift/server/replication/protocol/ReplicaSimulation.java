@@ -3,6 +3,7 @@ package io.sandrift.server.replication.protocol;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,7 @@ final class ReplicaSimulation {
   private final long pause;
 
   private int shortReigns;
+  private long longestPowerCut = 5 * World.SECOND;
 
   /** Six seeds in a row have two, three and four servers, each with leases and without. */
   private ReplicaSimulation(long seed, SafetyRule.Book rules, boolean isRecorded) {
@@ -108,6 +110,24 @@ final class ReplicaSimulation {
     } catch (RuntimeException e) {
       throw new IllegalStateException("seed " + seed, e);
     }
+  }
+
+  /**
+   * A schedule with many power cuts, in which idle copies become clean and unsure ones wait only
+   * briefly.
+   */
+  static Optional<String> violationWithPowerCuts(
+      long seed, SafetyRule.Book rules, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+    simulation.world.syncsIdleCopies = true;
+    simulation.world.unsureWait = Duration.ofSeconds(4);
+    simulation.faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT_OF_ALL));
+    simulation.longestPowerCut = 12 * World.SECOND;
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
   }
 
   /** A schedule in which replicas are also closed and opened again. */
@@ -267,7 +287,7 @@ final class ReplicaSimulation {
       case POWER_CUT -> cutPower(server, time);
       case POWER_CUT_OF_ALL -> {
         for (SimulatedServer each : world.servers()) {
-          cutPower(each, world.random(10 * World.MILLI, 5 * World.SECOND));
+          cutPower(each, world.random(10 * World.MILLI, longestPowerCut));
         }
       }
       case BROKEN_NETWORK -> cut(server, any(), time);
@@ -306,7 +326,8 @@ final class ReplicaSimulation {
     }
   }
 
-  private void leads(SimulatedServer server) {
+  private void leads(SimulatedServer server, PartitionId partition) {
+    check.leads(server, partition);
     if (shortReigns > 0 && world.now() < TROUBLE) {
       shortReigns--;
       world.after(world.random(0, 5 * World.MILLI), server::kill);

@@ -42,6 +42,19 @@ class ReplicaSimulationTest {
   }
 
   @Test
+  void powerCutsLoseOnlyWhatWasNotFlushedAndThatIsCounted() {
+    for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {
+      long tried = seed;
+      assertThat(ReplicaSimulation.violationWithPowerCuts(seed, SafetyRule.Book.ALL, false))
+          .withFailMessage(
+              () ->
+                  ReplicaSimulation.violationWithPowerCuts(tried, SafetyRule.Book.ALL, true)
+                      .orElseThrow())
+          .isEmpty();
+    }
+  }
+
+  @Test
   void closingDoesNotForgetAFailedSync() {
     assertThat(ReplicaSimulation.violationWithClosings(627, false)).isEmpty();
   }

@@ -43,6 +43,7 @@ final class Scene {
     register = check.register(PARTITION, 0);
     world.trouble = 0;
     world.changed = check::lost;
+    world.leads = check::leads;
     for (int i = 0; i < servers; i++) {
       // Each clock is slower than the one before, so they take over in this order.
       world

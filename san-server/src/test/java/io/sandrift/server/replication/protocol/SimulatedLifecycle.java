@@ -39,7 +39,7 @@ final class SimulatedLifecycle {
         drop();
       }
     } else if (isPlaced) {
-      replica = server.replicas().add(partition, copy, entry);
+      replica = server.replicas().add(partition, copy, entry, server.newIdleSync(partition));
     } else if (!copy.record().isNone()) {
       erase();
     }

@@ -24,6 +24,8 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** Changes of entries that it has sent, and that ZooKeeper will still get. */
   int changesUnderWay;
 
+  int idleSyncs;
+
   private final World world;
   private final SafetyRule.Book rules;
   private final boolean hasLeases;
@@ -38,6 +40,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   private final List<Runnable> missed = new ArrayList<>();
   private Replicas replicas;
   private long run;
+  private long startedAt;
   private int flushes;
   private boolean isUp;
   private boolean isPaused;
@@ -108,6 +111,15 @@ final class SimulatedServer implements ReplicaEnvironment {
     return run;
   }
 
+  /** Whether it has run for as long as an unsure copy waits. */
+  boolean hasWaitedOut() {
+    return now() - startedAt >= world.unsureWait.toNanos();
+  }
+
+  IdleSync newIdleSync(PartitionId partition) {
+    return new IdleSync(new SimulatedIdleSync(world, this, copy(partition)));
+  }
+
   boolean isUp() {
     return isUp;
   }
@@ -138,10 +150,12 @@ final class SimulatedServer implements ReplicaEnvironment {
     }
     isUp = true;
     run++;
+    startedAt = now();
     world.say(() -> id + "  starts");
     newest = new HashMap<>();
     underWay = new HashMap<>();
-    replicas = new Replicas(id, run, this, hasLeases, Duration.ofSeconds(2), rules);
+    replicas =
+        new Replicas(id, run, this, hasLeases, world.unsureWait, Duration.ofSeconds(2), rules);
     flushes = 0;
     custodies.clear();
     for (SimulatedCopy copy : copies) {
@@ -267,7 +281,7 @@ final class SimulatedServer implements ReplicaEnvironment {
         () ->
             id + "  " + partition.number() + " is " + role + " at epoch " + epoch + "  " + reason);
     if (role == Replica.Role.LEADING) {
-      world.leads.accept(this);
+      world.leads.accept(this, partition);
     }
   }
 

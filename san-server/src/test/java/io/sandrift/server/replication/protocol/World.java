@@ -2,12 +2,14 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,13 +42,13 @@ final class World {
   private long order;
 
   /**
-   * Told of each new entry, if who wrote it had everything when it was sent, and of each copy that
-   * may have lost something.
+   * Told of each new entry, if who wrote it had everything or had waited long enough, and of each
+   * copy that may have lost something.
    */
   Consumer<PartitionId> changed = partition -> {};
 
   /** Told of each server that begins to lead. */
-  Consumer<SimulatedServer> leads = server -> {};
+  BiConsumer<SimulatedServer, PartitionId> leads = (server, partition) -> {};
 
   /** Which messages to whom vanish without a trace. */
   BiPredicate<SimulatedServer, Message> swallows = (to, message) -> false;
@@ -56,6 +58,15 @@ final class World {
 
   /** From 0 to 1: how often a disk is slow. */
   double slowness;
+
+  /** Whether idle copies become clean. */
+  boolean syncsIdleCopies;
+
+  /** How long unsure copies wait for silent members; by default longer than a schedule. */
+  Duration unsureWait = Duration.ofMinutes(2);
+
+  /** A server none of whose changes reaches ZooKeeper. */
+  SimulatedServer ignoresChangesOf;
 
   World(long seed, boolean isRecorded) {
     this.random = new SplittableRandom(seed);
@@ -231,8 +242,8 @@ final class World {
       PartitionEntry to,
       Consumer<Optional<PartitionEntry>> then) {
     long run = by.run();
-    boolean wasWhole = by.copy(partition).keeps();
-    boolean isMade = !by.isCutFromZooKeeper || happens(0.1);
+    boolean mayChange = by.copy(partition).keeps() || by.hasWaitedOut();
+    boolean isMade = by != ignoresChangesOf && (!by.isCutFromZooKeeper || happens(0.1));
     boolean isAnswered = !by.isCutFromZooKeeper && !happens(0.05 * trouble);
     if (isMade && (isAnswered || happens(0.6))) {
       long delay =
@@ -251,7 +262,7 @@ final class World {
                   () ->
                       "ZooKeeper: " + partition.number() + " is " + describe(to) + " by " + by.id);
               tellAll(partition, to);
-              if (wasWhole) {
+              if (mayChange) {
                 changed.accept(partition);
               }
             }

@@ -41,6 +41,7 @@ public final class VolatileFiles implements FileLayer {
 
   private long writtenBytes;
   private int boots;
+  private String mountId = "";
   private boolean hasHoles = true;
   private volatile long readNanos;
   private volatile CompletableFuture<Void> diskAnswers = CompletableFuture.completedFuture(null);
@@ -206,6 +207,16 @@ public final class VolatileFiles implements FileLayer {
   @Override
   public synchronized String bootId() {
     return "boot-" + boots;
+  }
+
+  @Override
+  public synchronized String mountId(Path directory) {
+    return mountId;
+  }
+
+  /** Sets what the file system's mount is known by from now on; empty for unknown. */
+  public synchronized void mountAs(String id) {
+    mountId = id;
   }
 
   @Override

@@ -1,0 +1,173 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.acceptance.RunningCluster.Server;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two of three servers lose power at once, and only the first comes back. The hosts, which are
+ * logged in at the third, keep running.
+ */
+@Tag("S12")
+@Tag("long")
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PowerCutIT {
+
+  private static final Duration SOON = Duration.ofSeconds(120);
+  private static final String FLUSH = "35 00 00 00 00 00 00 00 00 00";
+  private static final String GOOD = "00";
+  private static final String WRITES_LOST = "1400";
+  private static final int PARTITIONS = 16;
+
+  @TempDir private static Path directory;
+  private static RunningCluster cluster;
+  private static final List<RawLogin> sessions = new ArrayList<>();
+  private static RawLogin flushed;
+  private static RawLogin unflushed;
+  private static RawLogin bystander;
+  private static RawLogin newcomer;
+  private static RawLogin single;
+
+  @BeforeAll
+  static void cutPower() throws Exception {
+    cluster = RunningCluster.start(3, directory, "--replication-unsure-wait", "8s");
+    create("flushed", 2);
+    create("unflushed", 2);
+    create("single", 1);
+    flushed = login("flushed", "writer");
+    unflushed = login("unflushed", "writer");
+    bystander = login("unflushed", "bystander");
+    single = login("single", "writer");
+    writeEverywhere(flushed);
+    assertThat(command(flushed, FLUSH)).isEqualTo(GOOD);
+    assertThat(command(bystander, FLUSH)).isEqualTo(GOOD);
+    writeEverywhere(single);
+    for (int number = 1; number <= 2; number++) {
+      awaitClean(cluster.server(number), "flushed");
+    }
+    writeEverywhere(unflushed);
+
+    // Paused first, so that neither sees the other die.
+    cluster.server(2).pause();
+    cluster.server(1).pause();
+    for (int number = 1; number <= 2; number++) {
+      cluster.server(number).kill();
+      cluster.server(number).setVariable("SANDRIFT_BOOT_ID", "after-the-power-cut");
+    }
+    newcomer = login("unflushed", "newcomer");
+    cluster.server(1).restart();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    try (RunningCluster servers = cluster) {
+      for (RawLogin session : sessions) {
+        session.close();
+      }
+      servers.saveLogs(Path.of("target", "power-cut"));
+      servers.killAll();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void aFlushedVolumeGoesOnWithoutAnError() {
+    assertThat(command(flushed, FLUSH)).isEqualTo(GOOD);
+  }
+
+  @Test
+  @Order(2)
+  void anUnflushedVolumeGoesOnAfterTheWaitAndFailsOneFlushOfEachSession() {
+    assertThat(command(unflushed, FLUSH)).isEqualTo(WRITES_LOST);
+    assertThat(command(unflushed, FLUSH)).isEqualTo(GOOD);
+    assertThat(command(bystander, FLUSH)).isEqualTo(WRITES_LOST);
+  }
+
+  @Test
+  @Order(3)
+  void aHostThatCameAfterThePowerCutGetsNoError() {
+    assertThat(command(newcomer, FLUSH)).isEqualTo(GOOD);
+  }
+
+  @Test
+  @Order(4)
+  void theHostOfASingleCopyIsToldWhenItsServersAreBack() throws Exception {
+    cluster.server(2).restart();
+
+    assertThat(command(single, FLUSH)).isEqualTo(WRITES_LOST);
+    assertThat(command(single, FLUSH)).isEqualTo(GOOD);
+  }
+
+  private static void create(String name, int replicas) throws Exception {
+    cluster.createVolume(
+        name,
+        Map.of("sizeBytes", PARTITIONS << 20, "partitions", PARTITIONS, "replicas", replicas));
+    cluster.awaitOutput("volume show " + name, "Copies +%d/%d".formatted(replicas, replicas), SOON);
+  }
+
+  private static RawLogin login(String volume, String host) throws Exception {
+    RawLogin session =
+        RawLogin.to(
+            cluster.server(3).portal(),
+            "iqn.2026-11.io.sandrift:" + volume,
+            "iqn.2026-11.org.example:" + host);
+    sessions.add(session);
+    return session;
+  }
+
+  private static void writeEverywhere(RawLogin session) {
+    for (int unit = 0; unit < PARTITIONS; unit++) {
+      String write = "2a 00 00 00 %02x 00 00 00 01 00".formatted(unit * 8);
+      assertThat(command(session, write, new byte[512])).isEqualTo(GOOD);
+    }
+  }
+
+  private static String command(RawLogin session, String cdb) {
+    return command(session, cdb, new byte[0]);
+  }
+
+  /** Repeats it after BUSY, and after the unit attention that follows a login. */
+  private static String command(RawLogin session, String cdb, byte[] data) {
+    return Awaitility.await()
+        .atMost(SOON)
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> session.command(cdb, data),
+            outcome -> !outcome.equals("08") && !outcome.startsWith("29"));
+  }
+
+  /** Waits until the server's ledger says that the volume is clean. */
+  private static void awaitClean(Server server, String volume) throws Exception {
+    UUID id =
+        UUID.fromString(
+            new ObjectMapper()
+                .readTree(cluster.get(server, "/v1/volumes/" + volume))
+                .required("id")
+                .asText());
+    String cleanRow = id.toString().replace("-", "") + "00000001" + "01";
+    Path flags = cluster.dataOf(server).resolve("store/ledger/clean.b");
+    Awaitility.await()
+        .atMost(SOON)
+        .until(() -> HexFormat.of().formatHex(Files.readAllBytes(flags)).contains(cleanRow));
+  }
+}

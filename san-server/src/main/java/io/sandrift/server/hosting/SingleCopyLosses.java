@@ -1,0 +1,85 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.utils.ZKPaths;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * After this server has lost unsynced writes, counts the loss in the maps of the partitions whose
+ * only copy is here. Hosts then hear of it at their next flush. Replicated partitions count their
+ * losses when an unsure copy takes over.
+ */
+public final class SingleCopyLosses {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SingleCopyLosses.class);
+  private static final int ATTEMPTS = 100;
+
+  private final ServerId self;
+  private final CuratorFramework zookeeper;
+  private final PartitionMaps maps;
+
+  public SingleCopyLosses(ServerId self, CuratorFramework zookeeper) {
+    this.self = self;
+    this.zookeeper = zookeeper;
+    this.maps = new PartitionMaps(zookeeper);
+  }
+
+  /**
+   * To be called before any volume is opened. Skips volumes without logins, as nobody is left to
+   * tell. Blocks on ZooKeeper.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public void count(List<Volume> volumes) {
+    Map<VolumeId, Volume> lineages = new HashMap<>();
+    volumes.forEach(volume -> lineages.putIfAbsent(volume.lineage(), volume));
+    List<String> paths = lineages.keySet().stream().map(NexusEpochZnodes::path).toList();
+    List<Volume> inUse =
+        Znodes.read(zookeeper, paths).stream()
+            .filter(logins -> logins.getStat().getNumChildren() > 0)
+            .map(logins -> lineages.get(VolumeId.parse(ZKPaths.getNodeFromPath(logins.getPath()))))
+            .toList();
+    long affected = inUse.stream().filter(this::count).count();
+    if (affected > 0) {
+      LOG.warn(
+          "{} volumes with a single copy may have lost unflushed writes here. Hosts that were logged in get an error at their next flush",
+          affected);
+    }
+  }
+
+  private boolean count(Volume volume) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
+      if (map == null || map.entries().stream().noneMatch(this::isOnlyHere)) {
+        return false;
+      }
+      List<PartitionEntry> entries =
+          map.entries().stream()
+              .map(entry -> isOnlyHere(entry) ? entry.afterLoss(entry.inSync()) : entry)
+              .toList();
+      PartitionMap counted = new PartitionMap(map.volume(), map.version(), entries);
+      if (maps.replace(volume.name(), counted).isPresent()) {
+        return true;
+      }
+    }
+    throw new CatalogException(
+        "the partition map of volume '" + volume.name() + "' changes all the time; start again");
+  }
+
+  private boolean isOnlyHere(PartitionEntry entry) {
+    return entry.replicas().equals(List.of(self));
+  }
+}

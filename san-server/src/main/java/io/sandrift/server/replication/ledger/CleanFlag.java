@@ -1,0 +1,147 @@
+package io.sandrift.server.replication.ledger;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/**
+ * Whether all writes to a volume's replicas here are synced, so that a power cut takes nothing from
+ * them. No write begins until the disk says "dirty". A volume without a row is dirty.
+ *
+ * <p>The row is a key and one byte. Safe for all threads; the lock is never held while the disk
+ * works.
+ */
+final class CleanFlag implements TableChange {
+
+  /** A row as it was read. */
+  record Row(VolumeId volume, boolean isClean) {
+    static Row read(ByteBuffer row) {
+      return new Row(PartitionKey.read(row).volume(), row.get() == 1);
+    }
+
+    ByteBuffer content() {
+      return new PartitionKey(volume, 0).newRow().put((byte) (isClean ? 1 : 0));
+    }
+  }
+
+  private final VolumeId volume;
+  private final GroupCommit commits;
+  private final CommitWaiters waiters = new CommitWaiters();
+
+  /** What the row should say. */
+  private volatile boolean isClean;
+
+  /** Whether the disk says "dirty", and no commit that says otherwise is under way. */
+  private volatile boolean isDurablyDirty = true;
+
+  private boolean isStagedDirty;
+  private boolean isRetired;
+
+  /** Owned by the ledger's thread. */
+  private int row = LedgerTable.NO_ROW;
+
+  CleanFlag(VolumeId volume, GroupCommit commits) {
+    this.volume = volume;
+    this.commits = commits;
+  }
+
+  /** For startup. */
+  void restore(int savedRow, boolean wasClean) {
+    row = savedRow;
+    isClean = wasClean;
+    isDurablyDirty = !wasClean;
+  }
+
+  boolean isClean() {
+    return isClean;
+  }
+
+  /** All writes have ended, and were synced. */
+  synchronized void setClean() {
+    if (!isClean && !isRetired && waiters.isEmpty()) {
+      isClean = true;
+      isDurablyDirty = false;
+      isStagedDirty = false;
+      commits.submit(this);
+    }
+  }
+
+  /** Returns whether a write may begin at once; else see {@link #whenDirty}. */
+  boolean setDirty() {
+    if (isDurablyDirty) {
+      return true;
+    }
+    synchronized (this) {
+      if (isClean) {
+        isClean = false;
+        commits.submit(this);
+      }
+      return isDurablyDirty;
+    }
+  }
+
+  /**
+   * Waits until {@link #setDirty} is durable.
+   *
+   * @param then gets false if the disk has failed
+   */
+  void whenDirty(Consumer<Boolean> then) {
+    boolean isDurable;
+    synchronized (this) {
+      isDurable = setDirty();
+      if (!isDurable && !isRetired) {
+        waiters.add(then);
+        if (isStagedDirty) {
+          waiters.stage(); // the commit that is under way serves this caller too
+        }
+        return;
+      }
+    }
+    then.accept(isDurable);
+  }
+
+  @Override
+  public void stage(LedgerTable table) throws IOException {
+    if (row == LedgerTable.NO_ROW && isClean) {
+      row = table.freeRow();
+    }
+    synchronized (this) {
+      isStagedDirty = !isClean;
+      waiters.stage();
+      if (row != LedgerTable.NO_ROW && !isRetired) {
+        table.put(row, new Row(volume, isClean).content());
+      }
+    }
+  }
+
+  @Override
+  public void committed() {
+    synchronized (this) {
+      isDurablyDirty |= isStagedDirty;
+      isStagedDirty = false;
+    }
+    waiters.answer(true);
+  }
+
+  @Override
+  public void failed() {
+    synchronized (this) {
+      isStagedDirty = false;
+      waiters.stage();
+    }
+    waiters.answer(false);
+  }
+
+  /** Saves nothing from now on, and gives up its row. For the ledger's thread. */
+  void retire(IntConsumer rows) {
+    synchronized (this) {
+      if (!isRetired && row != LedgerTable.NO_ROW) {
+        rows.accept(row);
+      }
+      isRetired = true;
+    }
+    failed();
+  }
+}

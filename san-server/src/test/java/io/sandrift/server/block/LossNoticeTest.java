@@ -1,0 +1,145 @@
+package io.sandrift.server.block;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class LossNoticeTest {
+
+  private static final int UNIT = 65_536;
+  private static final StripeLayout LAYOUT = new StripeLayout(UNIT, 4);
+  private static final List<ServerId> SERVERS = List.of(new ServerId("a"));
+
+  private final List<BlockRequest> held = new ArrayList<>();
+  private PartitionMap map =
+      new PartitionMap(VolumeId.random(), 0, Collections.nCopies(4, PartitionEntry.first(SERVERS)));
+
+  /** Requests for all partitions wait while one of them is away. */
+  private boolean isAPartitionAway;
+
+  private final LossNotice notice = new LossNotice(this::route, LAYOUT, () -> map);
+  private final StripedDevice device = new StripedDevice(LAYOUT, 16 * UNIT, notice);
+
+  @Test
+  void onlyTheNextFlushAfterALossFails() {
+    notice.start();
+    lose(2);
+
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+    assertThat(flush()).isCompletedWithValue(IoStatus.OK);
+  }
+
+  @Test
+  void aLossFromBeforeTheLoginFailsNothing() {
+    lose(2);
+    notice.start();
+
+    assertThat(flush()).isCompletedWithValue(IoStatus.OK);
+  }
+
+  @Test
+  void allFlushesThatWaitedForThePartitionFail() {
+    notice.start();
+    isAPartitionAway = true;
+    List<CompletableFuture<IoStatus>> flushes = List.of(flush(), flush());
+
+    lose(2);
+
+    assertThat(flushes).allMatch(flush -> flush.join() == IoStatus.WRITES_LOST);
+  }
+
+  @Test
+  void aHostThatLoggedInDuringTheOutageHasLostNothing() {
+    isAPartitionAway = true;
+    notice.start();
+    write(1);
+
+    lose(2);
+
+    assertThat(flush()).isCompletedWithValue(IoStatus.OK);
+  }
+
+  @Test
+  void itsOwnWritesCountNevertheless() {
+    isAPartitionAway = true;
+    notice.start();
+    write(1);
+
+    lose(1);
+
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+    assertThat(flush()).isCompletedWithValue(IoStatus.OK);
+  }
+
+  @Test
+  void aWriteWithFuaDoesNotUseUpTheNotice() {
+    notice.start();
+    lose(2);
+
+    assertThat(flushOneUnit()).isCompletedWithValue(IoStatus.WRITES_LOST);
+    assertThat(flushOneUnit()).isCompletedWithValue(IoStatus.OK);
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+  }
+
+  @Test
+  void aFlushThatIsRefusedDoesNotUseUpTheNotice() {
+    notice.start();
+    lose(2);
+    isAPartitionAway = true;
+    CompletableFuture<IoStatus> refused = flush();
+    held.remove(0).end(IoStatus.UNAVAILABLE);
+    isAPartitionAway = false;
+
+    assertThat(refused).isCompletedWithValue(IoStatus.UNAVAILABLE);
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+  }
+
+  private void route(BlockRequest request) {
+    if (request.operation().concernsBytes()) {
+      request.setEpoch(map.entry(LAYOUT.partitionOf(request.unit())).epoch());
+    } else if (isAPartitionAway) {
+      held.add(request);
+      return;
+    }
+    request.end(IoStatus.OK);
+  }
+
+  /** The partition returns without its unflushed writes. */
+  private void lose(int partition) {
+    List<PartitionEntry> entries = new ArrayList<>(map.entries());
+    entries.set(partition, map.entry(partition).afterLoss(SERVERS));
+    map = new PartitionMap(map.volume(), map.version() + 1, entries);
+    isAPartitionAway = false;
+    while (!held.isEmpty()) {
+      held.remove(0).end(IoStatus.OK);
+    }
+  }
+
+  private void write(int unit) {
+    device.write((long) unit * UNIT, Unpooled.wrappedBuffer(new byte[512]), 0, 512, status -> {});
+  }
+
+  private CompletableFuture<IoStatus> flush() {
+    CompletableFuture<IoStatus> done = new CompletableFuture<>();
+    device.flush(done::complete);
+    return done;
+  }
+
+  private CompletableFuture<IoStatus> flushOneUnit() {
+    CompletableFuture<IoStatus> done = new CompletableFuture<>();
+    device.flush(0, 512, done::complete);
+    return done;
+  }
+}

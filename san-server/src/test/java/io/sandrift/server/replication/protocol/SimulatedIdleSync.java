@@ -1,0 +1,45 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.function.Consumer;
+
+/** The disk of one copy as its {@link IdleSync} sees it. Syncs are slow, so writes meet them. */
+final class SimulatedIdleSync implements IdleSync.Disk {
+
+  private final World world;
+  private final SimulatedServer server;
+  private final SimulatedCopy copy;
+
+  SimulatedIdleSync(World world, SimulatedServer server, SimulatedCopy copy) {
+    this.world = world;
+    this.server = server;
+    this.copy = copy;
+  }
+
+  /** A failure is left to the next flush: the store, which would record it, isn't simulated. */
+  @Override
+  public void sync(Consumer<Boolean> then) {
+    if (copy.failsNextSync || !copy.isSyncable()) {
+      then.accept(false);
+      return;
+    }
+    for (int piece = 0; piece < copy.pieces(); piece++) {
+      copy.writeBack(piece);
+    }
+    server.idleSyncs++;
+    long run = server.run();
+    world.after(
+        world.random(100 * World.MILLI, 600 * World.MILLI),
+        () -> server.run(run, () -> then.accept(true)));
+  }
+
+  @Override
+  public boolean isClean() {
+    return copy.isClean || !world.syncsIdleCopies;
+  }
+
+  @Override
+  public void setClean() {
+    world.say(() -> server.id + "  " + copy.partition.number() + " is clean");
+    copy.isClean = true;
+  }
+}
