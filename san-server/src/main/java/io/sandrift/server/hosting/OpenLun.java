@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.netty.channel.EventLoop;
+import io.sandrift.server.block.LossNotice;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.net.Trace;
@@ -150,8 +151,10 @@ final class OpenLun implements AutoCloseable {
     AtomicBoolean isReleased = new AtomicBoolean();
     logins.put(nexus, login);
     endIfRolledBack(login);
+    LossNotice notice = new LossNotice(login.way().route(), lineage.layout(), lineage::map);
+    notice.start();
     return new NexusDevice(
-        unrouted.by(login.way().route()),
+        unrouted.by(notice),
         () -> {
           logins.remove(nexus, login);
           login.way().release().run();

@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.SingleCopyLosses;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.EmbeddedZooKeeper;
@@ -81,6 +82,20 @@ record StorageStage(
         replacement);
   }
 
+  /** Has hosts told of writes that this server has lost. Called before any volume is opened. */
+  void reportLoss() throws SetupException {
+    if (store.run().hasUnreportedLoss()) {
+      mirror.catchUp();
+      new SingleCopyLosses(self(), zookeeper).count(mirror.volumes());
+      try {
+        store.run().noteLossReported();
+      } catch (IOException e) {
+        throw new SetupException(
+            "the store in " + directory.store() + " can't be written: " + e, e);
+      }
+    }
+  }
+
   /** This server's id. */
   ServerId self() {
     return directory.serverId();
@@ -116,7 +131,12 @@ record StorageStage(
       ledger =
           Ledger.open(
               directory.ledger(),
-              new Ledger.Store(directory.storeId(), store.volumes(), store::isHealthy));
+              new Ledger.Store(
+                  directory.storeId(),
+                  store.volumes(),
+                  store::isHealthy,
+                  store.run().hasUnreportedLoss()),
+              store.run().cacheId());
     } catch (IOException e) {
       throw new SetupException("the ledger in " + directory.ledger() + " can't be opened: " + e, e);
     }

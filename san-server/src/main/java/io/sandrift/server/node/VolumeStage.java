@@ -118,7 +118,8 @@ record VolumeStage(
             cluster.peers().calls(),
             cluster::servers,
             cluster.peers().links()::suspect,
-            LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)));
+            LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
+            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
     NodeLoad load =
         parts.add(
             new NodeLoad(
@@ -194,6 +195,7 @@ record VolumeStage(
                   imports,
                   access,
                   targets::idOf));
+      ground.reportLoss();
       hosting.start();
       // A clone has data at once, so it must not be served before its access list is known.
       hosting.beforeEachClone(access::catchUp);

@@ -401,6 +401,13 @@ public final class ServerSettings {
           Duration.ofMinutes(15),
           "Time that a replica may be away before a new one is made at another server.");
 
+  public static final Setting<Duration> REPLICATION_UNSURE_WAIT =
+      declare(
+          "replication.unsure-wait",
+          SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(365)),
+          Duration.ofMinutes(5),
+          "Time that a copy which lost unflushed writes waits for the other copies, before it goes on from its flushed data.");
+
   public static final Setting<Integer> LIMIT_CONNECTIONS =
       declare(
           "limits.connections",

@@ -305,6 +305,11 @@ public final class ExtentStore implements AutoCloseable {
     return scrubber;
   }
 
+  /** Whether earlier runs have lost writes. */
+  public RunRecord run() {
+    return run;
+  }
+
   public StoreDamage damage() {
     return damage;
   }

@@ -93,7 +93,8 @@ public final class StorageServer implements AutoCloseable {
             new CallLinks(peers, links, io.next()),
             addresses::keySet,
             links::suspect,
-            hasLeases);
+            hasLeases,
+            Duration.ofMinutes(5));
     replication.start();
     opener =
         new VolumeOpener(

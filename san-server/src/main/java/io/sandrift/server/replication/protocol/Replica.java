@@ -65,7 +65,7 @@ public final class Replica {
     this.entry = entry;
     this.copy = new TrackedCopy(store, host.rules());
     this.secondary = new SecondaryRole(this, copy);
-    this.candidacy = new Candidacy(this);
+    this.candidacy = new Candidacy(this, host);
     this.openedAt = now();
     this.promisedUntil = now();
     if (rules().has(SafetyRule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {

@@ -57,6 +57,15 @@ enum SafetyRule {
 
   /** After a power cut a copy may lack what another one still has. */
   UNSURE_COPIES_WAIT,
+  /** Otherwise a flush succeeds although writes before it were lost with the power. */
+  LOSSES_ARE_COUNTED,
+
+  /** A clean copy leads after a power cut without asking, so it must have everything. */
+  COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN,
+
+  /** The sync that would make a copy clean may have missed that write. */
+  A_WRITE_DURING_THE_SYNC_STAYS_DIRTY,
+
   /** The kernel forgets what it couldn't write, and the next sync succeeds. */
   FAILED_SYNCS_ARE_RECORDED,
   /** A new disk is empty, whatever ZooKeeper says of its server. */

@@ -69,6 +69,11 @@ class SafetyRuleTest {
       case MARKS_OF_BOTH_SIDES_COUNT -> scene(3, SafetyRuleTest::theOnlyCopyWithAWriteReturns);
       case UNFINISHED_WRITES_ARE_SETTLED ->
           scene(3, SafetyRuleTest::aPrimaryDiesBeforeAWriteIsEverywhere);
+      case LOSSES_ARE_COUNTED -> scene(2, UnsureCopiesTest::allCopiesLoseAWrite);
+      case COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN ->
+          scene(2, UnsureCopiesTest::aCopyIsIdleBeforeAPowerCut);
+      case A_WRITE_DURING_THE_SYNC_STAYS_DIRTY ->
+          scene(2, UnsureCopiesTest::aWriteMeetsTheSyncOfAnIdleCopy);
       case LATE_RELEASES_ARE_VOID ->
           scene(2, SafetyRuleTest::aReleaseArrivesWhenItsSenderLeadsAgain);
       case ONLY_WHOLE_COPIES_SETTLE ->

@@ -63,6 +63,9 @@ final class SimulatedCopy implements LocalCopy {
 
   private final List<Runnable> stuck = new ArrayList<>();
 
+  /** See {@link IdleSync}. */
+  boolean isClean;
+
   boolean isFull;
   boolean isStuck;
   boolean failsNextSync;
@@ -82,6 +85,10 @@ final class SimulatedCopy implements LocalCopy {
         world.entry(partition).inSync().contains(server.id)
             ? new ReplicaRecord(1, 1, false)
             : ReplicaRecord.NONE;
+  }
+
+  int pieces() {
+    return cache.length;
   }
 
   int value(int piece) {
@@ -203,6 +210,7 @@ final class SimulatedCopy implements LocalCopy {
     }
     int first = (int) (range.offset() / PIECE_BYTES);
     int[] values = ((Values) content).values();
+    isClean = false;
     newer.set(first, first + values.length);
     for (int i = 0; i < values.length; i++) {
       regions.set((first + i) / PIECES_IN_REGION);
@@ -261,7 +269,7 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   void losePower() {
-    record = record.isNone() ? record : record.unsure();
+    record = record.isNone() || isClean ? record : record.unsure();
     world.touch(partition);
     System.arraycopy(disk, 0, cache, 0, disk.length);
     Arrays.fill(isForgotten, false);
