@@ -7,7 +7,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +21,7 @@ class RoomWarningTest {
 
   @BeforeEach
   void listen() {
+    primary.present.remove(id('c'));
     said.start();
     log.addAppender(said);
     log.setLevel(Level.WARN);
@@ -35,14 +35,14 @@ class RoomWarningTest {
 
   @Test
   void fullServersAreWarnedOf() {
-    primary.full.addAll(List.of(id('b'), id('c')));
+    primary.full.add(id('b'));
     primary.after(5);
     assertThat(said.list).anyMatch(event -> event.getMessage().contains("add a server"));
   }
 
   @Test
   void serversThatDoNotAnswerAreNotCalledFull() {
-    primary.silent.addAll(List.of(id('b'), id('c')));
+    primary.silent.add(id('b'));
     primary.after(5);
     assertThat(said.list).noneMatch(event -> event.getMessage().contains("add a server"));
   }
