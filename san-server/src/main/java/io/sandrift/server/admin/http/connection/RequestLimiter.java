@@ -18,7 +18,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * <pre>
  *   socket ─▶ {@link Connections}: counted by address, closed at a deadline
  *          ─▶ a short body is gathered while no thread waits for it
- *          ─▶ {@link RequestThreads}: a thread for the route; /health needs none
+ *          ─▶ {@link RequestThreads}: a thread for the route; /health/live needs none
  *          ─▶ {@link ResponseQueue}: the answer, which no thread waits with until it is read
  * </pre>
  */

@@ -12,15 +12,19 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Gives each request a thread on which its route may block. Health checks run on Jetty's own
- * threads, which never block, so they are answered even when all workers are blocked.
+ * Gives each request a thread on which its route may block. Probes are answered even when all
+ * workers are blocked: liveness on Jetty's own threads, which never block, and readiness, which
+ * waits for ZooKeeper and the other servers, on threads of its own.
  */
 final class RequestThreads extends Handler.Wrapper {
 
   private static final int THREADS = 16;
+  private static final int PROBE_THREADS = 8;
   private static final String HEALTH = "/health";
+  private static final String READY = HEALTH + "/ready";
 
   private final ThreadPoolExecutor threads;
+  private final ThreadPoolExecutor probeThreads;
   private final ResponseQueue outbox;
 
   /**
@@ -29,30 +33,37 @@ final class RequestThreads extends Handler.Wrapper {
    */
   RequestThreads(int waiting, ResponseQueue outbox) {
     this.outbox = outbox;
+    this.threads = pool("admin-", THREADS, waiting);
+    this.probeThreads = pool("admin-ready-", PROBE_THREADS, waiting);
+  }
+
+  private static ThreadPoolExecutor pool(String name, int size, int waiting) {
     AtomicInteger count = new AtomicInteger();
-    this.threads =
+    ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
+            size,
+            size,
             10,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(waiting),
             work -> {
-              Thread thread = new Thread(work, "admin-" + count.incrementAndGet());
+              Thread thread = new Thread(work, name + count.incrementAndGet());
               thread.setDaemon(true);
               return thread;
             });
-    threads.allowCoreThreadTimeOut(true);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws Exception {
     String path = Request.getPathInContext(request);
-    if (path.equals(HEALTH) || path.startsWith(HEALTH + "/")) {
+    boolean isReadiness = path.startsWith(READY);
+    if (!isReadiness && (path.equals(HEALTH) || path.startsWith(HEALTH + "/"))) {
       return super.handle(request, response, callback);
     }
     try {
-      threads.execute(() -> answer(request, response, callback));
+      (isReadiness ? probeThreads : threads).execute(() -> answer(request, response, callback));
     } catch (RejectedExecutionException e) {
       Response.writeError(
           request, response, callback, HttpStatus.TOO_MANY_REQUESTS_429, "too many requests wait");
@@ -75,6 +86,7 @@ final class RequestThreads extends Handler.Wrapper {
   @Override
   protected void doStop() throws Exception {
     threads.shutdownNow();
+    probeThreads.shutdownNow();
     super.doStop();
   }
 }
