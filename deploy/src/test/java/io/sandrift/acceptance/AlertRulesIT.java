@@ -168,8 +168,11 @@ class AlertRulesIT {
       volume.write(0, ByteBuffer.allocate(MIB).put(0, DATA, 4096, MIB - 4096));
       FaultyDisk disk = disks.get(holderOf("slow").id());
       disk.slowDown();
-      awaitFiring(SLOW, SOON, () -> readInParallel(volume));
-      disk.mend();
+      try {
+        awaitFiring(SLOW, SOON, () -> readInParallel(volume));
+      } finally {
+        disk.mend();
+      }
     }
   }
 
@@ -183,8 +186,11 @@ class AlertRulesIT {
       FaultyDisk disk = disks.get(holderOf("hung").id());
       disk.hang();
       CompletableFuture<Void> flushed = volume.flushAsync();
-      awaitFiring(HUNG);
-      disk.mend();
+      try {
+        awaitFiring(HUNG);
+      } finally {
+        disk.mend();
+      }
       awaitFiring(AFTER_A_HANG);
       flushed.exceptionally(failure -> null).join();
     }

@@ -297,7 +297,10 @@ public final class ExtentStore implements AutoCloseable {
       return new StoreActivity(0, syncer.syncs(), syncer.syncNanos(), false);
     }
     return new StoreActivity(
-        Math.max(0, unflushedBytes.sum()), syncer.syncs(), syncer.syncNanos(), index.isStalled());
+        Math.max(0, unflushedBytes.sum()),
+        syncer.syncs(),
+        syncer.syncNanos(),
+        index.isStalled() || syncer.isStuck());
   }
 
   /** Idle until it is started; it ends with the store. */

@@ -17,9 +17,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,8 @@ final class Syncer implements AutoCloseable {
   private final List<Flush> waiting = new ArrayList<>();
   private final SingleWriterDetector loneWriter = new SingleWriterDetector();
 
+  private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   /** Held for a round: a flush relies on the rounds before it for the marks that they took. */
   private final ReentrantLock round = new ReentrantLock();
 
@@ -66,6 +70,7 @@ final class Syncer implements AutoCloseable {
   /** The files that the last run may have left dirty, in any volume. The first flush syncs them. */
   private final Map<SlotPool, Set<Integer>> inherited = new ConcurrentHashMap<>();
 
+  private volatile @Nullable Long syncingSince;
   private volatile Runnable onFailure = () -> {};
   private volatile boolean isFailed;
   private volatile boolean isClosed;
@@ -115,6 +120,12 @@ final class Syncer implements AutoCloseable {
   /** The time that they took, all together. */
   long syncNanos() {
     return syncNanos.sum();
+  }
+
+  /** Whether a sync has been under way for longer than a busy disk needs. */
+  boolean isStuck() {
+    Long since = syncingSince;
+    return since != null && System.nanoTime() - since > STUCK_NANOS;
   }
 
   SingleWriterDetector loneWriter() {
@@ -186,9 +197,11 @@ final class Syncer implements AutoCloseable {
     long began = System.nanoTime();
     Set<LineageStore> mapped = new HashSet<>();
     IoStatus status;
+    syncingSince = began;
     try {
       status = sync(batch, mapped);
     } finally {
+      syncingSince = null;
       round.unlock();
     }
     long nanos = System.nanoTime() - began;
