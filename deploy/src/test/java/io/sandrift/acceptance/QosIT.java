@@ -93,6 +93,30 @@ class QosIT {
   }
 
   @Test
+  void aMountedVolumeTakesTheLimitsOfItsNewClass() throws Exception {
+    volume("demoted");
+    read("demoted", 1, 1, 0);
+    sandrift(0, "volume limit --class bronze --max-iops 2k");
+
+    sandrift(0, "volume set demoted --service-class bronze");
+
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              assertThat(
+                      cluster.get(cluster.server(1), "/metrics")
+                          + cluster.get(cluster.server(2), "/metrics"))
+                  .contains("sandrift_volume_max_iops{volume=\"demoted\"} 2000");
+              assertThat(
+                      JSON.readTree(cluster.get(cluster.server(1), "/v1/policies"))
+                          .at("/volumeCounts/bronze")
+                          .asInt())
+                  .isEqualTo(1);
+            });
+  }
+
+  @Test
   void aLimitThatIsSetUnderLoadHoldsOverBothServersAndIsNamed() throws Exception {
     volume("limited");
     read("limited", 1, 16, 0);

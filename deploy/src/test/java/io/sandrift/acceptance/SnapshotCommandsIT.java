@@ -136,6 +136,9 @@ class SnapshotCommandsIT {
       eventually("session list --volume db", "db:monday");
       assertThat(run(4, "snapshot delete db:monday --yes")).contains("mounted");
       run(4, "snapshot unpublish db:monday");
+      assertThat(run(4, "volume delete db --yes --disconnect")).contains("--with-snapshots");
+      assertThat(run(4, "volume delete db --yes --with-snapshots"))
+          .contains("db:monday", "--disconnect");
       assertThat(json("snapshot unpublish db:monday --force").path("urls")).isEmpty();
     }
   }

@@ -92,6 +92,13 @@ class StatusIT {
     assertThat(cluster.get(restarted, "/v1/volumes/db")).containsPattern("\"state\" *: *\"whole\"");
   }
 
+  @Test
+  void aUserMayBeAnEmailAddressWithARoleInAnyCase() {
+    Sandrift.runHere(cluster.liveAdmin(), 0, "user create ann+ops@example.com --role Operator");
+    cluster.awaitOutput("user list", "ann\\+ops@example.com +operator", SOON);
+    Sandrift.runHere(cluster.liveAdmin(), 0, "user delete ann+ops@example.com");
+  }
+
   private static void awaitReadiness(Server server, int code) {
     await()
         .atMost(SOON)

@@ -32,6 +32,11 @@ class LogLinesTest {
     assertThat(log.lines().skip(1)).isNotEmpty().allMatch(line -> line.startsWith("  "));
   }
 
+  @Test
+  void aLineBeginsWithItsDate() throws Exception {
+    assertThat(log("moved", null)).containsPattern("^\\d{4}-\\d\\d-\\d\\d \\d\\d:");
+  }
+
   private static String log(String message, Exception failure) throws Exception {
     PrintStream was = System.err;
     ByteArrayOutputStream written = new ByteArrayOutputStream();
