@@ -9,6 +9,7 @@ import io.sandrift.server.store.layer.UnitLayers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -89,6 +90,35 @@ final class LayerCollector {
       return false;
     } finally {
       clearBatch();
+    }
+  }
+
+  /**
+   * Whether no unit has a layer of these branches. Units that have one are looked at by the next
+   * pass.
+   *
+   * @param isFinal whether a yes must last: through a power cut, and against copies from other
+   *     stores
+   */
+  synchronized boolean isFreeOf(Set<Long> branches, boolean isFinal) {
+    if (isFinal) {
+      records.merges().refuse(branches);
+      // A copy that began before the refusal may be adding such a layer.
+      if (records.merges().isAnyPinned()) {
+        return false;
+      }
+    }
+    hasSkipped = false;
+    records.layered().forEach(unit -> attempt(unit, () -> lookFor(branches, unit)));
+    return !hasSkipped && (!isFinal || flush.get() == IoStatus.OK);
+  }
+
+  private void lookFor(Set<Long> branches, long unit) throws IOException, RocksDBException {
+    if (records.isLayered(unit)
+        && records.layers(unit).layers().stream()
+            .anyMatch(layer -> branches.contains(layer.key().branch()))) {
+      records.layered().collectAgain(unit);
+      hasSkipped = true;
     }
   }
 

@@ -1,12 +1,17 @@
 package io.sandrift.server.store;
 
 import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.LayerKey;
 import io.sandrift.server.store.layer.MergePlan;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,6 +24,9 @@ final class PendingMerges {
 
   /** A copy that takes longer from one part to the next counts as given up. */
   private static final long PIN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** Far more than are folded while one copy is on its way. */
+  private static final int MAX_REFUSED_BRANCHES = 512;
 
   private static final class Merge {
     final MergePlan plan;
@@ -38,6 +46,7 @@ final class PendingMerges {
   private final VolumeSlots slots;
   private final Map<Long, Map<Integer, Merge>> byUnit = new ConcurrentHashMap<>();
   private final Map<Long, Pin> pins = new ConcurrentHashMap<>();
+  private final NavigableSet<Long> refusedBranches = new ConcurrentSkipListSet<>();
 
   PendingMerges(VolumeSlots slots) {
     this.slots = slots;
@@ -116,6 +125,26 @@ final class PendingMerges {
   void unpin(long unit) {
     pins.computeIfPresent(
         unit, (key, pin) -> pin.count == 1 ? null : new Pin(pin.count - 1, pin.since));
+  }
+
+  boolean isAnyPinned() {
+    return pins.keySet().stream().anyMatch(this::isPinned);
+  }
+
+  /** Has copies from other stores fail that have layers of these branches. By one thread. */
+  void refuse(Set<Long> branches) {
+    for (Iterator<Long> oldest = refusedBranches.iterator();
+        refusedBranches.size() > MAX_REFUSED_BRANCHES && oldest.hasNext(); ) {
+      if (!branches.contains(oldest.next())) {
+        oldest.remove();
+      }
+    }
+    refusedBranches.addAll(branches);
+  }
+
+  /** To be asked with the unit pinned, so that whoever refuses a branch later sees the pin. */
+  boolean isRefused(LayerKey layer) {
+    return refusedBranches.contains(layer.branch());
   }
 
   boolean isPinned(long unit) {

@@ -6,6 +6,7 @@ import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.store.CrashingStore.End;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LiveViews;
+import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -53,6 +55,7 @@ class LayerModelTest {
   private CrashingStore other;
   private final Map<LineageStore, LayerCollector> collectors = new HashMap<>();
   private int disturbances;
+  private int foldedBranches;
 
   static LongStream seeds() {
     return LongStream.range(0, Long.getLong("sandrift.layers.seeds", 6));
@@ -67,15 +70,7 @@ class LayerModelTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void everyViewReadsWhatWasWrittenToIt(long seed) throws Exception {
-    random = new Random(seed);
-    // So that numbers wrap around in a filter.
-    for (int i = 0; i < 50; i++) {
-      lineage.delete(lineage.snapshot(0));
-    }
-    unitBytes = BlockMasks.PIECE_BYTES << (seed % 3);
-    store = new CrashingStore(directory.resolve("one"), unitBytes);
-    other = new CrashingStore(directory.resolve("other"), unitBytes);
-    store.files.setHoles(seed % 2 == 0);
+    open(seed);
 
     for (int step = 0; step < 250; step++) {
       step();
@@ -87,6 +82,83 @@ class LayerModelTest {
     assertThat(collect(store)).isTrue();
     verify();
     assertThat(store.volume.allocatedBytes()).isEqualTo(usage(last).readBytes());
+  }
+
+  /** Volumes are rolled back or cloned again and again, and the snapshots between are deleted. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void foldingBranchesChangesNoViewAndLeavesTheRecordsOfOneRound(long seed) throws Exception {
+    open(seed);
+
+    for (int round = 0; round < 30; round++) {
+      replaceVolumeByItsClone();
+      for (int i = random.nextInt(6); i > 0; i--) {
+        step();
+      }
+      if (random.nextInt(3) == 0) {
+        fold();
+      }
+    }
+
+    assertThat(foldedBranches).isPositive();
+    long last = Collections.max(lineage.volumes());
+    List.copyOf(expected.keySet()).stream().filter(view -> view != last).forEach(this::delete);
+    fold();
+    assertThat(lineage.view(last).depth()).isLessThanOrEqualTo(2);
+    assertThat(store.volume.allocatedBytes()).isEqualTo(usage(last).readBytes());
+  }
+
+  private void open(long seed) throws Exception {
+    random = new Random(seed);
+    // So that numbers wrap around in a filter.
+    for (int i = 0; i < 50; i++) {
+      lineage.delete(lineage.snapshot(0));
+    }
+    unitBytes = BlockMasks.PIECE_BYTES << (seed % 3);
+    store = new CrashingStore(directory.resolve("one"), unitBytes);
+    other = new CrashingStore(directory.resolve("other"), unitBytes);
+    store.files.setHoles(seed % 2 == 0);
+  }
+
+  private void replaceVolumeByItsClone() {
+    long volume = any(lineage.volumes());
+    change();
+    flush();
+    long origin = lineage.snapshot(volume);
+    byte[] bytes = expected.get(volume).clone();
+    expected.put(origin, bytes.clone());
+    for (int i = random.nextInt(3); i > 0; i--) {
+      change();
+    }
+    expected.put(lineage.cloneOf(origin), bytes);
+    delete(volume);
+    if (random.nextInt(8) > 0) {
+      delete(origin);
+    }
+  }
+
+  /** As the servers do it. A crash right afterwards must not bring the branches' layers back. */
+  private void fold() throws Exception {
+    Set<Long> branches = FoldRules.foldable(lineage.catalog());
+    for (CrashingStore each : List.of(store, other)) {
+      assertThat(collect(each)).isTrue();
+      assertThat(each.volume.isFreeOf(branches, true)).isTrue();
+    }
+    Map<Long, byte[]> inOther = new TreeMap<>();
+    expected.keySet().forEach(view -> inOther.put(view, other.read(lineage.view(view), SIZE)));
+    lineage.fold(branches);
+    foldedBranches += branches.size();
+    if (random.nextBoolean()) {
+      store.restart(any(List.of(End.values())), random);
+      other.restart(any(List.of(End.values())), random);
+    }
+    collect(store);
+    verify();
+    inOther.forEach(
+        (view, bytes) ->
+            assertThat(Arrays.mismatch(other.read(lineage.view(view), SIZE), bytes))
+                .as("first changed byte of view %d in the store that is behind", view)
+                .isEqualTo(-1));
   }
 
   private void step() throws Exception {

@@ -1,14 +1,23 @@
 package io.sandrift.server.store;
 
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Branch;
+import io.sandrift.volume.lineage.FoldRules;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.View;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The views of a lineage, by their numbers, without a catalog. The first volume is view 0. */
 final class TestLineage {
 
-  /** Volumes with their branch's number as {@code from}. */
+  private static final VolumeId ANY = VolumeId.random();
+
+  /** The parents of volumes, and the views of snapshots. */
   private final Map<Long, View> live = new TreeMap<>(Map.of(0L, View.PLAIN));
 
   private long number;
@@ -31,6 +40,34 @@ final class TestLineage {
 
   void delete(long view) {
     live.remove(view);
+  }
+
+  /** The lineage as a catalog would have it: only what the live views rest on. */
+  Lineage catalog() {
+    Map<Long, Branch> branches = new TreeMap<>();
+    Map<Long, Point> points = new TreeMap<>();
+    for (View view : live.values()) {
+      for (View link = view; link != null; link = link.parent()) {
+        long origin = link.parent() == null ? 0 : link.parent().to();
+        branches.put(
+            link.branch(),
+            new Branch(link.branch(), origin, live.containsKey(link.branch()) ? ANY : null));
+        if (!link.isWritable()) {
+          Point.State state =
+              live.containsKey(link.to()) ? Point.State.READY : Point.State.NAMELESS;
+          points.put(
+              link.to(),
+              new Point(link.to(), link.branch(), ANY, "", Instant.EPOCH, 0, state, false, "", 0));
+        }
+      }
+    }
+    return new Lineage(
+        ANY, 0, number, List.copyOf(branches.values()), List.copyOf(points.values()));
+  }
+
+  /** Takes branches out by the catalog's rules. */
+  void fold(Set<Long> branches) {
+    live.putAll(FoldRules.fold(catalog(), branches).views());
   }
 
   View view(long of) {

@@ -182,6 +182,11 @@ public final class DeletionMarks {
         });
   }
 
+  /** The servers that have, or had, a data directory. */
+  public List<ServerId> knownServers() {
+    return asking(() -> children(SERVERS).stream().map(ServerId::new).toList());
+  }
+
   /** Another server sweeps. */
   public void rest() {
     marks.clear();

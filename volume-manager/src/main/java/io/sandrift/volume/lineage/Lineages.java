@@ -180,6 +180,16 @@ public final class Lineages {
   }
 
   /**
+   * Takes branches out of a lineage, by {@link FoldRules}.
+   *
+   * @param emptied branches of which no store has a layer, or will ever get one again
+   */
+  public Lineage fold(VolumeId id, Set<Long> emptied) {
+    return znodes.change(
+        transaction -> transaction.put(FoldRules.fold(transaction.get(id), emptied)));
+  }
+
+  /**
    * Creates a volume that begins as a snapshot, or finds the one that has its name.
    *
    * @param spec no smaller than the snapshot; whatever it says, block size, stripe unit,

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
@@ -81,6 +82,19 @@ final class CollectionScheduler {
       return !(isLast && isComplete);
     }
     return true;
+  }
+
+  /** Answers {@link BranchFolding}, on the thread of the rounds. */
+  boolean empty(Lineage lineage, BranchFolding.Question question) {
+    LineageStore extents = lineages.store().find(lineage.id()).orElse(null);
+    if (extents == null) {
+      return true;
+    }
+    if (!question.isFinal()) {
+      guard.accept(lineage);
+      extents.collect(lineage.views().values(), lineage.number(), goOn);
+    }
+    return extents.isFreeOf(question.branches(), question.isFinal());
   }
 
   private boolean pass(Volume volume, Lineage lineage) {

@@ -1,9 +1,11 @@
 package io.sandrift.server.hosting.snapshot;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.store.ExtentStore;
@@ -13,12 +15,14 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.PendingCut;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -64,6 +68,9 @@ public final class Snapshots implements AutoCloseable {
    */
   private static final int SHORT_HOLDS = 5;
 
+  /** A store that needs longer goes on merging, and is asked again. */
+  private static final Duration FOLD_ANSWER_LIMIT = Duration.ofSeconds(15);
+
   private static final Duration ROUND = Duration.ofSeconds(2);
 
   /** For volumes that were opened, which changes nothing in the catalog. */
@@ -81,6 +88,8 @@ public final class Snapshots implements AutoCloseable {
   private final Worker surveying = new Worker("index-survey", 2);
   private final Worker housekeeping = new Worker("snapshots");
   private final Worker collecting = new Worker("snapshots");
+  private final Worker folding = new Worker("snapshots");
+  private volatile @Nullable BranchFolding branches;
   private volatile Consumer<Volume> roomCheck = volume -> {};
   private volatile Consumer<Lineage> guard = lineage -> {};
 
@@ -110,6 +119,12 @@ public final class Snapshots implements AutoCloseable {
     new IndexSurvey(hosted).serve(new PeerRpc(calls, surveying));
     CollectionScheduler collector =
         new CollectionScheduler(hosted, guard, () -> !collecting.isClosed());
+    new PeerRpc(calls, collecting)
+        .serve(
+            BranchFolding.EMPTY_BRANCHES,
+            (from, question) ->
+                CompletableFuture.completedFuture(
+                    collector.empty(lineages.read(new VolumeId(question.lineage())), question)));
     hosted.volumes().known().watch(collector::changed);
     for (Rounds rounds :
         List.of(
@@ -117,6 +132,58 @@ public final class Snapshots implements AutoCloseable {
             collecting.whileNeeded(ROUND, collector::round))) {
       hosted.volumes().known().watch(id -> rounds.wake());
       housekeeping.every(Duration.ZERO, ROUND_WITHOUT_CHANGE, rounds::wake);
+    }
+  }
+
+  /**
+   * Folds the branches that rollbacks and clones have left behind, from now on.
+   *
+   * @param servers all that may have data, whether they run or not
+   */
+  public void startFolding(ServerId self, Supplier<Set<ServerId>> servers) {
+    KnownLineages known = hosted.volumes().known();
+    branches = new BranchFolding(this::freshMapWithoutOpening, servers, rpc);
+    FoldScheduler scheduler = new FoldScheduler(self, known, this::fold);
+    Rounds rounds = folding.whileNeeded(ROUND, scheduler::round);
+    known.watch(
+        id -> {
+          scheduler.changed(id);
+          rounds.wake();
+        });
+  }
+
+  private PartitionMap freshMapWithoutOpening(VolumeId id) {
+    KnownLineages known = hosted.volumes().known();
+    known.catchUp();
+    return known
+        .find(id)
+        .orElseThrow(() -> new RetryableSnapshotException("the volume was deleted"))
+        .map()
+        .unpack();
+  }
+
+  private void fold(VolumeId id) {
+    BranchFolding stores = branches;
+    if (stores == null) {
+      throw new RetryableSnapshotException("this server is starting");
+    }
+    Set<Long> foldable = FoldRules.foldable(lineages.read(id));
+    if (!foldable.isEmpty()) {
+      stores.empty(id, foldable, FOLD_ANSWER_LIMIT);
+      lineages.fold(id, foldable);
+    }
+  }
+
+  /** Folds now if the background work has fallen so far behind that a branch would be refused. */
+  private void makeRoomForBranch(Lineage lineage, Point origin) {
+    if (FoldRules.isNeededFor(lineage, origin.number())) {
+      RetryableSnapshotException.overcome(
+          PATIENCE,
+          "the data of deleted clones and rollbacks must be merged before another is made",
+          () -> {
+            fold(lineage.id());
+            return true;
+          });
     }
   }
 
@@ -198,6 +265,15 @@ public final class Snapshots implements AutoCloseable {
   }
 
   public VolumeCatalog.Creation clone(SnapshotName name, VolumeSpec spec, VolumeId id) {
+    catalog
+        .find(name.volume())
+        .ifPresent(
+            parent -> {
+              Lineage lineage = lineage(parent);
+              lineage
+                  .snapshot(parent.id(), name.name())
+                  .ifPresent(origin -> makeRoomForBranch(lineage, origin));
+            });
     return lineages.clone(name, spec, id);
   }
 
@@ -210,7 +286,7 @@ public final class Snapshots implements AutoCloseable {
   public Point rollBack(SnapshotName name) {
     Volume volume = volume(name);
     Lineage lineage = lineage(volume);
-    point(lineage, volume, name);
+    makeRoomForBranch(lineage, point(lineage, volume, name));
     SnapshotName kept =
         new SnapshotName(name.volume(), nameOfStateBefore(lineage.snapshotsOf(volume.id())));
     Point before = cut(List.of(kept), List.of(volume), "").get(0);
@@ -333,7 +409,7 @@ public final class Snapshots implements AutoCloseable {
   /** Interrupts nothing: that would close the store's files. */
   @Override
   public void close() {
-    List<Worker> all = List.of(timer, surveying, housekeeping, collecting);
+    List<Worker> all = List.of(timer, surveying, housekeeping, folding, collecting);
     all.forEach(Worker::finish);
     for (Worker worker : all) {
       if (!worker.awaitEnd(PATIENCE)) {

@@ -19,6 +19,9 @@ public final class LiveViews {
   private final Map<LayerKey, BitSet> readers = new HashMap<>();
   private final TreeSet<LayerKey> boundaries = new TreeSet<>();
 
+  /** For each branch that has no view of its own, the point that it began from. */
+  private final Map<Long, View> originsOfEnded = new HashMap<>();
+
   public LiveViews(Collection<View> views) {
     this.views = List.copyOf(views);
     for (View view : views) {
@@ -26,8 +29,13 @@ public final class LiveViews {
         boundaries.add(new LayerKey(link.branch(), link.branch()));
         boundaries.add(new LayerKey(link.branch(), link.from()));
         boundaries.add(new LayerKey(link.branch(), link.to()));
+        View origin = link.parent();
+        if (origin != null) {
+          originsOfEnded.put(link.branch(), origin);
+        }
       }
     }
+    views.forEach(view -> originsOfEnded.remove(view.branch()));
   }
 
   int count() {
@@ -47,9 +55,19 @@ public final class LiveViews {
         });
   }
 
-  /** The key that a layer with readers would have if the deleted points had never been taken. */
+  /**
+   * The key that a layer with readers would have if the deleted points had never been taken, and
+   * the deleted branches never begun. So the branches that {@link
+   * io.sandrift.volume.lineage.FoldRules} would fold end up without layers.
+   */
   LayerKey lowestKeyFor(LayerKey layer) {
-    return Objects.requireNonNull(boundaries.floor(layer));
+    LayerKey lowest = Objects.requireNonNull(boundaries.floor(layer));
+    View origin = originsOfEnded.get(lowest.branch());
+    if (origin == null || lowest.number() != lowest.branch()) {
+      return lowest;
+    }
+    LayerKey beneath = new LayerKey(origin.branch(), origin.to() - 1);
+    return readersOf(beneath).equals(readersOf(lowest)) ? lowestKeyFor(beneath) : lowest;
   }
 
   /**

@@ -1,0 +1,101 @@
+package io.sandrift.server.hosting.snapshot;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.FoldRules;
+import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Makes sure that no store has layers of the branches that {@link FoldRules} would fold. Blocks;
+ * throws {@link RetryableSnapshotException}.
+ *
+ * <p>A layer of a branch that has left its lineage is read by nobody, and is freed. So one store
+ * that hadn't moved its layers would lose them, and every server is asked: also those without a
+ * partition, which may rejoin with what they once had. They are asked twice, because a copy between
+ * two stores can bring a layer back to one that has answered:
+ *
+ * <ol>
+ *   <li>Each moves the layers, and says whether none is left.
+ *   <li>Each refuses such layers from now on, looks again, and makes the result durable.
+ * </ol>
+ *
+ * <p>A store forgets that refusal when it restarts. But it receives copies after a restart only if
+ * the partition map changes, and then the attempt fails.
+ */
+final class BranchFolding {
+
+  /**
+   * @param isFinal whether this is the second question
+   */
+  record Question(UUID lineage, Set<Long> branches, boolean isFinal) {}
+
+  /** Servers of older versions don't answer it, so nothing is folded before all are upgraded. */
+  static final Topic<Question, Boolean> EMPTY_BRANCHES =
+      Topic.json("lineage.fold", Question.class, Boolean.class).since(Snapshots.PROTOCOL);
+
+  private final Function<VolumeId, PartitionMap> maps;
+  private final Supplier<Set<ServerId>> servers;
+  private final PeerRpc rpc;
+
+  /**
+   * @param maps reads a lineage's map, no older than the call
+   * @param servers all that may have data, whether they run or not
+   */
+  BranchFolding(
+      Function<VolumeId, PartitionMap> maps, Supplier<Set<ServerId>> servers, PeerRpc rpc) {
+    this.maps = maps;
+    this.servers = servers;
+    this.rpc = rpc;
+  }
+
+  /**
+   * Returns when the branches may leave their lineage.
+   *
+   * @param limit for each answer
+   */
+  void empty(VolumeId lineage, Set<Long> branches, Duration limit) {
+    PartitionMap before = maps.apply(lineage);
+    Set<ServerId> asked = new HashSet<>(servers.get());
+    asked.addAll(before.servers());
+    askAll(asked, new Question(lineage.value(), branches, false), limit);
+    if (before.entries().stream().anyMatch(its -> its.inSync().size() < its.replicas().size())) {
+      throw new RetryableSnapshotException("some copies of the volume are not in sync");
+    }
+    askAll(asked, new Question(lineage.value(), branches, true), limit);
+    if (!maps.apply(lineage).entries().equals(before.entries())) {
+      throw new RetryableSnapshotException("partitions are changing their servers");
+    }
+  }
+
+  private void askAll(Set<ServerId> asked, Question question, Duration limit) {
+    Map<ServerId, CompletableFuture<Boolean>> answers = new LinkedHashMap<>();
+    asked.forEach(server -> answers.put(server, rpc.ask(server, EMPTY_BRANCHES, question, limit)));
+    answers.forEach(BranchFolding::requireYes);
+  }
+
+  private static void requireYes(ServerId server, CompletableFuture<Boolean> answer) {
+    boolean isEmpty;
+    try {
+      isEmpty = RetryableSnapshotException.await(answer);
+    } catch (RetryableSnapshotException e) {
+      throw new RetryableSnapshotException(
+          "%s is busy, away or of an older version (%s); wait, start it, upgrade it or remove it"
+              .formatted(server, e.getMessage()),
+          e);
+    }
+    if (!isEmpty) {
+      throw new RetryableSnapshotException(server + " is still merging them");
+    }
+  }
+}

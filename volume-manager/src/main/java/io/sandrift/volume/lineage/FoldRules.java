@@ -1,0 +1,98 @@
+package io.sandrift.volume.lineage;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Which branches a lineage can do without, and the lineage without them. Pure.
+ *
+ * <p>Each rollback and each clone adds a branch, which stays after its volume and its snapshots are
+ * gone, because later branches read through it. Such a branch can be <em>folded</em> into the one
+ * before it if exactly the same volumes and snapshots read both:
+ *
+ * <pre>
+ *   A ── p ── B ── q ── C        becomes        A ── p ── C
+ * </pre>
+ *
+ * <p>A and B are no volume's present, p and q are nameless, q is B's only point, and p is A's last
+ * point and the origin of nothing but B. Stores move B's layers to A by themselves. Only when all
+ * of them have done so may B leave the lineage.
+ */
+public final class FoldRules {
+
+  private FoldRules() {}
+
+  /** The numbers of the branches that can be folded. */
+  public static Set<Long> foldable(Lineage lineage) {
+    Map<Long, Long> children =
+        lineage.branches().stream()
+            .collect(Collectors.groupingBy(Branch::origin, Collectors.counting()));
+    Map<Long, List<Point>> points =
+        lineage.points().stream().collect(Collectors.groupingBy(Point::branch));
+    Set<Long> deadEnds = new HashSet<>();
+    Set<Long> foldable = new HashSet<>();
+    // By number, so an origin is judged before the branches that begin from it.
+    for (Branch branch : lineage.branches()) {
+      List<Point> own = points.getOrDefault(branch.number(), List.of());
+      if (branch.volume() != null || own.isEmpty()) {
+        continue;
+      }
+      Point last = own.get(own.size() - 1);
+      if (last.state() == Point.State.NAMELESS) {
+        if (own.size() == 1 && deadEnds.contains(branch.origin())) {
+          foldable.add(branch.number());
+        }
+        if (children.getOrDefault(last.number(), 0L) == 1) {
+          deadEnds.add(last.number());
+        }
+      }
+    }
+    return foldable;
+  }
+
+  /**
+   * @param emptied branches of which no store has a layer; those that aren't foldable stay
+   */
+  public static Lineage fold(Lineage lineage, Set<Long> emptied) {
+    Set<Long> folded = new HashSet<>(foldable(lineage));
+    folded.retainAll(emptied);
+    Map<Long, Long> originOfBranch = new HashMap<>();
+    lineage.branches().forEach(branch -> originOfBranch.put(branch.number(), branch.origin()));
+    Map<Long, Long> replacements = new HashMap<>();
+    for (Point point : lineage.points()) {
+      if (folded.contains(point.branch())) {
+        long origin = originOfBranch.getOrDefault(point.branch(), 0L);
+        replacements.put(point.number(), replacements.getOrDefault(origin, origin));
+      }
+    }
+    return new Lineage(
+        lineage.id(),
+        lineage.version(),
+        lineage.number(),
+        lineage.made(),
+        lineage.branches().stream()
+            .filter(branch -> !folded.contains(branch.number()))
+            .map(
+                branch ->
+                    new Branch(
+                        branch.number(),
+                        replacements.getOrDefault(branch.origin(), branch.origin()),
+                        branch.volume()))
+            .toList(),
+        lineage.points().stream().filter(point -> !folded.contains(point.branch())).toList());
+  }
+
+  /** Whether a new branch from that point would be too deep now, but not after folding. */
+  public static boolean isNeededFor(Lineage lineage, long point) {
+    return isAtLimit(lineage, point) && !isAtLimit(fold(lineage, foldable(lineage)), point);
+  }
+
+  private static boolean isAtLimit(Lineage lineage, long point) {
+    View view = lineage.views().get(point);
+    return view != null && view.depth() >= View.MAX_DEPTH;
+  }
+}
