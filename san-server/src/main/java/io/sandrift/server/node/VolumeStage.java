@@ -45,6 +45,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The third stage of a start: the volumes are online, and then the portals open. In this order,
@@ -275,7 +276,7 @@ record VolumeStage(
   }
 
   /**
-   * Forgets deleted volumes from now on, together with the other servers.
+   * Forgets deleted volumes and branches from now on, together with the other servers.
    *
    * @param isDraining whether a server is being emptied
    */
@@ -288,5 +289,11 @@ record VolumeStage(
     DeletionMarks marks = new DeletionMarks(ground.zookeeper(), clock);
     Predicate<ServerId> hasLeft = id -> isDraining.test(id) && online.areAllAwayFrom(id);
     parts.add(new DeletionSweep(ground.self(), hosting, marks, cluster::servers, hasLeft)).start();
+    snapshots.startFolding(
+        ground.self(),
+        () ->
+            marks.knownServers().stream()
+                .filter(id -> cluster.servers().contains(id) || !hasLeft.test(id))
+                .collect(Collectors.toSet()));
   }
 }

@@ -109,6 +109,10 @@ final class HistoryRestorer {
     if (!isFirst) {
       records.merges().unpin(unit);
     }
+    if (wanted.keySet().stream().anyMatch(records.merges()::isRefused)) {
+      // Its branch is being folded. A new copy brings the same data in an older layer.
+      throw new IoStatusException(IoStatus.MEDIUM_ERROR);
+    }
   }
 
   private Difference compare(LayerKey key, Patch patch) {

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -351,6 +352,11 @@ public final class LineageStore implements Stage, ExtentUsage {
    */
   public boolean collect(Collection<View> live, long number, BooleanSupplier goOn) {
     return live.isEmpty() || collector().collect(new LiveViews(live), number, goOn);
+  }
+
+  /** See {@link LayerCollector#isFreeOf}. */
+  public boolean isFreeOf(Set<Long> branches, boolean isFinal) {
+    return collector().isFreeOf(branches, isFinal);
   }
 
   private synchronized LayerCollector collector() {

@@ -148,8 +148,8 @@ public final class LineageRules {
           describe(parent, name)
               + " rests on "
               + (View.MAX_DEPTH - 1)
-              + " clones and rollbacks in a row, which is the limit; export it, and import it as a"
-              + " new volume");
+              + " clones and rollbacks that snapshots or volumes still need, which is the limit;"
+              + " delete older ones, or export it and import it as a new volume");
     }
     long number = nextNumber(lineage, now);
     List<Branch> branches = new ArrayList<>(lineage.branches());
