@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A run of a thin device's bytes that all take space, or all don't (SBC-3, GET LBA STATUS).
+ * A run of a thin device's bytes that are all mapped or all unmapped (SBC-3, GET LBA STATUS).
  *
  * @param isMapped false if the device holds no data there
  */
@@ -18,7 +18,7 @@ public record Allocation(long offset, long length, boolean isMapped) {
 
   static final int ANSWER_BYTES = HEADER_BYTES + 256 * DESCRIPTOR_BYTES;
 
-  /** The runs of an answer from {@code offset} on, as far as they have no gap. */
+  /** Parses the runs of a response from {@code offset} on, up to the first gap. */
   static List<Allocation> parse(ByteBuffer answer, long offset, int blockBytes) throws IOException {
     long answered =
         Math.min(answer.capacity(), Integer.BYTES + Integer.toUnsignedLong(answer.getInt(0)));

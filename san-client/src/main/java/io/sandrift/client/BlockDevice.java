@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A disk at the other end of an iSCSI session. Safe for all threads; many requests may be under way
- * at once, and no order holds between requests that overlap in time.
+ * A disk at the other end of an iSCSI session. Safe for all threads; many requests may be in flight
+ * at once, and concurrent requests are not ordered.
  *
  * <pre>{@code
  * try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
@@ -18,19 +18,21 @@ import java.util.concurrent.ExecutionException;
  * }
  * }</pre>
  *
- * <p>Offsets and lengths are in bytes and multiples of {@link #blockBytes}. Buffers are the
- * device's until the request has ended; it uses the bytes from position to limit, and leaves both
- * as they were.
+ * <p>Offsets and lengths are in bytes and multiples of {@link #blockBytes}. The device owns a
+ * buffer until the request completes. It uses the bytes from position to limit, and changes neither
+ * index.
  */
 public interface BlockDevice extends AutoCloseable {
 
-  /** The device's length in bytes; more, once the target has said that it has grown. */
+  /**
+   * The device's length in bytes. It increases when the target reports that the device has grown.
+   */
   long sizeBytes();
 
   /** A logical block's length in bytes. */
   int blockBytes();
 
-  /** What the device says about itself, and the session about its terms. */
+  /** The device's identity and limits, and the session's negotiated parameters. */
   DeviceInfo info();
 
   /** Fills the buffer from {@code offset}. */
@@ -43,14 +45,14 @@ public interface BlockDevice extends AutoCloseable {
   CompletableFuture<Void> writeDurablyAsync(long offset, ByteBuffer source);
 
   /**
-   * Writes {@code replacement} to {@code offset} if {@code expected} is there, as one step (COMPARE
-   * AND WRITE): of several that expect the same, one succeeds. Both are equally long; a device may
-   * take no more than a few blocks at once.
+   * Atomically writes {@code replacement} to {@code offset} if the device holds {@code expected}
+   * there (COMPARE AND WRITE). Of several callers that expect the same data, one succeeds. Both
+   * buffers have the same length; a device may accept only a few blocks at once.
    *
-   * <p>When the session was lost meanwhile and the command was sent again, false can also mean that
-   * it was done the first time.
+   * <p>If the session was lost and the command was sent again, false can also mean that the first
+   * attempt succeeded.
    *
-   * @return whether it was written
+   * @return whether the replacement was written
    */
   default CompletableFuture<Boolean> compareAndWriteAsync(
       long offset, ByteBuffer expected, ByteBuffer replacement) {
@@ -61,45 +63,42 @@ public interface BlockDevice extends AutoCloseable {
   /** Makes all completed writes durable. */
   CompletableFuture<Void> flushAsync();
 
-  /**
-   * Gives the range back to the device: it reads as zeros then, if the device is a thin one of
-   * ours.
-   */
+  /** Deallocates the range. On a thin Sandrift volume, the range then reads as zeros. */
   CompletableFuture<Void> unmapAsync(long offset, long length);
 
-  /** As {@link #readAsync}, to its end. */
+  /** Calls {@link #readAsync} and waits for the result. */
   default void read(long offset, ByteBuffer destination) throws IOException {
     await(readAsync(offset, destination));
   }
 
-  /** As {@link #writeAsync}, to its end. */
+  /** Calls {@link #writeAsync} and waits for the result. */
   default void write(long offset, ByteBuffer source) throws IOException {
     await(writeAsync(offset, source));
   }
 
-  /** As {@link #flushAsync}, to its end. */
+  /** Calls {@link #flushAsync} and waits for the result. */
   default void flush() throws IOException {
     await(flushAsync());
   }
 
-  /** As {@link #unmapAsync}, to its end. */
+  /** Calls {@link #unmapAsync} and waits for the result. */
   default void unmap(long offset, long length) throws IOException {
     await(unmapAsync(offset, length));
   }
 
   /**
-   * Which bytes take space (GET LBA STATUS): one run or more, without gaps, from {@code offset} as
-   * far as the device cares to tell. Of a device that isn't thin, all is mapped.
+   * Reports which bytes are mapped (GET LBA STATUS), as one or more runs without gaps. They begin
+   * at {@code offset}; the device decides where they end. A device that isn't thin is fully mapped.
    */
   default List<Allocation> allocation(long offset) throws IOException {
     return List.of(new Allocation(offset, sizeBytes() - offset, true));
   }
 
-  /** Ends the session in order. Requests that are under way fail. May be called twice. */
+  /** Logs out. Requests in flight fail. May be called twice. */
   @Override
   void close();
 
-  /** Waits for a request's end. Every request has a deadline of its own, so that this ends. */
+  /** Waits for a request to complete. The wait is bounded, because every request has a deadline. */
   private static void await(CompletableFuture<Void> request) throws IOException {
     try {
       request.get();

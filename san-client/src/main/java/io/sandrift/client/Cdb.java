@@ -2,7 +2,7 @@ package io.sandrift.client;
 
 import java.nio.ByteBuffer;
 
-/** The command descriptor blocks that a disk's user needs (SPC-4, SBC-3), 16 bytes each. */
+/** Builds the command descriptor blocks for using a disk (SPC-4, SBC-3), 16 bytes each. */
 final class Cdb {
 
   private Cdb() {}

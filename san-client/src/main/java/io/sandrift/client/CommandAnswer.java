@@ -1,7 +1,7 @@
 package io.sandrift.client;
 
 /**
- * How the target ended a command.
+ * The target's final response to a command.
  *
  * @param status a SCSI status code (SAM-5 clause 5.3.1)
  */
@@ -33,7 +33,7 @@ record CommandAnswer(int status, SenseText sense) {
     };
   }
 
-  /** Whether a retry is better sent a little later. */
+  /** Whether a retry should be delayed. */
   boolean isBusy() {
     return status == BUSY || status == TASK_SET_FULL || sense.key() == SenseText.NOT_READY;
   }

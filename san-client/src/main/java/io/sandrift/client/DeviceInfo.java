@@ -3,13 +3,14 @@ package io.sandrift.client;
 import io.sandrift.iscsi.text.SessionParameters;
 
 /**
- * What is known of a device and its session.
+ * Describes a device and its session.
  *
- * @param portal where the session is now, host:port
- * @param vendor from the INQUIRY data, without trailing spaces; so are product and revision
- * @param thin whether unused blocks take no space and can be given back
- * @param maxTransferBytes the longest single command that the device takes, or 0 if it doesn't say
- * @param parameters what was negotiated
+ * @param portal the session's current portal, host:port
+ * @param vendor from the INQUIRY data, without trailing spaces, like product and revision
+ * @param thin whether unused blocks take no space and can be deallocated
+ * @param maxTransferBytes the longest single command that the device accepts, or 0 if it reports no
+ *     limit
+ * @param parameters the negotiated session parameters
  */
 public record DeviceInfo(
     String portal,
@@ -24,12 +25,12 @@ public record DeviceInfo(
     long maxTransferBytes,
     SessionParameters parameters) {
 
-  /** The same after the session has gone elsewhere. */
+  /** Returns a copy with another portal, after the session has moved. */
   DeviceInfo at(String currentPortal) {
     return with(currentPortal, sizeBytes);
   }
 
-  /** The same after it has grown. */
+  /** Returns a copy with another size, after the device has grown. */
   DeviceInfo withSize(long newSizeBytes) {
     return with(portal, newSizeBytes);
   }

@@ -34,10 +34,10 @@ public record DeviceUrl(
   }
 
   /**
-   * Reads a URL.
+   * Parses a URL.
    *
-   * @throws IllegalArgumentException when it isn't one; the message says what was expected, and
-   *     doesn't repeat a secret
+   * @throws IllegalArgumentException if the URL is malformed; the message says what was expected,
+   *     and doesn't repeat a secret
    */
   public static DeviceUrl parse(String url) {
     if (!url.startsWith(SCHEME)) {
@@ -71,10 +71,10 @@ public record DeviceUrl(
   }
 
   /**
-   * Reads a list of portals, {@code host[:port][,host[:port]...]}, with or without {@code iscsi://}
-   * before it.
+   * Parses a list of portals, {@code host[:port][,host[:port]...]}, with or without {@code
+   * iscsi://} before it.
    *
-   * @throws IllegalArgumentException when it isn't one
+   * @throws IllegalArgumentException if the list is malformed
    */
   public static List<TargetAddress> parsePortals(String text) {
     String list = text.startsWith(SCHEME) ? text.substring(SCHEME.length()) : text;
@@ -96,7 +96,10 @@ public record DeviceUrl(
     }
   }
 
-  /** Only in brackets does a host have a percent sign: an address of IPv6 and its interface. */
+  /**
+   * A host may contain a percent sign only in brackets, where it separates an IPv6 address from its
+   * interface.
+   */
   private static void requireHosts(String portals) {
     if (portals.replaceAll("\\[[^]]*]", "").indexOf('%') >= 0) {
       throw new IllegalArgumentException(
@@ -121,9 +124,9 @@ public record DeviceUrl(
   }
 
   /**
-   * Where the @ is that ends the user and the secret; -1 if there are none. A secret may have an @
-   * and slashes itself, so it is the last one; a target's name may have one, too, but no percent
-   * sign comes before that.
+   * Returns the index of the @ that ends the user and the secret, or -1 if the URL has none. A
+   * secret may itself contain an @ and slashes, so the last @ counts. A target's name may contain
+   * an @ too, but no percent sign precedes that @.
    */
   private static int endOfUser(String text) {
     int last = text.lastIndexOf('@');
@@ -133,7 +136,7 @@ public record DeviceUrl(
     return isBeforeHost || (percent >= 0 && percent < last) ? last : -1;
   }
 
-  /** For messages: whatever might be a user or a secret is left out. */
+  /** Removes anything that might be a user or a secret, so that a message can quote the URL. */
   private static String withoutSecret(String url) {
     int at = url.lastIndexOf('@');
     return at < 0 ? url : (url.startsWith(SCHEME) ? SCHEME : "") + "***" + url.substring(at);

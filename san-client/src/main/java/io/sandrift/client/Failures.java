@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 
-/** What a waiting caller is told of a request that failed elsewhere. */
+/** Converts a request's failure on another thread into an exception for the waiting caller. */
 final class Failures {
 
   private Failures() {}
 
-  /** The failure itself if it is one of I/O, else one that wraps it. */
+  /** Returns the failure itself if it is an IOException, and wraps it in one otherwise. */
   static IOException of(ExecutionException failed) {
     Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
     if (cause instanceof ScsiException scsi) {

@@ -27,10 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Opens devices and lists targets. Safe for all threads; closing it ends what it opened. */
+/**
+ * Opens devices and lists targets. Safe for all threads. Closing the initiator closes the devices
+ * that it opened.
+ */
 public final class Initiator implements AutoCloseable {
 
-  /** ISIDs of the random kind (RFC 7143 clause 11.12.5): the two high bits are 10b. */
+  /**
+   * Marks an ISID as having the random format (RFC 7143 clause 11.12.5): the two high bits are 10b.
+   */
   private static final long RANDOM_FORMAT = 0x80L << 40;
 
   private final InitiatorOptions options;
@@ -52,9 +57,10 @@ public final class Initiator implements AutoCloseable {
   }
 
   /**
-   * Logs in and asks the device what it is.
+   * Logs in and probes the device.
    *
-   * @throws IOException when no portal lets it in, or the device isn't a disk; the message says why
+   * @throws IOException if no portal accepts the login, or the device isn't a disk; the message
+   *     says why
    */
   public BlockDevice open(DeviceUrl url) throws IOException {
     InitiatorOptions own = options;
@@ -70,9 +76,10 @@ public final class Initiator implements AutoCloseable {
   /**
    * As {@link #open(DeviceUrl)}, for a name or secret that changes while the device is open.
    *
-   * @param atLogin what to log in with, asked at the first login and at each that follows on a lost
-   *     connection or a move; must not block. Only its name and its secrets may change
-   * @throws IOException when no portal lets it in, or the device isn't a disk; the message says why
+   * @param atLogin supplies the options for the first login, and for each login after a lost
+   *     connection or a move; must not block. Only the initiator name and the secrets may change
+   * @throws IOException if no portal accepts the login, or the device isn't a disk; the message
+   *     says why
    */
   public BlockDevice open(DeviceUrl url, Supplier<InitiatorOptions> atLogin) throws IOException {
     InitiatorOptions own = atLogin.get();

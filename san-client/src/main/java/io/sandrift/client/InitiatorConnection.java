@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of an initiator's session: PDUs out and in. What is sent in answer to what was
- * received goes out when all that had arrived is dealt with, and what is sent otherwise at the end
- * of the event loop's turn: one system call for many PDUs. Confined to its event loop.
+ * Sends and receives the PDUs of one connection of an initiator's session. Writes are batched, so
+ * that one system call sends many PDUs: replies go out once all received PDUs are handled, and
+ * other PDUs at the end of the event loop's turn. Confined to its event loop.
  */
 final class InitiatorConnection extends ChannelInboundHandlerAdapter {
 
@@ -39,7 +39,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
      */
     void received(InitiatorConnection connection, Pdu pdu);
 
-    /** What the target sent is no PDU, or is damaged; the connection is of no more use. */
+    /** The target sent a malformed or damaged PDU, so the connection is unusable. */
     void unreadable(InitiatorConnection connection, PduFault fault);
 
     void lost(InitiatorConnection connection);
@@ -58,7 +58,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
     this.listener = listener;
   }
 
-  /** Makes a channel that is about to connect a connection of the login phase. */
+  /** Sets up a channel for the login phase, before it connects. */
   static void install(SocketChannel channel, Listener listener) {
     InitiatorConnection connection = new InitiatorConnection(channel, listener);
     channel
@@ -67,7 +67,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
     channel.pipeline().addLast(connection.decoder, connection);
   }
 
-  /** The login is done: from now on, digests and lengths are as they were agreed. */
+  /** Switches to the negotiated digests and lengths, after the login. */
   void use(SessionParameters parameters) {
     Digests digests = new Digests(parameters.headerDigest(), parameters.dataDigest());
     encoder.setDigests(digests);
@@ -88,13 +88,13 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Sends now what {@link #send} has gathered. */
+  /** Sends the PDUs that {@link #send} has batched. */
   void flush() {
     isFlushScheduled = false;
     channel.flush();
   }
 
-  /** When the target was heard of last, in {@link System#nanoTime}'s terms. */
+  /** When data last arrived from the target, as a {@link System#nanoTime} value. */
   long lastHeardNanos() {
     return lastHeardNanos;
   }
@@ -138,7 +138,7 @@ final class InitiatorConnection extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (!(cause instanceof IOException)) {
       LOG.warn(
-          "connection to {} is closed after an internal error", channel.remoteAddress(), cause);
+          "Closing the connection to {} after an internal error", channel.remoteAddress(), cause);
     }
     ctx.close();
   }

@@ -7,19 +7,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an initiator behaves.
+ * An initiator's settings.
  *
- * @param initiatorName who it is
+ * @param initiatorName the initiator's iSCSI name
  * @param chap the initiator's credentials, used if a target requires authentication, or null
- * @param targetChap what it demands of the target in turn (mutual CHAP), or null
- * @param parameters what it proposes
- * @param queueDepth the most commands under way at once, 1 to 4096
- * @param maxRedirects how many redirections in a row it follows
+ * @param targetChap the credentials that the target must prove (mutual CHAP), or null
+ * @param parameters the session parameters to propose
+ * @param queueDepth the most commands in flight at once, 1 to 4096
+ * @param maxRedirects how many redirections in a row the initiator follows
  * @param connectTimeout for one TCP connection
  * @param loginTimeout for one login
  * @param commandTimeout for one request from call to end, all retries and replays included
- * @param reconnectTimeout how long it tries to get a lost session back before everything under way
- *     fails
+ * @param reconnectTimeout how long the initiator tries to restore a lost session before all pending
+ *     requests fail
  * @param nopInterval idle time after which the target is pinged
  * @param nopTimeout ping timeout, after which the connection is dropped
  */
@@ -53,7 +53,8 @@ public record InitiatorOptions(
           Duration.ofSeconds(10));
 
   public InitiatorOptions {
-    // RFC 7143 clause 9.2.1: with one secret, either side's responses could be had from the other.
+    // RFC 7143 clause 9.2.1: with the same secret in both directions, an attacker could
+    // get either side's responses from the other side.
     if (chap != null && targetChap != null && chap.secret().equals(targetChap.secret())) {
       throw new IllegalArgumentException(
           "the CHAP secrets of the initiator and the target are the same; choose two");
@@ -134,7 +135,7 @@ public record InitiatorOptions(
   }
 
   /**
-   * @param most 0 for an initiator that follows none
+   * @param most the limit; 0 means that no redirection is followed
    */
   public InitiatorOptions withMaxRedirects(int most) {
     return new InitiatorOptions(

@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An initiator's session: one nexus as long as the device is open, over one connection after the
- * other. Confined to its event loop, but for the methods that say otherwise.
+ * An initiator's session: one nexus for as long as the device is open, over successive connections.
+ * Confined to its event loop, except for the methods that say otherwise.
  *
  * <pre>
  *              ┌──────── redirected ────────┐
@@ -56,10 +56,10 @@ import org.slf4j.LoggerFactory;
  *             └── too long, or closed by the user ──▶ CLOSED
  * </pre>
  *
- * <p>When a connection is lost, what was not answered goes to the head of the queue in its old
- * order, and is sent again in the next session. That one has the same ISID, so that the target ends
- * the old one, and all of its I/O, first: no write of the old session can land after one of the
- * new.
+ * <p>When a connection is lost, unanswered requests go to the head of the queue in their original
+ * order, and are sent again in the next session. The new session has the same ISID, so the target
+ * first ends the old session and all of its I/O. No write of the old session can therefore land
+ * after a write of the new session.
  */
 final class InitiatorSession implements InitiatorConnection.Listener {
 
@@ -109,11 +109,11 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   private boolean closeWhenLoggedOut;
   private volatile Runnable onCapacityChange = () -> {};
 
-  /** In a discovery session. */
+  /** The pending text exchange of a discovery session. */
   private @Nullable TextExchange question;
 
   /**
-   * @param atLogin what each login is made with; else {@code options} holds
+   * @param atLogin supplies the options for each login; everything else uses {@code options}
    * @param targetName null for a discovery session
    * @param bootstrap with a group and a channel type
    */
@@ -149,7 +149,10 @@ final class InitiatorSession implements InitiatorConnection.Listener {
 
   // ---- From any thread.
 
-  /** Begins; completes with the first session's parameters, or fails when no portal lets it in. */
+  /**
+   * Starts to connect. The future completes with the first session's parameters, or fails if no
+   * portal accepts the login.
+   */
   CompletableFuture<SessionParameters> open() {
     eventLoop.execute(
         () -> {
@@ -175,7 +178,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
         });
   }
 
-  /** Asks for text in a discovery session. */
+  /** Sends a text request in a discovery session. */
   CompletableFuture<TextPairs> ask(TextPairs pairs) {
     CompletableFuture<TextPairs> outcome = new CompletableFuture<>();
     eventLoop.execute(
@@ -191,7 +194,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     return outcome;
   }
 
-  /** Logs out, and fails what is under way. */
+  /** Logs out, and fails all pending requests. */
   CompletableFuture<Void> close() {
     eventLoop.execute(this::logOutAndClose);
     return closed;
@@ -285,8 +288,8 @@ final class InitiatorSession implements InitiatorConnection.Listener {
   }
 
   /**
-   * This portal won't do now: on to the next one, at once within a round of the list, and after a
-   * pause between rounds.
+   * Tries the next portal after a failure: at once within a round of the list, and after a pause
+   * between rounds.
    */
   private void attemptFailed(String reason, boolean mayRetry) {
     if (state == State.CLOSED) {
@@ -298,8 +301,8 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     boolean wholeRound = failedAttempts % portals.size() == 0;
     boolean isFirst = !opened.isDone();
     boolean isTooLate = System.nanoTime() - lostAtNanos > options.reconnectTimeout().toNanos();
-    // The first time round, a wrong address or a wrong secret is to be said at once; later on,
-    // patience.
+    // The first login fails after one round, so that a wrong address or secret is reported
+    // at once. Reconnects keep trying.
     if (isTooLate || (wholeRound && (!mayRetry || isFirst))) {
       fail(reason);
       return;
@@ -364,7 +367,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     }
   }
 
-  /** Ends it all: nothing will be sent any more. */
+  /** Closes the session for good: nothing more is sent. */
   private void fail(String reason) {
     state = State.CLOSED;
     cancel(clock);
@@ -529,7 +532,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     } else if (pdu instanceof LogoutResponse response) {
       loggedOut(response);
     } else if (pdu instanceof Reject reject) {
-      // Whatever it was about will never be answered: a new session has it answered.
+      // The rejected PDU will never be answered. A new session sends the request again.
       connectionLost("the target rejected a PDU, reason 0x%02x".formatted(reject.reason()), 0);
     }
   }
@@ -718,7 +721,8 @@ final class InitiatorSession implements InitiatorConnection.Listener {
             ? ""
             : "; the last attempt to get a session: " + lastFailure;
     if (requests.expire(now, "no answer from the target" + when + why)) {
-      // The target may still carry it out; only a new session is sure to end it.
+      // The target may still execute the expired request; only a new session is sure to
+      // abort it.
       connectionLost("a request was not answered" + when, 0);
     }
   }

@@ -12,13 +12,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A disk over a session of our own engine. Safe for all threads. */
+/** A disk on a session of Sandrift's own initiator engine. Safe for all threads. */
 final class IscsiBlockDevice implements BlockDevice {
 
-  /** Longer requests are cut into commands of this length, which are under way together. */
+  /** Longer requests are split into commands of this length, which run concurrently. */
   private static final int COMMAND_BYTES = 1024 * 1024;
 
-  /** The number of blocks has eight bits. */
+  /** The command's field for the number of blocks has eight bits. */
   private static final int MAX_COMPARE_BLOCKS = 255;
 
   private static final int MISCOMPARE = 0x0e;
@@ -45,7 +45,7 @@ final class IscsiBlockDevice implements BlockDevice {
     session.onCapacityChange(this::measureAnew);
   }
 
-  /** The target has said that the device has another size. */
+  /** Reads the capacity again, after the target has reported a change. */
   private void measureAnew() {
     ByteBuffer capacity = ByteBuffer.allocate(32);
     ScsiRequest request = ScsiRequest.reading(Cdb.readCapacity(32), capacity, deadline(options));
@@ -58,7 +58,7 @@ final class IscsiBlockDevice implements BlockDevice {
         });
   }
 
-  /** Asks the device what it is. */
+  /** Queries the device's identity, size and limits. */
   static IscsiBlockDevice probe(
       InitiatorSession session,
       SessionParameters parameters,
@@ -93,7 +93,7 @@ final class IscsiBlockDevice implements BlockDevice {
       ByteBuffer unitSerial = read(session, Cdb.inquiry(0x80, 255), 255, options);
       serial = text(unitSerial, 4, Math.min(unitSerial.get(3) & 0xff, 251));
     } catch (ScsiException e) {
-      // Neither page is one that every device has.
+      // Both pages are optional.
     }
     DeviceInfo info =
         new DeviceInfo(
@@ -225,7 +225,8 @@ final class IscsiBlockDevice implements BlockDevice {
     check(offset, length);
     long blocks = length / info.blockBytes();
     List<CompletableFuture<?>> parts = new ArrayList<>(1);
-    // One descriptor holds 32 bits of blocks; a device takes at least one descriptor.
+    // A descriptor's block count has 32 bits; every device accepts at least one
+    // descriptor.
     long most = 0x7fffffffL - 0x7fffffffL % (COMMAND_BYTES / info.blockBytes());
     for (long done = 0; done < blocks; done += most) {
       int part = (int) Math.min(most, blocks - done);
@@ -260,7 +261,7 @@ final class IscsiBlockDevice implements BlockDevice {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // It closes all the same, only later.
+      // The session still closes, only later.
     }
   }
 

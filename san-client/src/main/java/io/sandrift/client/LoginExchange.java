@@ -49,7 +49,7 @@ final class LoginExchange {
   /**
    * The login failed.
    *
-   * @param mayRetry whether another attempt could end differently
+   * @param mayRetry whether another attempt could succeed
    */
   record Failed(String reason, boolean mayRetry) implements Step {}
 
@@ -82,7 +82,7 @@ final class LoginExchange {
     this.negotiation = new ParameterNegotiation(sessionType, options.parameters());
   }
 
-  /** The request that begins it. */
+  /** Returns the first login request. */
   LoginRequest first() {
     TextPairs.Builder text = TextPairs.builder();
     text.add(TextKey.INITIATOR_NAME, options.initiatorName().value());
@@ -98,7 +98,7 @@ final class LoginExchange {
     return request(true, LoginStage.LOGIN_OPERATIONAL_NEGOTIATION, text);
   }
 
-  /** Takes a response; its data stay the caller's. */
+  /** Handles a response; the caller keeps ownership of its data. */
   Step receive(LoginResponse response) {
     expStatSn = response.statSn() + 1;
     if (++exchanges > MAX_EXCHANGES) {

@@ -8,12 +8,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which portal to try next. Pure; owned by the session that asks.
+ * Chooses the portal to try next. Pure; owned by one session.
  *
- * <p>The list is gone through in its order, again and again. A temporary redirection holds for the
- * attempt under way alone: the next one begins at the list again, as the target may have moved on.
- * A permanent one takes the place of the address that sent it. A chain of redirections that is too
- * long, or comes back to where it was, ends the attempt.
+ * <p>The portals are tried in order, round after round. A temporary redirection applies only to the
+ * current attempt: the next attempt begins at the list again, because the target may have moved
+ * again. A permanent redirection replaces the address that sent it. A chain of redirections that is
+ * too long, or has a loop, ends the attempt.
  */
 final class PortalChoice {
 
@@ -52,8 +52,7 @@ final class PortalChoice {
   }
 
   /**
-   * The address to go on with after a redirection, or null when the chain is too long or goes in a
-   * circle.
+   * Returns the address to try after a redirection, or null if the chain is too long or has a loop.
    */
   @Nullable TargetAddress redirected(TargetAddress to, boolean permanently) {
     TargetAddress plain = plain(to);
@@ -66,7 +65,7 @@ final class PortalChoice {
     return plain;
   }
 
-  /** Without the portal group tag, which says nothing about where to connect. */
+  /** Strips the portal group tag, which says nothing about where to connect. */
   private static TargetAddress plain(TargetAddress address) {
     return new TargetAddress(address.host(), address.port());
   }

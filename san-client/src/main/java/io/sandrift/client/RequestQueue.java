@@ -11,14 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a device: those that wait in their order, and those that the target has. Outlives
- * the sessions; confined to their event loop.
+ * A device's queued requests, in order, and its requests in flight. Outlives the sessions; confined
+ * to their event loop.
  */
 final class RequestQueue {
 
-  /**
-   * How often a request is tried again after an answer that asks for it, such as a unit attention.
-   */
+  /** How often a request is retried after a retryable response, such as a unit attention. */
   private static final int MAX_RETRIES = 16;
 
   private static final long BUSY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -28,7 +26,7 @@ final class RequestQueue {
   private final IntObjectMap<ScsiRequest> underWay = new IntObjectHashMap<>();
 
   /**
-   * @param depth how many requests the target has at most at a time
+   * @param depth the most requests in flight at a time
    */
   RequestQueue(int depth) {
     this.depth = depth;
@@ -38,12 +36,12 @@ final class RequestQueue {
     waiting.add(request);
   }
 
-  /** Whether the target has no request that it didn't answer. */
+  /** Whether no request is in flight. */
   boolean isIdle() {
     return underWay.isEmpty();
   }
 
-  /** Takes the request that is to be sent next; null when there is none, or no room for it. */
+  /** Takes the next request to send; null if there is none, or the queue depth is reached. */
   @Nullable ScsiRequest poll() {
     ScsiRequest request = waiting.peek();
     if (request == null || underWay.size() >= depth || request.isTooEarly(System.nanoTime())) {
@@ -52,7 +50,7 @@ final class RequestQueue {
     return waiting.remove();
   }
 
-  /** The request is sent as the task with this tag. */
+  /** Records that the request was sent as the task with this tag. */
   void sent(ScsiRequest request, int initiatorTaskTag) {
     request.initiatorTaskTag = initiatorTaskTag;
     request.received = 0;
@@ -64,7 +62,7 @@ final class RequestQueue {
     return underWay.get(initiatorTaskTag);
   }
 
-  /** The target has answered: the request ends, or is tried again before all others. */
+  /** Completes an answered request, or queues it for a retry ahead of all others. */
   void answered(ScsiRequest request, CommandAnswer answer) {
     underWay.remove(request.initiatorTaskTag);
     if (answer.isGood()) {
@@ -86,7 +84,10 @@ final class RequestQueue {
         : request.retries < MAX_RETRIES;
   }
 
-  /** The session has ended: what was not answered goes first in the next one, in its old order. */
+  /**
+   * Moves the unanswered requests of an ended session to the head of the queue, in their original
+   * order.
+   */
   void requeue() {
     List<ScsiRequest> unanswered = new ArrayList<>(underWay.values());
     underWay.clear();
@@ -95,9 +96,9 @@ final class RequestQueue {
   }
 
   /**
-   * Ends the requests whose time has come.
+   * Fails the requests whose deadline has passed.
    *
-   * @return whether the target has one of them, and may still carry it out
+   * @return whether one of them is in flight, so that the target may still execute it
    */
   boolean expire(long nowNanos, String reason) {
     List<ScsiRequest> late = new ArrayList<>();
@@ -117,7 +118,7 @@ final class RequestQueue {
     return isUnderWay;
   }
 
-  /** Ends all requests. */
+  /** Fails all requests. */
   void failAll(String reason) {
     requeue();
     waiting.forEach(request -> request.outcome.completeExceptionally(new IOException(reason)));

@@ -2,7 +2,7 @@ package io.sandrift.client;
 
 import java.io.IOException;
 
-/** A command that the device ended with another status than GOOD. */
+/** The device completed a command with a status other than GOOD. */
 public final class ScsiException extends IOException {
 
   private static final long serialVersionUID = 1;

@@ -5,23 +5,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One SCSI command of an initiator, from the call to its end, over as many sessions as that takes.
+ * One SCSI command of an initiator, from submission to completion, across any number of sessions.
  * Confined to the session's event loop once it is submitted.
  */
 final class ScsiRequest {
 
   final byte[] cdb;
 
-  /** Where data from the target go, from position to limit; null when none are expected. */
+  /** The buffer for data from the target, from position to limit; null if none are expected. */
   final @Nullable ByteBuffer into;
 
-  /** What is sent to the target, from position to limit; null when there is nothing. */
+  /** The data to send to the target, from position to limit; null if there are none. */
   final @Nullable ByteBuffer from;
 
   /** The deadline, as a {@link System#nanoTime} value. */
   final long deadlineNanos;
 
-  /** Ends with how many bytes came in. */
+  /** Completes with the number of bytes received. */
   final CompletableFuture<Integer> outcome = new CompletableFuture<>();
 
   int initiatorTaskTag;
@@ -31,7 +31,7 @@ final class ScsiRequest {
   /** The last answer, if it said that the target is busy. */
   @Nullable CommandAnswer busy;
 
-  /** Not to be sent before this time; for a target that is busy. */
+  /** The earliest time to send the request again to a busy target. */
   long notBeforeNanos;
 
   private ScsiRequest(

@@ -2,7 +2,7 @@ package io.sandrift.client;
 
 import io.netty.buffer.ByteBuf;
 
-/** What sense data say (SPC-4 clause 4.5), in numbers and in words. */
+/** Parsed sense data (SPC-4 clause 4.5), as codes and as text. */
 record SenseText(int key, int additional) {
 
   static final SenseText NONE = new SenseText(0, 0);
@@ -34,12 +34,15 @@ record SenseText(int key, int additional) {
     return new SenseText(data.getByte(start + 2) & 0x0f, additional);
   }
 
-  /** SPC-4: "capacity data has changed", or "I_T nexus loss occurred", which may stand for it. */
+  /**
+   * Whether the sense is "capacity data has changed" (SPC-4), or "I_T nexus loss occurred", which
+   * may be reported in its place.
+   */
   boolean isCapacityChange() {
     return key == UNIT_ATTENTION && (additional == 0x2a09 || additional == 0x2907);
   }
 
-  /** For people. */
+  /** Returns a readable description. */
   String words() {
     String meaning =
         switch (additional) {

@@ -4,9 +4,9 @@ import io.sandrift.iscsi.pdu.BasicHeader;
 import io.sandrift.iscsi.pdu.SerialNumber;
 
 /**
- * An initiator's side of a session's numbers: which command comes next, up to which one the target
- * takes commands, and which status is expected (RFC 7143 clause 4.2.2). Task tags are of the
- * device, and go on from one session to the next.
+ * Tracks a session's sequence numbers at the initiator: the next CmdSN, the end of the command
+ * window, and the expected StatSN (RFC 7143 clause 4.2.2). Task tags belong to the device, and
+ * continue from one session to the next.
  */
 final class SessionNumbers {
 
@@ -15,19 +15,19 @@ final class SessionNumbers {
   private int expStatSn;
   private int lastTag;
 
-  /** A login has ended with these. */
+  /** Starts from the numbers with which a login ended. */
   void begin(int firstCmdSn, int firstMaxCmdSn, int firstExpStatSn) {
     cmdSn = firstCmdSn;
     maxCmdSn = firstMaxCmdSn;
     expStatSn = firstExpStatSn;
   }
 
-  /** Whether the target takes another command now. */
+  /** Whether the command window has room for another command. */
   boolean isWindowOpen() {
     return !SerialNumber.isBefore(maxCmdSn, cmdSn);
   }
 
-  /** The number of the next command, as it stands in PDUs that don't advance it. */
+  /** Returns the next command number, for PDUs that don't advance it. */
   int cmdSn() {
     return cmdSn;
   }
@@ -46,16 +46,16 @@ final class SessionNumbers {
     expStatSn = statSn + 1;
   }
 
-  /** The target says which commands it takes. */
+  /** Updates the command window with the target's numbers. */
   void window(int expCmdSn, int newMaxCmdSn) {
-    // Clause 4.2.2.1: a window that ends before it begins, or goes back, says nothing.
+    // Clause 4.2.2.1: ignore a window that ends before it begins, or moves backwards.
     if (!SerialNumber.isBefore(newMaxCmdSn, expCmdSn - 1)
         && SerialNumber.isBefore(maxCmdSn, newMaxCmdSn)) {
       maxCmdSn = newMaxCmdSn;
     }
   }
 
-  /** A task tag that no task under way has. */
+  /** Returns a task tag that no task in flight uses. */
   int nextTag() {
     lastTag++;
     if (lastTag == BasicHeader.RESERVED_TAG) {

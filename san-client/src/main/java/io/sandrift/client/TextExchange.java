@@ -8,7 +8,7 @@ import io.sandrift.iscsi.text.TextPairs;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** A question in text and its answer, which may come in many pieces (RFC 7143 clause 11.10). */
+/** A text request and its response, which may span many PDUs (RFC 7143 clause 11.10). */
 final class TextExchange {
 
   private static final TextLimits LIMITS = new TextLimits(16 * 1024 * 1024, 200_000);
@@ -21,9 +21,9 @@ final class TextExchange {
   }
 
   /**
-   * Takes a piece of the answer.
+   * Adds a part of the response.
    *
-   * @return whether the target is to be asked for another one
+   * @return whether another part must be requested
    */
   boolean receive(TextResponse response) {
     try {

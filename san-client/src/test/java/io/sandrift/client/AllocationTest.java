@@ -23,7 +23,7 @@ class AllocationTest {
           .putInt(4);
 
   @Test
-  void theFirstRunBeginsWhereItWasAskedFor() throws IOException {
+  void theFirstRunBeginsAtTheRequestedOffset() throws IOException {
     assertThat(Allocation.parse(answer, 5120, 512))
         .containsExactly(new Allocation(5120, 3072, false), new Allocation(8192, 2048, true));
   }

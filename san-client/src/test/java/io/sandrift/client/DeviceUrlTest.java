@@ -24,7 +24,7 @@ class DeviceUrlTest {
 
   @Test
   @Tag("I11")
-  void severalPortalsStandInALine() {
+  void aUrlMayListSeveralPortals() {
     DeviceUrl url = DeviceUrl.parse("iscsi://one,two:3261,[::1]:3262/" + TARGET + "/0");
     assertThat(url.portals())
         .containsExactly(
@@ -34,7 +34,7 @@ class DeviceUrlTest {
   }
 
   @Test
-  void userAndSecretStandBeforeTheAddress() {
+  void userAndSecretPrecedeTheAddress() {
     DeviceUrl url = DeviceUrl.parse("iscsi://alice%s3cret@word@host/" + TARGET + "/0");
     assertThat(url.user()).isEqualTo("alice");
     assertThat(url.secret()).isEqualTo("s3cret@word");
@@ -58,12 +58,12 @@ class DeviceUrlTest {
         "iscsi:///iqn.2026-11.io.sandrift:demo/0",
         "iscsi://alice@host/iqn.2026-11.io.sandrift:demo/0"
       })
-  void whatIsNoUrlIsRefused(String text) {
+  void aMalformedUrlIsRefused(String text) {
     assertThatThrownBy(() -> DeviceUrl.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void aSecretMayHaveWhatElseSeparatesParts() {
+  void aSecretMayContainSeparators() {
     DeviceUrl url = DeviceUrl.parse("iscsi://alice%s3/cr%t@w,rd:1@host/" + TARGET + "/0");
     assertThat(url.secret()).isEqualTo("s3/cr%t@w,rd:1");
     assertThat(url.portals()).containsExactly(new TargetAddress("host", 3260));

@@ -68,7 +68,7 @@ class LoginExchangeTest {
 
   @Test
   @Tag("I11")
-  void aRedirectionToNowhereFails() {
+  void aRedirectionWithoutAnAddressFails() {
     plain.first();
     assertThat(plain.receive(refusal(LoginStatus.TARGET_MOVED_TEMPORARILY)))
         .isInstanceOf(LoginExchange.Failed.class);
@@ -101,7 +101,7 @@ class LoginExchangeTest {
   }
 
   @Test
-  void aTargetThatCannotProveItselfIsLeft() {
+  void loginFailsIfTheTargetFailsMutualChap() {
     LoginExchange login =
         new LoginExchange(InitiatorOptions.DEFAULT.withChap(ALICE, DISK), TARGET, new Isid(1));
     login.first();
@@ -123,7 +123,7 @@ class LoginExchangeTest {
   }
 
   @Test
-  void aTextThatIsContinuedIsWaitedFor() {
+  void loginWaitsForTheRestOfAContinuedText() {
     plain.first();
     LoginResponse part = response(0, 0, false, "AuthMethod=No");
     LoginResponse continued =
@@ -146,7 +146,7 @@ class LoginExchangeTest {
   }
 
   @Test
-  void aDigestThatIsInsistedOnAndNotGrantedFails() {
+  void loginFailsIfARequiredDigestIsNotGranted() {
     InitiatorOptions strict =
         InitiatorOptions.DEFAULT.withParameters(
             ParameterProposal.DEFAULT.withDigests(
@@ -159,7 +159,7 @@ class LoginExchangeTest {
   }
 
   @Test
-  void aTargetThatNeverComesToAnEndIsLeft() {
+  void loginFailsIfTheTargetNeverFinishesIt() {
     plain.first();
     LoginExchange.Step step = null;
     for (int i = 0; i < 40; i++) {

@@ -39,7 +39,7 @@ class PortalChoiceTest {
   }
 
   @Test
-  void aPermanentRedirectionTakesTheAddressesPlace() {
+  void aPermanentRedirectionReplacesTheAddress() {
     PortalChoice choice = new PortalChoice(List.of(A, B), 4);
     choice.begin();
     choice.redirected(C, true);
@@ -48,7 +48,7 @@ class PortalChoiceTest {
   }
 
   @Test
-  void aChainThatComesBackIsNotFollowed() {
+  void aRedirectionLoopIsNotFollowed() {
     PortalChoice choice = new PortalChoice(List.of(A), 4);
     choice.begin();
     choice.redirected(B, false);
@@ -56,7 +56,7 @@ class PortalChoiceTest {
   }
 
   @Test
-  void aChainIsFollowedUpToItsLimit() {
+  void redirectionsAreFollowedUpToTheLimit() {
     PortalChoice choice = new PortalChoice(List.of(A), 2);
     choice.begin();
     assertThat(choice.redirected(B, false)).isNotNull();
@@ -65,7 +65,7 @@ class PortalChoiceTest {
   }
 
   @Test
-  void aNewAttemptHasAChainOfItsOwn() {
+  void aNewAttemptStartsANewRedirectionChain() {
     PortalChoice choice = new PortalChoice(List.of(A), 1);
     choice.begin();
     choice.redirected(B, false);
@@ -74,7 +74,7 @@ class PortalChoiceTest {
   }
 
   @Test
-  void thePortalGroupTagOfARedirectionSaysNothingAboutWhereToGo() {
+  void thePortalGroupTagOfARedirectionIsIgnored() {
     PortalChoice choice = new PortalChoice(List.of(A), 4);
     choice.begin();
     assertThat(choice.redirected(new TargetAddress("a", 3260, 7), false)).isNull();

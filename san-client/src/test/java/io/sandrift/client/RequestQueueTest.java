@@ -57,7 +57,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void aBusyTargetIsLeftInPeaceForAMoment() {
+  void aRetryAtABusyTargetIsDelayed() {
     ScsiRequest request = add();
     send();
 
@@ -69,7 +69,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void aBusyTargetIsAskedForAsLongAsTheRequestMayTake() {
+  void aBusyTargetIsRetriedUntilTheRequestsDeadline() {
     ScsiRequest request = add();
 
     for (int tries = 0; tries < 100; tries++) {
@@ -91,7 +91,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void whatAlwaysAsksForAnotherTryFailsInTheEnd() {
+  void aRequestFailsAfterTooManyRetries() {
     ScsiRequest request = add();
 
     for (int tries = 0; tries < 100 && !request.outcome.isDone(); tries++) {
@@ -116,7 +116,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void whatTheLostSessionLeftIsSentFirstInItsOldOrder() {
+  void unansweredRequestsOfALostSessionAreResentFirstInOrder() {
     ScsiRequest first = add();
     ScsiRequest second = add();
     ScsiRequest third = add();
@@ -133,7 +133,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void aLateRequestFailsAndTheCallerLearnsIfTheTargetHasIt() {
+  void anExpiredRequestFailsAndTheCallerLearnsIfItWasInFlight() {
     ScsiRequest sent = add();
     send();
     ScsiRequest waiting = add();

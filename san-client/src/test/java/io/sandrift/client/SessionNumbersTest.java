@@ -20,7 +20,7 @@ class SessionNumbersTest {
   }
 
   @Test
-  void aWindowThatGoesBackSaysNothing() {
+  void aWindowThatMovesBackwardsIsIgnored() {
     numbers.begin(10, 20, 1);
 
     numbers.window(10, 9);
@@ -29,7 +29,7 @@ class SessionNumbersTest {
   }
 
   @Test
-  void aWindowThatEndsBeforeItBeginsSaysNothing() {
+  void aWindowThatEndsBeforeItBeginsIsIgnored() {
     numbers.begin(10, 9, 1);
 
     numbers.window(20, 15);
@@ -38,7 +38,7 @@ class SessionNumbersTest {
   }
 
   @Test
-  void theWindowGoesOnWhereNumbersWrap() {
+  void theWindowAdvancesAcrossAWraparound() {
     numbers.begin(Integer.MAX_VALUE, Integer.MAX_VALUE, 1);
     numbers.takeCmdSn();
     assertThat(numbers.isWindowOpen()).isFalse();

@@ -10,12 +10,12 @@ import org.jscsi.initiator.Configuration;
 import org.jscsi.initiator.Initiator;
 
 /**
- * The settings with which jSCSI is sound. It reads them from a file, so that one is written for it
- * and deleted again.
+ * The settings with which jSCSI works correctly. jSCSI reads settings only from a file, so a
+ * temporary file is written and deleted again.
  *
- * <p>InitialR2T=Yes, as it corrupts data without; no digests, as it doesn't check them; one
- * connection and error recovery level 0, as it has no more; burst lengths that are multiples of
- * MaxRecvDataSegmentLength, as it miscounts others.
+ * <p>InitialR2T=Yes, because jSCSI corrupts data otherwise. No digests, because it doesn't check
+ * them. One connection and error recovery level 0, because it supports no more. Burst lengths are
+ * multiples of MaxRecvDataSegmentLength, because it miscounts other lengths.
  */
 final class JscsiConfiguration {
 

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The digest that RFC 7143 clause 13.1 calls CRC32C. The JDK's own uses the processor's
- * instruction. One object serves one thread.
+ * The digest that RFC 7143 clause 13.1 calls CRC32C. The JDK's implementation uses the processor's
+ * CRC instruction. Each instance is confined to one thread.
  */
 final class Crc32c {
 

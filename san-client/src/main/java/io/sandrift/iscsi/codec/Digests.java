@@ -8,7 +8,7 @@ package io.sandrift.iscsi.codec;
  */
 public record Digests(boolean header, boolean data) {
 
-  /** What every connection begins with, and uses throughout its login phase. */
+  /** No digests. Every connection uses this throughout its login phase. */
   public static final Digests NONE = new Digests(false, false);
 
   /** A digest's length in bytes. */

@@ -13,13 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a connection's bytes into {@link Pdu}s, and what can't be read into {@link PduFault}s, for
- * the handlers behind it.
+ * Decodes a connection's bytes into {@link Pdu}s for the next handlers. Unreadable input becomes a
+ * {@link PduFault}.
  *
- * <p>Long data stay in the memory that they were received into, see {@link ReceiveBuffers}.
+ * <p>Long data segments are not copied out of their receive buffer; see {@link ReceiveBuffers}.
  *
- * <p>Confined to its event loop. How much it holds is bounded: one header, and one data segment of
- * the agreed length.
+ * <p>Confined to its event loop. The decoder holds at most one header and one data segment of the
+ * negotiated length.
  */
 public final class PduDecoder extends ChannelInboundHandlerAdapter {
 
@@ -49,7 +49,7 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
 
   private State state = State.HEADER;
 
-  /** The part of a header that has come so far, when its end hasn't; allocated while that is so. */
+  /** The received part of an incomplete header; allocated only until the header is complete. */
   private @Nullable ByteBuf partialHeader;
 
   /** The header of the PDU whose data are being received; set in state DATA only. */
@@ -129,7 +129,8 @@ public final class PduDecoder extends ChannelInboundHandlerAdapter {
       }
       partialHeader = ctx.alloc().buffer(BasicHeader.BYTES + Digests.BYTES, MAX_HEADER);
     }
-    // First as far as the lengths can be read, then as far as they say.
+    // First collect the bytes that hold the lengths, then as many bytes as the lengths
+    // say.
     ByteBuf partial = partialHeader;
     int wanted =
         partial.readableBytes() < BasicHeader.BYTES

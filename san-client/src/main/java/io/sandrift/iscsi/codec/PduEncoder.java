@@ -7,9 +7,9 @@ import io.sandrift.iscsi.pdu.Pdu;
 /**
  * Writes PDUs into buffers, with the digests of one connection. Not safe for two threads at once.
  *
- * <p>A caller that has the data segment elsewhere calls {@link #encode}. One that wants to put the
- * data straight where it is sent from calls {@link #begin}, fills the room that it leaves, and
- * calls {@link #end}:
+ * <p>A caller that has the data segment elsewhere calls {@link #encode}. A caller that writes the
+ * data directly into the send buffer calls {@link #begin}, fills the room that it leaves, and calls
+ * {@link #end}:
  *
  * <pre>
  *   begin ─┐                           end ─┐
@@ -55,8 +55,8 @@ public final class PduEncoder {
   }
 
   /**
-   * Writes the header at {@code start}, which must have room for {@link #headerSize} bytes; the
-   * buffer's indices stay. For room that was set aside before its PDU was known.
+   * Writes the header at {@code start}, which must have room for {@link #headerSize} bytes, without
+   * moving the buffer's indices. Use this for space that was reserved before the PDU was known.
    */
   public void writeHeader(ByteBuf out, int start, Pdu pdu, int dataLength) {
     pdu.encodeHeader(out, start);
@@ -67,8 +67,8 @@ public final class PduEncoder {
   }
 
   /**
-   * Closes a PDU whose {@code dataLength} bytes of data stand at {@code dataStart}: writes padding
-   * and digest behind them and sets the writer index behind those.
+   * Finishes a PDU whose {@code dataLength} bytes of data begin at {@code dataStart}: appends
+   * padding and digest, and moves the writer index past them.
    */
   public void end(ByteBuf out, int dataStart, int dataLength) {
     out.writerIndex(dataStart + dataLength);
@@ -78,8 +78,8 @@ public final class PduEncoder {
   }
 
   /**
-   * Writes padding and digest behind the data at {@code dataStart}, in room set aside; the buffer's
-   * indices stay.
+   * Writes padding and digest into the space reserved after the data at {@code dataStart}, without
+   * moving the buffer's indices.
    */
   public void writeTrailer(ByteBuf out, int dataStart, int dataLength) {
     int padding = padding(dataLength);
@@ -88,7 +88,7 @@ public final class PduEncoder {
       out.setByte(dataEnd + i, 0);
     }
     if (digests.dataBytes(dataLength) > 0) {
-      // The padding is part of what the digest covers.
+      // The digest covers the padding too.
       out.setIntLE(dataEnd + padding, crc.over(out, dataStart, dataLength + padding));
     }
   }

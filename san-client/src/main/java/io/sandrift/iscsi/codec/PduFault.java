@@ -7,22 +7,20 @@ package io.sandrift.iscsi.codec;
  */
 public record PduFault(Kind kind, String detail, byte[] header) {
 
-  /** What was wrong with it. */
+  /** The kind of fault. */
   public enum Kind {
-    /** The opcode means nothing here. The PDU was passed over; the next one is read. */
+    /** The opcode is not valid here. The PDU is skipped, and decoding continues. */
     UNKNOWN_OPCODE(false),
-    /** A header field has an impossible value. The PDU was passed over; the next one is read. */
+    /** A header field has an invalid value. The PDU is skipped, and decoding continues. */
     INVALID_FIELD(false),
-    /**
-     * The data segment does not match its digest. The PDU was passed over; the next one is read.
-     */
+    /** The data segment does not match its digest. The PDU is skipped, and decoding continues. */
     DATA_DIGEST(false),
     /**
-     * The header does not match its digest: where the next PDU begins is unknown. Nothing more is
-     * read.
+     * The header does not match its digest, so the start of the next PDU is unknown. Decoding
+     * stops.
      */
     HEADER_DIGEST(true),
-    /** The data segment is longer than was agreed. Nothing more is read. */
+    /** The data segment is longer than negotiated. Decoding stops. */
     TOO_LONG(true);
 
     private final boolean isFatal;
@@ -31,7 +29,7 @@ public record PduFault(Kind kind, String detail, byte[] header) {
       this.isFatal = isFatal;
     }
 
-    /** Whether the connection is of no use any more. */
+    /** Whether the connection is unusable after this fault. */
     public boolean isFatal() {
       return isFatal;
     }

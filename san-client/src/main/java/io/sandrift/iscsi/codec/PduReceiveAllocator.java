@@ -1,8 +1,8 @@
 package io.sandrift.iscsi.codec;
 
 /**
- * Has a socket receive into the {@link ReceiveBuffers} of its {@link PduDecoder}. One object serves
- * one connection.
+ * Makes a socket receive into the {@link ReceiveBuffers} of its {@link PduDecoder}. Each connection
+ * has its own instance.
  */
 public final class PduReceiveAllocator extends ReceiveAllocator {
 
@@ -17,7 +17,7 @@ public final class PduReceiveAllocator extends ReceiveAllocator {
     this.batchBytes = batchBytes;
   }
 
-  /** Has fresh buffers be of this very size from the next read on. */
+  /** Sets the size of fresh buffers, from the next read on. */
   public void setBatchBytes(int batchBytes) {
     this.batchBytes = batchBytes;
     isFixed = true;

@@ -7,22 +7,22 @@ import io.netty.util.internal.PlatformDependent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that one socket receives messages into, each a header and its data. It aims at few
- * system calls and no copies. Confined to the connection's event loop.
+ * Manages one socket's receive buffers, for messages that consist of a header and data. It aims at
+ * few system calls and no copies. Confined to the connection's event loop.
  *
- * <p>Messages in a row mostly have the same length. So a buffer is cut to end behind a header, and
- * data that have come in part are completed where they lie:
+ * <p>Consecutive messages mostly have the same length. So a buffer is sized to end after a header,
+ * and partly received data are completed in place:
  *
  * <pre>
  * | header | data | header | da.. | ...... | .... | ...... |
  *                              ^ the next receive goes on here
  * </pre>
  *
- * <p>Data that wait keep their whole buffer alive. So buffers follow what lately came in one
- * receive, and stay short while memory is scarce.
+ * <p>Pending data keep their whole buffer allocated. So the buffer size follows the size of recent
+ * receives, and stays small while memory is scarce.
  */
 public final class ReceiveBuffers {
-  /** With less room than this, a copy costs less than a receive of its own. */
+  /** Below this much free space, a copy costs less than an extra receive call. */
   private static final int LEAST_ROOM = 16 * 1024;
 
   private static final int CACHE_LINE = 64;
@@ -31,7 +31,7 @@ public final class ReceiveBuffers {
   /** Memory is scarce once the pool has taken this much. */
   private static final long SCARCE_BYTES = PlatformDependent.maxDirectMemory() / 8;
 
-  /** After so many receives that fill a quarter at most, buffers become shorter. */
+  /** Buffers shrink after this many receives that fill at most a quarter of the buffer. */
   private static final int SHORT_RECEIVES = 16;
 
   /**
@@ -43,17 +43,19 @@ public final class ReceiveBuffers {
   private int batchBytes;
   private int shortReceives;
 
-  /** What the socket was given last; only compared. */
+  /** The buffer that the socket was given last; used only for identity comparison. */
   private @Nullable ByteBuf offered;
 
-  // Of the last message that had data.
+  // The lengths of the last message that had data.
   private int headerLength;
   private int dataLength;
 
-  /** Bytes of its data that have not come. */
+  /** The number of that message's data bytes that have not arrived yet. */
   private int missing;
 
-  /** What has come of them, from index 0; behind them there may be room for more messages. */
+  /**
+   * The data received so far, from index 0. The buffer may have room for more messages after them.
+   */
   private @Nullable ByteBuf partial;
 
   /**
@@ -74,7 +76,7 @@ public final class ReceiveBuffers {
     }
     int first = missing + headerLength;
     if (missing > 0 && first >= batchBytes) {
-      // Without the next header: for that the pool would give out twice as much.
+      // Leave out the next header: to fit it, the pool would allocate twice as much.
       return Math.min(missing, mostBytes);
     }
     int message = headerLength + dataLength;
@@ -94,9 +96,9 @@ public final class ReceiveBuffers {
   }
 
   /**
-   * Skips a cache line, unless the pool would give out twice as much for that. Its buffers begin 16
-   * bytes into a page, and AMD processors copy at half speed from a page's start to such an
-   * address.
+   * Allocates a buffer and skips a cache line, unless that would double the pool's allocation. The
+   * pool's buffers begin 16 bytes into a page, and AMD processors copy at half speed from a page's
+   * start to such an address.
    */
   private static ByteBuf fresh(ByteBufAllocator allocator, int bytes) {
     int padded = bytes + CACHE_LINE;
@@ -107,7 +109,7 @@ public final class ReceiveBuffers {
     return allocator.directBuffer(padded, padded).slice(CACHE_LINE, bytes).clear();
   }
 
-  /** Learns how much a receive has brought, of the room that it had. */
+  /** Records how much of the offered space a receive has filled. */
   public void received(int bytes, int room) {
     if (bytes == room) {
       batchBytes = Math.max(batchBytes, 4 * Integer.highestOneBit(room));
@@ -127,7 +129,7 @@ public final class ReceiveBuffers {
 
   // ---- For the decoder.
 
-  /** A header has come, which 1 or more bytes of data follow. */
+  /** Records that a header has arrived, and that one or more bytes of data follow. */
   public void expect(int headerBytes, int dataBytes) {
     headerLength = headerBytes;
     dataLength = dataBytes;
@@ -135,9 +137,10 @@ public final class ReceiveBuffers {
   }
 
   /**
-   * Takes the expected data out of what was received.
+   * Takes the expected data out of the received bytes.
    *
-   * @return all of them, from index 0 and the caller's to release; null while some are missing
+   * @return the complete data, from index 0, which the caller must release; null while bytes are
+   *     missing
    */
   public @Nullable ByteBuf gather(ByteBufAllocator allocator, ByteBuf received) {
     if (!received.isReadable()) {
@@ -162,7 +165,7 @@ public final class ReceiveBuffers {
     return missing > 0 ? null : data.slice(0, dataLength);
   }
 
-  /** Drops data that have come in part. */
+  /** Drops partly received data. */
   public void clear() {
     missing = 0;
     if (partial != null) {
@@ -189,7 +192,10 @@ public final class ReceiveBuffers {
         >= Math.min(received.capacity(), MOST_BYTES_WHEN_SCARCE);
   }
 
-  /** Others, such as what TLS has decrypted, may have somebody's bytes behind their end. */
+  /**
+   * Whether this class supplied the buffer. Other buffers, such as those that TLS has decrypted,
+   * may have unrelated data after their end.
+   */
   @SuppressWarnings("ReferenceEquality") // equals compares the contents
   private boolean isOffered(ByteBuf received) {
     return received == offered;

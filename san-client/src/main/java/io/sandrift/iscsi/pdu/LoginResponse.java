@@ -27,7 +27,7 @@ public record LoginResponse(
     ByteBuf data)
     implements TargetPdu {
 
-  /** The one version of the protocol that there is. */
+  /** The protocol's only version. */
   public static final int VERSION = 0;
 
   private static final int STATUS = 36;

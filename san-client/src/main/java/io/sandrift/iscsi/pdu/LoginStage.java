@@ -18,7 +18,7 @@ public enum LoginStage {
     return wireValue;
   }
 
-  /** The stage with a wire value of 0 to 3, or null for 2, which means nothing. */
+  /** Returns the stage for a wire value of 0 to 3, or null for the reserved value 2. */
   public static @Nullable LoginStage ofWireValue(int wireValue) {
     return switch (wireValue) {
       case 0 -> SECURITY_NEGOTIATION;

@@ -1,8 +1,8 @@
 package io.sandrift.iscsi.pdu;
 
 /**
- * A PDU whose header says something that RFC 7143 doesn't allow. Carries no stack trace: peers
- * cause it at will.
+ * A PDU's header has a value that RFC 7143 doesn't allow. Carries no stack trace, because peers can
+ * cause this exception at will.
  */
 public final class MalformedPduException extends Exception {
 
@@ -26,7 +26,7 @@ public final class MalformedPduException extends Exception {
   }
 
   /**
-   * Whether the opcode itself was the fault (Reject reason 0x05, command not supported) and not a
+   * Whether the fault is in the opcode (Reject reason 0x05, command not supported) rather than in a
    * field (0x09).
    */
   public boolean isUnknownOpcode() {

@@ -2,7 +2,7 @@ package io.sandrift.iscsi.pdu;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a PDU is: the low six bits of its first byte (RFC 7143 clause 11.2.1.2). */
+/** A PDU's type: the low six bits of its first byte (RFC 7143 clause 11.2.1.2). */
 public enum Opcode {
   NOP_OUT(0x00),
   SCSI_COMMAND(0x01),
@@ -44,12 +44,12 @@ public enum Opcode {
     return wireValue;
   }
 
-  /** Whether a target sends it. */
+  /** Whether targets send this type of PDU. */
   public boolean isFromTarget() {
     return wireValue >= 0x20;
   }
 
-  /** The opcode in a PDU's first byte, or null when that value means nothing. */
+  /** Returns the opcode in a PDU's first byte, or null if the value is unknown. */
   public static @Nullable Opcode ofFirstByte(int firstByte) {
     return BY_WIRE_VALUE[firstByte & 0x3f];
   }

@@ -22,12 +22,12 @@ public sealed interface Pdu permits InitiatorPdu, TargetPdu {
   }
 
   /**
-   * Writes the 48 bytes of the basic header at {@code start}, all but the lengths. The buffer's
-   * indices stay.
+   * Writes the 48 bytes of the basic header at {@code start}, except for the lengths, without
+   * moving the buffer's indices.
    */
   void encodeHeader(ByteBuf header, int start);
 
-  /** Lets the data segment go. Call once, by whoever consumes the PDU. */
+  /** Releases the data segment. The PDU's consumer calls this once. */
   default void release() {
     data().release();
   }

@@ -3,12 +3,12 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * The difference between the bytes that the initiator expected and those that the command was about
- * (RFC 7143 clause 11.4.5), in a SCSI Response and in a Data-In that carries status.
+ * The difference between the length that the initiator expected and the command's own transfer
+ * length (RFC 7143 clause 11.4.5). Sent in a SCSI Response, and in a Data-In that carries status.
  *
- * @param overflow the command was about more bytes than expected, and {@code count} of them were
- *     not transferred
- * @param underflow the command was about {@code count} bytes fewer than expected
+ * @param overflow the command's length is larger than expected, and {@code count} bytes were not
+ *     transferred
+ * @param underflow the command's length is {@code count} bytes smaller than expected
  * @param count 0 to 4,294,967,295; 0 when neither flag is set
  */
 public record Residual(boolean overflow, boolean underflow, long count) {
@@ -26,7 +26,10 @@ public record Residual(boolean overflow, boolean underflow, long count) {
     }
   }
 
-  /** The residual of a command about {@code actual} bytes when {@code expected} were. */
+  /**
+   * Returns the residual of a command of {@code actual} bytes, when the initiator expected {@code
+   * expected} bytes.
+   */
   public static Residual of(long expected, long actual) {
     if (expected == actual) {
       return NONE;
@@ -44,7 +47,7 @@ public record Residual(boolean overflow, boolean underflow, long count) {
     if (flags == 0) {
       return NONE;
     }
-    // A peer that sets both is wrong; overflow is the graver of the two.
+    // A peer must not set both flags. If it does, assume overflow, which is more serious.
     boolean overflow = (flags & OVERFLOW) != 0;
     return new Residual(overflow, !overflow, header.getUnsignedInt(start + COUNT));
   }

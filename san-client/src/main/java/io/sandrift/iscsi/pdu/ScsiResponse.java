@@ -14,7 +14,7 @@ import io.netty.buffer.ByteBuf;
  * @param response {@link #COMPLETED} or {@link #TARGET_FAILURE}
  * @param status the SCSI status byte; meaningful when completed
  * @param expDataSn how many R2T or Data-In PDUs the target sent for the command
- * @param residual what was left over or short
+ * @param residual the underflow or overflow
  * @param data with CHECK CONDITION: a 2-byte length, then the sense data
  */
 public record ScsiResponse(
@@ -32,7 +32,7 @@ public record ScsiResponse(
   /** The command completed at the target. */
   public static final int COMPLETED = 0x00;
 
-  /** The target failed for a reason of its own. */
+  /** The target itself failed. */
   public static final int TARGET_FAILURE = 0x01;
 
   private static final int RESPONSE = 2;

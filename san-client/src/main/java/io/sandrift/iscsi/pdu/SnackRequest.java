@@ -3,8 +3,8 @@ package io.sandrift.iscsi.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * SNACK Request (RFC 7143 clause 11.16): a request to send again. At error recovery level 0 a
- * target only rejects it, so this record keeps no more than that takes.
+ * SNACK Request (RFC 7143 clause 11.16): a request for retransmission. At error recovery level 0 a
+ * target only rejects it, so this record keeps only the fields needed for that.
  *
  * @param type 0 to 15 (bits 3-0 of byte 1)
  */

@@ -18,12 +18,12 @@ public sealed interface TargetPdu extends Pdu
   /** The next command sequence number that the target expects. */
   int expCmdSn();
 
-  /** The last command sequence number that the target takes now. */
+  /** The highest command sequence number that the target accepts now. */
   int maxCmdSn();
 
   /**
    * Reads a header; parameters and errors as for {@link InitiatorPdu#decode}. Additional header
-   * segments are passed over: no target's PDU has any.
+   * segments are skipped, because no target PDU has any.
    */
   static TargetPdu decode(ByteBuf header, int start, int ahsLength, ByteBuf data)
       throws MalformedPduException {

@@ -4,7 +4,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * Bytes in text: hexadecimal behind {@code 0x} or base64 behind {@code 0b} (RFC 7143 clause 6.1).
+ * Encodes bytes as text: hexadecimal after {@code 0x}, or base64 after {@code 0b} (RFC 7143 clause
+ * 6.1).
  */
 public final class BinaryValue {
 
@@ -21,10 +22,10 @@ public final class BinaryValue {
   }
 
   /**
-   * Reads either form. An odd number of hexadecimal digits is read with a zero before the first.
+   * Parses either form. An odd number of hexadecimal digits gets a leading zero.
    *
-   * @param key whose value it is, for the message
-   * @param maxBytes the most bytes that it may stand for
+   * @param key the value's key, for the error message
+   * @param maxBytes the most bytes that the decoded value may have
    */
   public static byte[] parse(String key, String value, int maxBytes) throws MalformedTextException {
     byte[] bytes = decode(key, value);
@@ -46,7 +47,8 @@ public final class BinaryValue {
         return Base64.getDecoder().decode(digits);
       }
     } catch (IllegalArgumentException e) {
-      // Falls through to the one message: the value may be a proof of a secret, so it isn't shown.
+      // Fall through to the common message. It omits the value, which may be the proof of a
+      // secret.
     }
     throw new MalformedTextException(
         key + " is not binary: expected 0x and hexadecimal digits, or 0b and base64");

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The digests that CHAP may use, by their value of CHAP_A (RFC 7143 clause 12.1.3 and IANA's list
- * of PPP authentication algorithms). Declared from the strongest to the one that everybody has.
+ * of PPP authentication algorithms). Declared from the strongest to the most widely supported.
  */
 public enum ChapAlgorithm {
   SHA3_256(8, "SHA3-256", 32),
@@ -40,7 +40,7 @@ public enum ChapAlgorithm {
     }
   }
 
-  /** The value of CHAP_A that offers all of them, in order of preference. */
+  /** The value of CHAP_A that offers all algorithms, in order of preference. */
   public static String offer() {
     StringBuilder list = new StringBuilder();
     for (ChapAlgorithm algorithm : values()) {
@@ -49,7 +49,7 @@ public enum ChapAlgorithm {
     return list.toString();
   }
 
-  /** The first in an offered list that is known here, or null when none is. */
+  /** Returns the first supported algorithm in an offered list, or null if there is none. */
   public static @Nullable ChapAlgorithm firstKnown(String offered) {
     for (String value : offered.split(",", -1)) {
       for (ChapAlgorithm algorithm : values()) {

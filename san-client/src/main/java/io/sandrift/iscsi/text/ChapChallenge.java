@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One CHAP challenge, and the response that proves the secret (RFC 1994, RFC 7143 clause 12.1.3).
- * Used by whoever asks as well as by whoever answers. Immutable.
+ * Used by both the challenger and the responder. Immutable.
  */
 public final class ChapChallenge {
 
   /** The length of the challenges made here, in bytes. */
   static final int BYTES = 32;
 
-  /** The longest challenge or response that is taken, in bytes (clause 12.1.3). */
+  /** The longest challenge or response that is accepted, in bytes (clause 12.1.3). */
   private static final int MAX_BYTES = 1024;
 
   private final ChapAlgorithm algorithm;
@@ -72,8 +72,8 @@ public final class ChapChallenge {
   }
 
   /**
-   * Whether the other challenge is this one sent back, which would have its sender prove itself
-   * with our own response (clause 9.2.1 forbids to answer it).
+   * Whether the other challenge is a reflection of this one. Answering it would give the peer the
+   * response that it needs to authenticate, so clause 9.2.1 forbids that.
    */
   public boolean isReflectedBy(ChapChallenge other) {
     return Arrays.equals(challenge, other.challenge);

@@ -1,10 +1,10 @@
 package io.sandrift.iscsi.text;
 
 /**
- * What one side proves its identity with.
+ * The credentials with which one side proves its identity.
  *
- * @param name the CHAP_N that it gives, 1 to 255 bytes; need not be its iSCSI name
- * @param secret what only it and the verifier know
+ * @param name the CHAP_N to send, 1 to 255 bytes; need not be the iSCSI name
+ * @param secret known only to this side and the verifier
  */
 public record ChapCredentials(String name, ChapSecret secret) {
 

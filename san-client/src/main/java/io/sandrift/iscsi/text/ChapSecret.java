@@ -13,7 +13,7 @@ public final class ChapSecret {
   /** RFC 7143 clause 9.2.1: 96 random bits at least. */
   public static final int MIN_BYTES = 12;
 
-  /** Longer ones can't be entered in most initiators. */
+  /** Most initiators don't accept longer secrets. */
   public static final int MAX_BYTES = 255;
 
   private final byte[] bytes;
@@ -48,7 +48,7 @@ public final class ChapSecret {
     return other instanceof ChapSecret that && MessageDigest.isEqual(bytes, that.bytes);
   }
 
-  /** The same for all: a hash would tell something about the secret. */
+  /** Returns a constant, because a real hash would leak information about the secret. */
   @Override
   public int hashCode() {
     return 0;

@@ -1,8 +1,8 @@
 package io.sandrift.iscsi.text;
 
 /**
- * One initiator's name, or the beginning of several with an asterisk behind it. Takes every name
- * that {@link IscsiName} does.
+ * An initiator's name, or a prefix of names followed by an asterisk. Accepts every name that {@link
+ * IscsiName} accepts.
  *
  * @param value in the form of {@link IscsiName#value}
  */
@@ -11,12 +11,13 @@ public record InitiatorPattern(String value) {
   private static final String REST = "*";
 
   /**
-   * @throws IllegalArgumentException if it is neither
+   * @throws IllegalArgumentException if the value is neither a name nor a prefix with an asterisk
    */
   public InitiatorPattern {
     value = IscsiName.normalised(value);
     String name = value.endsWith(REST) ? beginning(value) : value;
-    // A beginning may end anywhere, behind a space too; with one character more it is a name.
+    // A prefix may end anywhere, even after a space. Adding one character makes it a valid
+    // name.
     String whole = value.endsWith(REST) ? name + "0" : name;
     try {
       new IscsiName(whole);
@@ -30,12 +31,15 @@ public record InitiatorPattern(String value) {
     }
   }
 
-  /** Whether the initiator of this name is meant. */
+  /** Whether the pattern matches this initiator name. */
   public boolean matches(String initiator) {
     return matches(value, IscsiName.normalised(initiator));
   }
 
-  /** The same of a pattern's and a name's values, without any checks: a list has many. */
+  /**
+   * Matches the raw values of a pattern and a name. Skips validation, because an access list has
+   * many patterns.
+   */
   public static boolean matches(String pattern, String name) {
     return pattern.endsWith(REST)
         ? name.regionMatches(0, pattern, 0, pattern.length() - REST.length())

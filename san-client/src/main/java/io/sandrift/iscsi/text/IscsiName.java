@@ -6,18 +6,17 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The world-wide unique name of an initiator or a target (RFC 7143 clause 4.2.7), normalised: two
- * names are the same when these are equal.
+ * The world-wide unique name of an initiator or a target (RFC 7143 clause 4.2.7). Names are
+ * normalised, so they can be compared with {@code equals}.
  *
- * <p>The standard has three formats, {@code iqn.} with a date and a reversed domain name, {@code
- * eui.} and {@code naa.} with hexadecimal digits, and few characters. Hosts have names that people
- * have typed, with spaces, underscores, brackets or a month of one digit, and other targets take
- * them. So everything passes that begins like a name, but for what has a meaning beside names: a
- * comma ends one in a port's name, and an asterisk stands for all that begin alike in an access
- * list.
+ * <p>The standard allows few characters, and three formats: {@code iqn.} with a date and a reversed
+ * domain name, and {@code eui.} and {@code naa.} with hexadecimal digits. But real hosts have
+ * hand-typed names with spaces, underscores, brackets or a one-digit month, and other targets
+ * accept them. So any text that begins like a name is accepted, except for two reserved characters:
+ * a comma ends the name within a port's name, and an asterisk is the wildcard of access lists.
  *
  * @param value at most {@link #MAX_BYTES} bytes of UTF-8, in lower case and Unicode's form NFKC (as
- *     RFC 3722 wants it)
+ *     RFC 3722 requires)
  */
 public record IscsiName(String value) {
 
@@ -28,7 +27,7 @@ public record IscsiName(String value) {
       "expected iqn., eui. or naa. and what follows, such as iqn.2026-11.com.example:host1, without"
           + " commas, asterisks and control characters, at most 223 bytes";
 
-  /** No separator but a space, and nothing that doesn't show. */
+  /** Excludes invisible characters, and all separators except the space. */
   private static final String CHARACTER = "[^\\p{Cc}\\p{Cf}\\p{Cs}\\p{Z},*]";
 
   private static final Pattern FORMAT =
@@ -51,9 +50,9 @@ public record IscsiName(String value) {
     return new IscsiName(value);
   }
 
-  /** Text as it stands in names, whether it is one or not. */
+  /** Normalises text as for a name, without checking that it is a valid name. */
   public static String normalised(String text) {
-    // Lengths first: what comes after sees no more than a few names' worth.
+    // Check the length first, so that normalisation never runs on very long input.
     if (text.length() > 4 * MAX_BYTES) {
       return text;
     }

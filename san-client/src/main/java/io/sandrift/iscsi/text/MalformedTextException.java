@@ -1,8 +1,8 @@
 package io.sandrift.iscsi.text;
 
 /**
- * Text that RFC 7143 chapter 6 doesn't allow, or more of it than was allowed here. Carries no stack
- * trace: peers cause it at will.
+ * Text violates RFC 7143 chapter 6, or exceeds a size limit. Carries no stack trace, because peers
+ * can cause this exception at will.
  */
 public final class MalformedTextException extends Exception {
 
@@ -13,16 +13,16 @@ public final class MalformedTextException extends Exception {
   }
 
   /**
-   * A key's value that is not what the key takes.
+   * Creates the exception for a key's invalid value.
    *
-   * @param expected what would have been right
+   * @param expected describes the valid values
    */
   static MalformedTextException value(String key, String value, String expected) {
     return new MalformedTextException(
         "%s is \"%s\", expected %s".formatted(key, shortened(value), expected));
   }
 
-  /** Peers choose these strings, so no message repeats more than a line of them. */
+  /** Truncates a string that a peer chose, so that no message repeats more than a line of it. */
   static String shortened(String value) {
     StringBuilder shown = new StringBuilder();
     value

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The rules of RFC 7143 clause 6.2, as functions of what one side offers and the other would like.
+ * The rules of RFC 7143 clause 6.2, as functions of one side's offer and the other side's
+ * preference.
  */
 final class NegotiationRule {
 
@@ -14,10 +15,10 @@ final class NegotiationRule {
   private NegotiationRule() {}
 
   /**
-   * The answer to an offer: the value that holds from now on, or {@link TextKey#REJECT}.
+   * Returns the answer to an offer: the agreed value, or {@link TextKey#REJECT}.
    *
-   * @param offered by the other side; may be anything
-   * @param ours what this side would have said, well formed
+   * @param offered the other side's value, not validated
+   * @param ours this side's preferred value, well formed
    */
   static String answer(TextKey key, String offered, String ours) {
     try {
@@ -32,16 +33,17 @@ final class NegotiationRule {
             throw new IllegalArgumentException(key.wireName() + " has no answer");
       };
     } catch (MalformedTextException e) {
-      // Clause 6.2.2: an inadmissible offer may be answered so, and the key keeps its value.
+      // Clause 6.2.2: an inadmissible offer may be answered with Reject, and the key keeps
+      // its value.
       return TextKey.REJECT;
     }
   }
 
   /**
-   * Checks that an answer follows from what this side had offered.
+   * Checks that an answer is valid for this side's offer.
    *
-   * @param answered by the other side; may be anything but a refusal
-   * @throws MalformedTextException when it doesn't follow
+   * @param answered the other side's value; may be anything but a refusal
+   * @throws MalformedTextException if the answer isn't valid for the offer
    */
   static void check(TextKey key, String offered, String answered) throws MalformedTextException {
     boolean follows =

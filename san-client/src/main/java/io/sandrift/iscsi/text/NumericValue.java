@@ -1,9 +1,11 @@
 package io.sandrift.iscsi.text;
 
-/** Numbers in text: decimal, or hexadecimal behind {@code 0x} (RFC 7143 clause 6.1). */
+/** Parses numbers in text: decimal, or hexadecimal after {@code 0x} (RFC 7143 clause 6.1). */
 public final class NumericValue {
 
-  /** More than the 24 bits of chapter 13's largest numbers need, and few enough for a long. */
+  /**
+   * Enough digits for chapter 13's largest numbers, which have 24 bits, and few enough for a long.
+   */
   private static final int MAX_DIGITS = 10;
 
   private NumericValue() {}

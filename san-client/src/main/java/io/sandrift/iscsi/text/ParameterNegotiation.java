@@ -14,12 +14,12 @@ import java.util.Set;
  *                             both:  result()
  * </pre>
  *
- * <p>A key is negotiated once; to bring it up again is an error (clause 6.3). Owned by the
- * connection's thread. Bounded by the number of keys that there are.
+ * <p>A key is negotiated once; repeating it is an error (clause 6.3). Owned by the connection's
+ * thread. Bounded by the number of keys that there are.
  */
 public final class ParameterNegotiation {
 
-  /** What an initiator offers to a normal session, in this order. */
+  /** The keys that an initiator offers for a normal session, in this order. */
   private static final Set<TextKey> OFFERED =
       EnumSet.of(
           TextKey.HEADER_DIGEST,
@@ -40,13 +40,13 @@ public final class ParameterNegotiation {
   private final SessionType sessionType;
   private final ParameterProposal ours;
 
-  /** What this side offered and hasn't got an answer to. */
+  /** Keys that this side has offered, and the peer has not answered yet. */
   private final Set<TextKey> awaited = EnumSet.noneOf(TextKey.class);
 
   /** Keys whose negotiation has ended, or which the peer has declared. */
   private final Set<TextKey> settled = EnumSet.noneOf(TextKey.class);
 
-  /** What was agreed, where it was; keys that were refused or never came up are not in it. */
+  /** The agreed values. Keys that were refused or never offered are absent. */
   private final Map<TextKey, String> agreed = new EnumMap<>(TextKey.class);
 
   private boolean declared;
@@ -68,7 +68,7 @@ public final class ParameterNegotiation {
     }
   }
 
-  /** Adds what this side declares about itself, the first time that it is called. */
+  /** Adds this side's declarations, on the first call only. */
   public void declare(TextPairs.Builder text) {
     if (!declared) {
       declared = true;
@@ -76,24 +76,27 @@ public final class ParameterNegotiation {
     }
   }
 
-  /** Adds the portal group that a target was reached through, 0 to 65535; only a target says it. */
+  /**
+   * Adds the tag of the portal group through which the target was reached, 0 to 65535. Only a
+   * target declares it.
+   */
   public void declarePortalGroup(int portalGroupTag, TextPairs.Builder text) {
     settled.add(TextKey.TARGET_PORTAL_GROUP_TAG);
     agreed.put(TextKey.TARGET_PORTAL_GROUP_TAG, Integer.toString(portalGroupTag));
     text.add(TextKey.TARGET_PORTAL_GROUP_TAG, portalGroupTag);
   }
 
-  /** The longest data segment that the other side takes, as far as it has said so. */
+  /** The longest data segment that the other side accepts, according to its declarations so far. */
   public int peerMaxRecvDataSegmentLength() {
     return number(TextKey.MAX_RECV_DATA_SEGMENT_LENGTH);
   }
 
-  /** Whether all that this side offered was answered. */
+  /** Whether the peer has answered all of this side's offers. */
   public boolean isAnswered() {
     return awaited.isEmpty();
   }
 
-  /** Whether a key is this class's business. */
+  /** Whether this class negotiates the key. */
   public static boolean handles(TextKey key) {
     return switch (key.rule()) {
       case SECURITY -> false;
@@ -104,13 +107,13 @@ public final class ParameterNegotiation {
   }
 
   /**
-   * Takes an offer, an answer or a declaration.
+   * Handles an offer, an answer or a declaration.
    *
-   * @param key one that {@link #handles} says yes to
-   * @param value from the peer; may be anything
-   * @param reply where an offer's answer is added
-   * @throws MalformedTextException when a key comes twice, a declaration is out of range, or an
-   *     answer doesn't follow from the offer: the login fails
+   * @param key a key that {@link #handles} accepts
+   * @param value the peer's value, not validated
+   * @param reply receives the answer to an offer
+   * @throws MalformedTextException if a key comes twice, a declaration is out of range, or an
+   *     answer isn't valid for the offer; the login then fails
    */
   public void receive(TextKey key, String value, TextPairs.Builder reply)
       throws MalformedTextException {
@@ -150,8 +153,8 @@ public final class ParameterNegotiation {
   }
 
   /**
-   * The key of a digest that this side insists on and that wasn't agreed on, in words; empty when
-   * there is none. To be asked before a login is granted.
+   * Names the key of a digest that this side requires but that wasn't agreed on; empty if there is
+   * none. Call this before granting a login.
    */
   public String missingDigest() {
     for (TextKey key : Set.of(TextKey.HEADER_DIGEST, TextKey.DATA_DIGEST)) {
@@ -174,7 +177,10 @@ public final class ParameterNegotiation {
     return sessionType == SessionType.DISCOVERY && key.use() == TextKey.Use.NORMAL_LOGIN;
   }
 
-  /** What holds when the login phase ends: what was agreed, and the defaults for the rest. */
+  /**
+   * The parameters at the end of the login phase: the agreed values, and defaults for the other
+   * keys.
+   */
   public SessionParameters result() {
     int maxBurstLength = number(TextKey.MAX_BURST_LENGTH);
     String tag = agreed.get(TextKey.TARGET_PORTAL_GROUP_TAG);
@@ -186,7 +192,8 @@ public final class ParameterNegotiation {
             : Integer.parseInt(TextKey.MAX_RECV_DATA_SEGMENT_LENGTH.defaultValue()),
         number(TextKey.MAX_RECV_DATA_SEGMENT_LENGTH),
         maxBurstLength,
-        // Clause 13.14: it must not exceed MaxBurstLength, which may have become smaller.
+        // Clause 13.14: FirstBurstLength must not exceed MaxBurstLength, which may have become
+        // smaller.
         Math.min(number(TextKey.FIRST_BURST_LENGTH), maxBurstLength),
         isYes(TextKey.INITIAL_R2T),
         isYes(TextKey.IMMEDIATE_DATA),

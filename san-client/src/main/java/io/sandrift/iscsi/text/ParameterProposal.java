@@ -3,14 +3,13 @@ package io.sandrift.iscsi.text;
 import java.util.List;
 
 /**
- * What one side would like a session to be: what an initiator offers, and what a target answers
- * with. Lengths are in bytes, times in seconds; ranges are those of {@link TextKey}.
+ * One side's preferred session parameters. An initiator offers them, and a target answers from
+ * them. Lengths are in bytes, times in seconds; ranges are those of {@link TextKey}.
  *
- * <p>One connection per session, error recovery level 0, and data in order are not up for choice:
- * this implementation has nothing else.
+ * <p>One connection per session, error recovery level 0, and in-order data are fixed, because this
+ * implementation supports nothing else.
  *
- * @param headerDigest the values that are taken, {@code CRC32C} and {@code None}, the preferred
- *     first
+ * @param headerDigest the accepted values, {@code CRC32C} and {@code None}, the preferred first
  * @param dataDigest likewise
  */
 public record ParameterProposal(
@@ -34,7 +33,7 @@ public record ParameterProposal(
   /** A digest if the other side agrees. */
   public static final List<String> PREFER_DIGEST = List.of(CRC32C, NONE);
 
-  /** Nothing but a digest. */
+  /** A digest is required. */
   public static final List<String> REQUIRE_DIGEST = List.of(CRC32C);
 
   /** 256 KiB segments, 1 MiB bursts, and as few round trips for a write as the peer allows. */
@@ -83,7 +82,7 @@ public record ParameterProposal(
     }
   }
 
-  /** The same with other digests. */
+  /** Returns a copy with other digests. */
   public ParameterProposal withDigests(List<String> header, List<String> data) {
     return new ParameterProposal(
         header,
@@ -98,7 +97,7 @@ public record ParameterProposal(
         defaultTime2Retain);
   }
 
-  /** The same with another choice of whether, and how, data may be sent unasked. */
+  /** Returns a copy with other settings for unsolicited data. */
   public ParameterProposal withUnsolicitedData(boolean initialR2T, boolean immediateData) {
     return new ParameterProposal(
         headerDigest,
@@ -113,7 +112,7 @@ public record ParameterProposal(
         defaultTime2Retain);
   }
 
-  /** The same with other lengths. */
+  /** Returns a copy with other lengths. */
   public ParameterProposal withLengths(
       int maxRecvDataSegmentLength, int maxBurstLength, int firstBurstLength) {
     return new ParameterProposal(
@@ -129,12 +128,12 @@ public record ParameterProposal(
         defaultTime2Retain);
   }
 
-  /** What this side says for a key that is negotiated: a list, Yes or No, or a number. */
+  /** Returns this side's value for a negotiated key: a list, Yes or No, or a number. */
   String valueOf(TextKey key) {
     return switch (key) {
       case HEADER_DIGEST -> String.join(",", headerDigest);
       case DATA_DIGEST -> String.join(",", dataDigest);
-      // With one connection per session a response fence is what happens anyway (RFC 7143 clause
+      // With one connection per session, responses are always fenced (RFC 7143 clause
       // 4.2.3.3).
       case TASK_REPORTING -> "ResponseFence,RFC3720";
       case INITIAL_R2T -> yesOrNo(initialR2T);

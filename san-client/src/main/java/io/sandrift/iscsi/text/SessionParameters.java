@@ -53,7 +53,7 @@ public record SessionParameters(
     }
   }
 
-  /** The same with another limit of the other side, which it may declare anew at any time. */
+  /** Returns a copy with another limit for the peer, which may declare a new limit at any time. */
   public SessionParameters withPeerMaxRecvDataSegmentLength(int bytes) {
     return new SessionParameters(
         headerDigest,

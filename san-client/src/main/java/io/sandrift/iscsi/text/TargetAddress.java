@@ -10,7 +10,7 @@ package io.sandrift.iscsi.text;
  */
 public record TargetAddress(String host, int port, int portalGroupTag) {
 
-  /** The port that is meant when none is given. */
+  /** The port to use when an address has none. */
   public static final int DEFAULT_PORT = 3260;
 
   /** No portal group tag is given, as in a redirection. */

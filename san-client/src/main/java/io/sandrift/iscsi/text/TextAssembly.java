@@ -5,9 +5,8 @@ import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 
 /**
- * One text that comes in several PDUs, tied together by their C bit (RFC 7143 clause 6.2: a pair
- * may be cut anywhere). Owned by one connection's thread. Holds at most {@link
- * TextLimits#maxBytes}.
+ * Reassembles a text that spans several PDUs linked by their C bit (RFC 7143 clause 6.2: a pair may
+ * be split anywhere). Owned by one connection's thread. Holds at most {@link TextLimits#maxBytes}.
  */
 public final class TextAssembly {
 
@@ -19,10 +18,10 @@ public final class TextAssembly {
   }
 
   /**
-   * Takes a data segment's bytes.
+   * Appends a data segment's bytes.
    *
-   * @param part its indices and reference stay the caller's
-   * @throws MalformedTextException when the whole would be too long; nothing was taken then
+   * @param part its indices are unchanged, and the caller keeps the reference
+   * @throws MalformedTextException if the whole text would be too long; nothing is appended then
    */
   public void add(ByteBuf part) throws MalformedTextException {
     int total = collected.size() + part.readableBytes();
@@ -36,7 +35,7 @@ public final class TextAssembly {
     collected.writeBytes(bytes);
   }
 
-  /** Reads what has come as a negotiation's text, and is empty again afterwards. */
+  /** Parses the collected bytes as a negotiation's text, and clears them. */
   public TextPairs complete() throws MalformedTextException {
     return TextPairs.parse(take(), limits);
   }
@@ -46,12 +45,12 @@ public final class TextAssembly {
     return TextPairs.parseRepeating(take(), limits);
   }
 
-  /** Forgets what has come. */
+  /** Discards the collected bytes. */
   public void clear() {
     collected.reset();
   }
 
-  /** Whether nothing has come yet. */
+  /** Whether no bytes have been collected. */
   public boolean isEmpty() {
     return collected.size() == 0;
   }

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every text key that this implementation understands, each declared once (RFC 7143 chapters 12 and
- * 13): its name, by which rule its value comes about, its default and range, and where it may be
- * used.
+ * 13): its name, its negotiation rule, its default and range, and where it may be used.
  */
 public enum TextKey {
   AUTH_METHOD("AuthMethod", Rule.SECURITY, Use.SECURITY_STAGE),
@@ -44,17 +43,17 @@ public enum TextKey {
   ERROR_RECOVERY_LEVEL("ErrorRecoveryLevel", Rule.MINIMUM, 0, 0, 2, Use.LOGIN),
   ISCSI_PROTOCOL_LEVEL("iSCSIProtocolLevel", Rule.MINIMUM, 1, 0, 31, Use.LOGIN),
 
-  /** The markers of RFC 3720. Clause 13.25: whoever still offers them is answered No or Reject. */
+  /** The markers of RFC 3720. Clause 13.25: an offer of them is answered with No or Reject. */
   IF_MARKER("IFMarker", Rule.BOOLEAN_AND, "No", Use.LOGIN),
   OF_MARKER("OFMarker", Rule.BOOLEAN_AND, "No", Use.LOGIN),
   IF_MARK_INT("IFMarkInt", Rule.OBSOLETE, Use.LOGIN),
   OF_MARK_INT("OFMarkInt", Rule.OBSOLETE, Use.LOGIN);
 
-  /** How two sides come to a value (clause 6.2). */
+  /** How the two sides agree on a value (clause 6.2). */
   public enum Rule {
-    /** One side states it; there is no answer. */
+    /** One side declares the value; there is no answer. */
     DECLARATION,
-    /** The first in the offered list that the other side takes (clause 6.2.1). */
+    /** The first value in the offered list that the other side accepts (clause 6.2.1). */
     LIST,
     /** Yes when both say so. */
     BOOLEAN_AND,

@@ -1,15 +1,15 @@
 package io.sandrift.iscsi.text;
 
 /**
- * How much text is taken from a peer.
+ * Limits on the text that is accepted from a peer.
  *
- * @param maxBytes of one whole text, over all the PDUs that its C bit ties together; RFC 7143
- *     clause 6.1 asks for 8192 at least
+ * @param maxBytes of one whole text, over all the PDUs that its C bit links; RFC 7143 clause 6.1
+ *     requires at least 8192
  * @param maxPairs in one whole text
  */
 public record TextLimits(int maxBytes, int maxPairs) {
 
-  /** What every implementation must take, and room for some more. */
+  /** The minimum that every implementation must accept, plus a margin. */
   public static final TextLimits DEFAULT = new TextLimits(16 * 1024, 128);
 
   public TextLimits {

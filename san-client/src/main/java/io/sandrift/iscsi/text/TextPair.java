@@ -34,7 +34,7 @@ public record TextPair(String key, String value) {
     return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
   }
 
-  /** The pair as it is sent, without the NUL; the values of secrets' proofs are left out. */
+  /** The pair as it is sent, without the NUL. Values that prove a secret are hidden. */
   @Override
   public String toString() {
     return key

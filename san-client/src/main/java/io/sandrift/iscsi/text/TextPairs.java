@@ -20,7 +20,7 @@ public final class TextPairs implements Iterable<TextPair> {
   /** No text. */
   public static final TextPairs EMPTY = new TextPairs(List.of());
 
-  /** The longest value of a key for which nothing else is said, in bytes (clause 6.1). */
+  /** The longest value of a key without a limit of its own, in bytes (clause 6.1). */
   static final int MAX_VALUE_BYTES = 255;
 
   /** The longest value of a key that carries a large binary value, in bytes as sent. */

@@ -18,8 +18,8 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
 /**
- * Any PDU that there is, with any values that its header can carry: every record behind the two
- * sealed interfaces, so that a new one is covered without being mentioned here.
+ * Generates PDUs of every type, with any values that their headers can carry. It finds the records
+ * through the two sealed interfaces, so a new record is covered automatically.
  */
 final class AnyPdu {
 
@@ -86,7 +86,7 @@ final class AnyPdu {
     if (type == long.class) {
       return switch (component.getName()) {
         case "lun" -> Arbitraries.longs();
-        // Only ever received, in an additional header.
+        // This field is only ever received, in an additional header.
         case "bidirectionalReadLength" -> Arbitraries.just(0L);
         default -> Arbitraries.longs().between(0, UINT32_MAX);
       };
@@ -112,7 +112,8 @@ final class AnyPdu {
     return switch (name) {
       case "type" -> Arbitraries.integers().between(0, 15);
       case "function" -> Arbitraries.integers().between(0, 127);
-      // A Logout's reason shares its byte with the F bit; the others would take one bit more.
+      // A Logout's reason shares its byte with the F bit; other PDUs' reasons could have one
+      // more bit.
       case "reason" -> Arbitraries.integers().between(0, 127);
       case "event", "status", "response", "versionMax", "versionMin" ->
           Arbitraries.integers().between(0, 255);

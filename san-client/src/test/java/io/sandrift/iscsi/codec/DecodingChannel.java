@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A decoder in a channel of its own, with an allocator that counts: closing it fails when a byte of
- * what was allocated for it is still held.
+ * A decoder in its own channel, with a counting allocator. Closing it fails if any allocated buffer
+ * was not released.
  */
 final class DecodingChannel implements AutoCloseable {
 
@@ -66,7 +66,7 @@ final class DecodingChannel implements AutoCloseable {
     }
   }
 
-  /** Switches to these digests behind the PDU that ends the login phase. */
+  /** Switches to these digests after the PDU that ends the login phase. */
   void setDigestsAfterLogin(Digests digests) {
     afterLogin = digests;
   }
@@ -85,7 +85,7 @@ final class DecodingChannel implements AutoCloseable {
     channel.writeInbound(allocator.buffer(capacity).writeBytes(bytes));
   }
 
-  /** All that came out: PDUs and faults. */
+  /** The decoder's output: PDUs and faults. */
   List<Object> out() {
     return out;
   }

@@ -50,9 +50,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * jSCSI's parser, written by others from the same standard, reads what we write and writes what we
- * read. Left out is what is known to be wrong in it: asynchronous messages, task management
- * functions, additional headers, residuals in Data-In, digests.
+ * Checks the codec against jSCSI's parser, an independent implementation of the standard, in both
+ * directions. Omits the parts that jSCSI is known to get wrong: asynchronous messages, task
+ * management functions, additional headers, residuals in Data-In, digests.
  */
 class JscsiOracleTest {
 
@@ -80,7 +80,10 @@ class JscsiOracleTest {
     return parser.cast(theirs(pdu).getBasicHeaderSegment().getParser());
   }
 
-  /** What this side makes of their unit; looked at before it is let go. */
+  /**
+   * Decodes a jSCSI PDU with our decoder, and passes the result to {@code look} before releasing
+   * it.
+   */
   private static void ours(ProtocolDataUnit unit, Sender sender, Consumer<Pdu> look)
       throws Exception {
     ByteBuffer bytes = unit.serialize();
@@ -150,7 +153,7 @@ class JscsiOracleTest {
 
   @ParameterizedTest
   @MethodSource("pdusOfBothSides")
-  void whatWeWriteTheyWriteAgain(Pdu pdu) throws Exception {
+  void ourPdusSurviveARoundTripThroughJscsi(Pdu pdu) throws Exception {
     Sender sender = pdu instanceof TargetPdu ? Sender.TARGET : Sender.INITIATOR;
     ours(theirs(pdu), sender, read -> AnyPdu.assertSame(pdu, read));
   }
@@ -160,7 +163,7 @@ class JscsiOracleTest {
   }
 
   @Test
-  void theyReadOurLoginRequest() throws Exception {
+  void jscsiReadsOurLoginRequest() throws Exception {
     LoginRequestParser parser = parsed(first(LoginRequest.class), LoginRequestParser.class);
     assertThat(parser.getInitiatorSessionID().serialize() >>> 16).isEqualTo(ISID.value());
     assertThat(parser.getConnectionID()).isEqualTo(7);
@@ -170,7 +173,7 @@ class JscsiOracleTest {
   }
 
   @Test
-  void theyReadOurLoginResponse() throws Exception {
+  void jscsiReadsOurLoginResponse() throws Exception {
     LoginResponseParser parser = parsed(first(LoginResponse.class), LoginResponseParser.class);
     assertThat(parser.getTargetSessionIdentifyingHandle()).isEqualTo((short) 0x7fff);
     assertThat(parser.getStatusSequenceNumber()).isEqualTo(9);
@@ -178,7 +181,7 @@ class JscsiOracleTest {
   }
 
   @Test
-  void theyReadOurCommand() throws Exception {
+  void jscsiReadsOurCommand() throws Exception {
     SCSICommandParser parser = parsed(first(ScsiCommand.class), SCSICommandParser.class);
     assertThat(parser.isReadExpectedFlag()).isTrue();
     assertThat(parser.isWriteExpectedFlag()).isFalse();
@@ -187,7 +190,7 @@ class JscsiOracleTest {
   }
 
   @Test
-  void theyReadOurResponse() throws Exception {
+  void jscsiReadsOurResponse() throws Exception {
     SCSIResponseParser parser = parsed(first(ScsiResponse.class), SCSIResponseParser.class);
     assertThat(parser.getStatus()).isEqualTo(SCSIStatus.CHECK_CONDITION);
     assertThat(parser.isResidualUnderflow()).isTrue();
@@ -195,7 +198,7 @@ class JscsiOracleTest {
   }
 
   @Test
-  void theyReadOurDataOut() throws Exception {
+  void jscsiReadsOurDataOut() throws Exception {
     DataOutParser parser = parsed(first(DataOut.class), DataOutParser.class);
     assertThat(parser.getBufferOffset()).isEqualTo(8192);
     assertThat(parser.getDataSequenceNumber()).isEqualTo(3);
@@ -203,32 +206,32 @@ class JscsiOracleTest {
   }
 
   @Test
-  void theyReadOurR2T() throws Exception {
+  void jscsiReadsOurR2T() throws Exception {
     Ready2TransferParser parser = parsed(first(ReadyToTransfer.class), Ready2TransferParser.class);
     assertThat(parser.getDesiredDataTransferLength()).isEqualTo(65536);
     assertThat(parser.getReady2TransferSequenceNumber()).isEqualTo(1);
   }
 
   @Test
-  void theyReadOurNopIn() throws Exception {
+  void jscsiReadsOurNopIn() throws Exception {
     assertThat(parsed(first(NopIn.class), NOPInParser.class).getTargetTransferTag()).isEqualTo(-1);
   }
 
   @Test
-  void theyReadOurLogout() throws Exception {
+  void jscsiReadsOurLogout() throws Exception {
     LogoutResponseParser parser = parsed(first(LogoutResponse.class), LogoutResponseParser.class);
     assertThat(parser.getTime2Wait()).isEqualTo((short) 2);
     assertThat(parser.getTime2Retain()).isEqualTo((short) 20);
   }
 
   @Test
-  void theyReadOurReject() throws Exception {
+  void jscsiReadsOurReject() throws Exception {
     assertThat(parsed(first(Reject.class), RejectParser.class).getReasonCode())
         .isEqualTo(RejectParser.ReasonCode.INVALID_PDU_FIELD);
   }
 
   @Test
-  void weReadTheirWriteCommand() throws Exception {
+  void ourDecoderReadsJscsisWriteCommand() throws Exception {
     ProtocolDataUnit unit =
         new ProtocolDataUnitFactory()
             .create(false, true, OperationCode.SCSI_COMMAND, "None", "None");
@@ -255,7 +258,7 @@ class JscsiOracleTest {
   }
 
   @Test
-  void weReadTheirLogout() throws Exception {
+  void ourDecoderReadsJscsisLogout() throws Exception {
     ProtocolDataUnit unit =
         new ProtocolDataUnitFactory()
             .create(true, true, OperationCode.LOGOUT_REQUEST, "None", "None");

@@ -54,7 +54,7 @@ class PduDecoderTest {
   }
 
   @Test
-  void theDigestIsTheOneOfTheStandard() {
+  void theDigestMatchesTheStandardsExample() {
     // RFC 7143 appendix A: 32 bytes of zero have the digest aa 36 91 8a.
     ByteBuf zeros = Unpooled.buffer(36).writeZero(32);
     zeros.writeIntLE(new Crc32c().over(zeros, 0, 32));
@@ -92,7 +92,7 @@ class PduDecoderTest {
   }
 
   @Test
-  void nothingIsReadBehindAFatalFault() {
+  void nothingIsReadAfterAFatalFault() {
     try (DecodingChannel channel = new DecodingChannel(Sender.INITIATOR, 512, Digests.NONE)) {
       channel.receive(nopOut(513, Digests.NONE));
       channel.receive(nopOut(4, Digests.NONE));
@@ -146,7 +146,7 @@ class PduDecoderTest {
 
   @ParameterizedTest
   @CsvSource({"false", "true"})
-  void dataThatDoNotMatchTheirDigestArePassedOver(boolean inParts) {
+  void dataThatDoNotMatchTheirDigestAreSkipped(boolean inParts) {
     byte[] broken = nopOut(9, BOTH);
     broken[56] ^= 1;
     try (DecodingChannel channel =
@@ -162,7 +162,7 @@ class PduDecoderTest {
   }
 
   @Test
-  void thePaddingIsPartOfWhatTheDigestCovers() {
+  void theDigestCoversThePadding() {
     byte[] broken = nopOut(9, BOTH);
     broken[48 + 4 + 10] ^= 1;
     try (DecodingChannel channel =
@@ -173,7 +173,7 @@ class PduDecoderTest {
   }
 
   @Test
-  void anUnknownOpcodeIsPassedOver() {
+  void anUnknownOpcodeIsSkipped() {
     byte[] unknown = nopOut(6, Digests.NONE);
     unknown[0] = 0x1d;
     try (DecodingChannel channel = new DecodingChannel(Sender.INITIATOR)) {
@@ -194,7 +194,7 @@ class PduDecoderTest {
   }
 
   @Test
-  void anImpossibleFieldIsPassedOver() {
+  void aPduWithAnInvalidFieldIsSkipped() {
     byte[] command = commandWith(new byte[0], 0);
     command[1] = (byte) 0x87;
     try (DecodingChannel channel = new DecodingChannel(Sender.INITIATOR)) {
@@ -241,7 +241,7 @@ class PduDecoderTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0", "0, 6", "255, 255"})
-  void anAdditionalHeaderThatLiesAboutItsLengthIsPassedOver(int high, int low) {
+  void anAdditionalHeaderWithAWrongLengthIsSkipped(int high, int low) {
     byte[] ahs = {(byte) high, (byte) low, 1, 0, 1, 2, 3, 4};
     try (DecodingChannel channel = new DecodingChannel(Sender.INITIATOR)) {
       channel.receive(commandWith(ahs, 2));
@@ -262,7 +262,7 @@ class PduDecoderTest {
   }
 
   @Test
-  void whatAPduSharesWithTheReceivedBufferOutlivesTheNextRead() {
+  void dataSharedWithTheReceiveBufferSurviveTheNextRead() {
     try (DecodingChannel channel = new DecodingChannel(Sender.INITIATOR)) {
       channel.receive(nopOut(4, Digests.NONE));
       channel.receive(nopOut(8, Digests.NONE));

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Large and small PDUs over real sockets, whose reads the allocator steers. */
+/** Sends large and small PDUs over real sockets that read through the allocator. */
 @Timeout(30)
 class PduReceiveAllocatorTest {
 
@@ -63,7 +63,7 @@ class PduReceiveAllocatorTest {
     }
   }
 
-  /** Keeps what was decoded for the test to take. */
+  /** Collects the decoded PDUs for the test. */
   private static final class Received extends ChannelInboundHandlerAdapter {
 
     private final BlockingQueue<Object> messages = new LinkedBlockingQueue<>();
@@ -135,7 +135,7 @@ class PduReceiveAllocatorTest {
     assertThat(allocator.metric().usedHeapMemory()).isZero();
   }
 
-  /** Writes in pieces that have nothing to do with the PDUs. */
+  /** Writes the stream in pieces that ignore PDU boundaries. */
   private static void send(int port, int[] lengths, Digests digests) {
     PduEncoder encoder = new PduEncoder();
     encoder.setDigests(digests);

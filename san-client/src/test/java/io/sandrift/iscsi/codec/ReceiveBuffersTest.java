@@ -56,7 +56,7 @@ class ReceiveBuffersTest {
   }
 
   @Test
-  void theRoomBehindAForeignBufferIsLeftAlone() {
+  void spareRoomInAForeignBufferIsNotUsed() {
     ByteBuf foreign = allocator.directBuffer(MOST).setByte(1000, 7).writerIndex(1000);
     buffers.expect(HEADER, DATA);
     assertThat(buffers.gather(allocator, foreign)).isNull();
@@ -66,7 +66,7 @@ class ReceiveBuffersTest {
   }
 
   @Test
-  void aFreshBufferEndsBehindAHeader() {
+  void aFreshBufferEndsAfterAHeader() {
     buffers.received(MOST, MOST);
     buffers.expect(HEADER, DATA);
     assertThat(buffers.freshBytes(MOST)).isEqualTo(3 * (DATA + HEADER));

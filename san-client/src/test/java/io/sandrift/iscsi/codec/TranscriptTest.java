@@ -20,7 +20,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What real initiators and a real target said to each other. */
+/** Replays recorded traffic between real initiators and a real target. */
 class TranscriptTest {
 
   private static final Digests HEADER_DIGEST = new Digests(true, false);
@@ -63,7 +63,7 @@ class TranscriptTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatWasReadIsWrittenByteForByte(Transcript transcript) {
+  void decodedTranscriptsEncodeToTheSameBytes(Transcript transcript) {
     byte[] recorded = transcript.bytes();
     try (DecodingChannel channel = transcript.channel()) {
       channel.receive(recorded);
@@ -103,7 +103,7 @@ class TranscriptTest {
     }
   }
 
-  /** Flips, inserts, deletes, repeats and cuts. */
+  /** Flips, inserts, deletes, repeats and truncates bytes. */
   private static byte[] mutate(byte[] original, Random random) {
     byte[] bytes = original.clone();
     for (int i = 1 + random.nextInt(4); i > 0 && bytes.length > 1; i--) {
@@ -120,7 +120,7 @@ class TranscriptTest {
     return bytes;
   }
 
-  /** The first one up to an index, then the second from an index. */
+  /** Joins the start of the first array to the end of the second. */
   private static byte[] join(byte[] first, int to, byte[] second, int from) {
     byte[] joined = Arrays.copyOf(first, to + second.length - from);
     System.arraycopy(second, from, joined, to, second.length - from);

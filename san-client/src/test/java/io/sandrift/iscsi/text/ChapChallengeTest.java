@@ -31,7 +31,7 @@ class ChapChallengeTest {
 
   @ParameterizedTest
   @EnumSource(ChapAlgorithm.class)
-  void whoKnowsTheSecretIsBelieved(ChapAlgorithm algorithm) throws Exception {
+  void theRightSecretIsAccepted(ChapAlgorithm algorithm) throws Exception {
     ChapChallenge sent = ChapChallenge.random(algorithm, random);
     TextPairs.Builder text = TextPairs.builder();
     sent.addTo(text);
@@ -43,21 +43,21 @@ class ChapChallengeTest {
   }
 
   @Test
-  void aWrongSecretIsNotBelieved() throws Exception {
+  void aWrongSecretIsRejected() throws Exception {
     ChapChallenge challenge = ChapChallenge.random(ChapAlgorithm.MD5, random);
     ChapCredentials guess = new ChapCredentials("alice", ChapSecret.of("another secret"));
     assertThat(isAnswered(challenge, answer(challenge, guess))).isFalse();
   }
 
   @Test
-  void aWrongNameIsNotBelieved() throws Exception {
+  void aWrongNameIsRejected() throws Exception {
     ChapChallenge challenge = ChapChallenge.random(ChapAlgorithm.MD5, random);
     ChapCredentials mallory = new ChapCredentials("mallory", ALICE.secret());
     assertThat(isAnswered(challenge, answer(challenge, mallory))).isFalse();
   }
 
   @Test
-  void aResponseToAnotherChallengeIsNotBelieved() throws Exception {
+  void aResponseToAnotherChallengeIsRejected() throws Exception {
     ChapChallenge challenge = ChapChallenge.random(ChapAlgorithm.MD5, random);
     ChapChallenge other = ChapChallenge.random(ChapAlgorithm.MD5, random);
     assertThat(isAnswered(challenge, answer(other, ALICE))).isFalse();
@@ -109,7 +109,7 @@ class ChapChallengeTest {
   }
 
   @Test
-  void noKnownAlgorithmIsNone() {
+  void anOfferWithoutAKnownAlgorithmSelectsNone() {
     assertThat(ChapAlgorithm.firstKnown("6,,x")).isNull();
   }
 
@@ -121,7 +121,7 @@ class ChapChallengeTest {
 
   @ParameterizedTest
   @CsvSource({"ff", "0xfg", "0b*", "''", "0"})
-  void whatIsNotBinaryIsRefused(String value) {
+  void aMalformedBinaryValueIsRefused(String value) {
     assertThatThrownBy(() -> BinaryValue.parse("CHAP_C", value, 10))
         .isInstanceOf(MalformedTextException.class);
   }

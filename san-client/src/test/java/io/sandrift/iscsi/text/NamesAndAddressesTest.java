@@ -63,7 +63,7 @@ class NamesAndAddressesTest {
   }
 
   @Property(tries = 500)
-  void everyNameCanBeNamedInAPattern(@ForAll String rest) {
+  void everyNameIsAValidPattern(@ForAll String rest) {
     try {
       IscsiName name = new IscsiName("iqn." + rest);
       assertThat(new InitiatorPattern(name.value()).matches("iqn." + rest)).isTrue();
@@ -75,7 +75,7 @@ class NamesAndAddressesTest {
   }
 
   @Test
-  void aPatternWithAnAsteriskIsForAllThatBeginAlike() {
+  void aPatternWithAnAsteriskMatchesByPrefix() {
     InitiatorPattern pattern = new InitiatorPattern("iqn.2008-11.org.linux-kvm:Windows *");
     assertThat(pattern.matches("iqn.2008-11.org.linux-kvm:windows 11")).isTrue();
     assertThat(pattern.matches("iqn.2008-11.org.linux-kvm:windows")).isFalse();

@@ -74,7 +74,7 @@ class ParameterNegotiationTest {
   }
 
   @Test
-  void whatWasNeverOfferedKeepsItsDefault() {
+  void aKeyThatWasNeverOfferedKeepsItsDefault() {
     SessionParameters parameters = target.result();
     assertThat(parameters.initialR2T()).isTrue();
     assertThat(parameters.immediateData()).isTrue();

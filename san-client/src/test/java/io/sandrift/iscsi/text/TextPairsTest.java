@@ -123,7 +123,7 @@ class TextPairsTest {
   }
 
   @Property(tries = 300)
-  void whatIsWrittenIsReadBack(@ForAll("pairs") Map<String, String> pairs) throws Exception {
+  void encodedPairsAreReadBack(@ForAll("pairs") Map<String, String> pairs) throws Exception {
     TextPairs.Builder builder = TextPairs.builder();
     pairs.forEach(builder::add);
     TextPairs written = builder.build();
@@ -180,7 +180,7 @@ class TextPairsTest {
   }
 
   @Test
-  void noTextIsNoPairs() throws Exception {
+  void emptyTextHasNoPairs() throws Exception {
     assertThat(parse("").isEmpty()).isTrue();
   }
 }
