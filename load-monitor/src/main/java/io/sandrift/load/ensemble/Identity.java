@@ -12,8 +12,8 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 /**
  * The ZooKeeper user shared by all processes of a cluster.
  *
- * @param scheme how they prove it
- * @param user its name, without a colon
+ * @param scheme the authentication scheme
+ * @param user the user name, without a colon
  * @param password the password; never shown
  */
 public record Identity(Scheme scheme, String user, String password) {
@@ -24,12 +24,12 @@ public record Identity(Scheme scheme, String user, String password) {
     SASL,
 
     /**
-     * ZooKeeper's own "digest": the password is sent, and access lists hold its hash, so that
-     * ZooKeeper needs to be told of nobody.
+     * ZooKeeper's own "digest" scheme: the password is sent, and access lists hold its hash, so
+     * ZooKeeper needs no list of users.
      */
     DIGEST;
 
-    /** As ZooKeeper's access lists name it. */
+    /** The scheme's name in ZooKeeper's access lists. */
     String wireName() {
       return this == SASL ? "sasl" : "digest";
     }
@@ -45,10 +45,10 @@ public record Identity(Scheme scheme, String user, String password) {
   }
 
   /**
-   * The access list by which this user may do everything with a znode, and nobody else anything.
+   * Returns an access list that gives this user all permissions on a znode, and other users none.
    */
   public List<ACL> alone() {
-    // Not List.of: ZooKeeper asks whether null is in it.
+    // Not List.of, which throws when ZooKeeper calls contains(null).
     return Collections.singletonList(new ACL(Perms.ALL, new Id(scheme.wireName(), id())));
   }
 
@@ -63,7 +63,7 @@ public record Identity(Scheme scheme, String user, String password) {
     }
   }
 
-  /** What scheme "digest" sends. */
+  /** The authentication data for the "digest" scheme. */
   byte[] proof() {
     return (user + ":" + password).getBytes(StandardCharsets.UTF_8);
   }

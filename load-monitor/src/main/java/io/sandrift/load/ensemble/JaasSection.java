@@ -9,9 +9,9 @@ import org.apache.zookeeper.server.auth.DigestLoginModule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user and its password where ZooKeeper's client looks for them: in JAAS's configuration, of
- * which a JVM has one. This adds a section with a name of its own to it; every other name is
- * answered by whatever configuration was there before.
+ * Adds a user and password to the JVM's single JAAS configuration, where ZooKeeper's client looks
+ * for them. The new section has a name of its own; the previous configuration answers for all other
+ * names.
  */
 final class JaasSection extends Configuration {
 
@@ -25,7 +25,7 @@ final class JaasSection extends Configuration {
   }
 
   /**
-   * Adds one, unless it was the last that was added.
+   * Adds a section, unless it is the same as the section added last.
    *
    * @return the section's name
    */
@@ -45,7 +45,7 @@ final class JaasSection extends Configuration {
     try {
       return Configuration.getConfiguration();
     } catch (SecurityException e) {
-      // JAAS's way of saying that there is none.
+      // JAAS uses this exception to say that there is no configuration.
       return null;
     }
   }

@@ -10,14 +10,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * Makes ZooKeeper handles that never say <em>expired</em> without having said <em>disconnected</em>
- * before it. To be given to every Curator client.
+ * Creates ZooKeeper handles that always report <em>disconnected</em> before <em>expired</em>. Every
+ * Curator client must use this factory.
  *
- * <p>A process that was stopped for longer than its session hears of the expiry as the first thing
- * when it goes on: its client has found no connection lost. Curator closes the old handle and opens
- * a new one then; with 5.9.0 the new handle's "connected" may overtake the old one's "expired" in
- * its books, and with no disconnection between them Curator takes itself for disconnected from then
- * on. The missing event in its place keeps the order that Curator counts on.
+ * <p>When a process resumes after a pause longer than its session timeout, the expiry is its first
+ * event, because its client saw no lost connection. Curator then closes the old handle and opens a
+ * new one. In Curator 5.9.0, the new handle's "connected" may be recorded before the old handle's
+ * "expired". Without a disconnection between them, Curator considers itself disconnected from then
+ * on. Inserting the missing event keeps the order that Curator relies on.
  */
 public final class OrderlyExpiry implements ZookeeperFactory {
 
@@ -42,7 +42,7 @@ public final class OrderlyExpiry implements ZookeeperFactory {
         connectString, sessionTimeout, new Orderly(watcher), canBeReadOnly, configuration);
   }
 
-  /** One handle's events, in order. Called on that handle's event thread alone. */
+  /** Puts one handle's events in order. Called only on that handle's event thread. */
   static final class Orderly implements Watcher {
 
     private final Watcher watcher;

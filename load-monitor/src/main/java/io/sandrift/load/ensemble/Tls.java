@@ -9,13 +9,13 @@ import org.apache.zookeeper.util.PemReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS to ZooKeeper, by files in PEM. They are read anew for each connection, so that a certificate
- * can be renewed in place. The name or address in the connect string must be one that the member's
- * certificate is for.
+ * The PEM files for TLS to ZooKeeper. They are read again for each connection, so that a
+ * certificate can be renewed in place. A member's certificate must match its name or address in the
+ * connect string.
  *
- * @param authority certificates of the authorities that members' certificates may come from
- * @param identity this process's certificate, those between it and its authority, and its private
- *     key (PKCS#8); null where ZooKeeper asks for none
+ * @param authority certificates of the authorities that may issue members' certificates
+ * @param identity this process's certificate, its intermediate certificates, and its private key
+ *     (PKCS#8); null if ZooKeeper requires no client certificate
  */
 public record Tls(Path authority, @Nullable Path identity) {
 
@@ -23,9 +23,9 @@ public record Tls(Path authority, @Nullable Path identity) {
   private static final String PEM = "PEM";
 
   /**
-   * Makes sure that the files can be used.
+   * Checks that the files can be used.
    *
-   * @throws EnsembleException naming the one that can't
+   * @throws EnsembleException naming the unusable file
    */
   public void check() throws EnsembleException {
     try {

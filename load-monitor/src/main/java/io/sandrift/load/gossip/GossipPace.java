@@ -8,7 +8,8 @@ import java.time.Duration;
  * per period, so the period grows and the size shrinks with N to bound the traffic.
  *
  * @param heartbeat the longest time between two samples
- * @param shortest the shortest time between two samples, and between two looks at the others'
+ * @param shortest the shortest time between two samples, and between two reads of other servers'
+ *     samples
  * @param maxBytes the most bytes of one sample
  */
 public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
@@ -27,7 +28,7 @@ public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
   private static final long HEARTBEAT_MILLIS = 2_000;
   private static final long SHORTEST_MILLIS = 500;
 
-  /** The pace for a number of monitors, this one among them. */
+  /** Returns the pace for a number of monitors, including this one. */
   public static GossipPace forMonitors(int monitors) {
     int n = Math.max(1, monitors);
     long round = n * 1000L / SAMPLES_HEARD_PER_SECOND;
@@ -37,12 +38,12 @@ public record GossipPace(Duration heartbeat, Duration shortest, int maxBytes) {
         Math.min(SampleJson.MAX_BYTES, Math.max(LEAST_BYTES, BYTES_IN_A_ROUND / n)));
   }
 
-  /** The pace of a monitor that nobody hears, and so needs hardly any heartbeats. */
+  /** Returns the pace for a monitor without peers, which needs hardly any heartbeats. */
   public GossipPace unheard() {
     return new GossipPace(Duration.ofMinutes(1), shortest, maxBytes);
   }
 
-  /** After how long a silence a server is suspect. */
+  /** How long a server may be silent before it is suspect. */
   public Duration patience() {
     Duration missed = Duration.ofMillis(heartbeat.toMillis() * MISSED);
     return missed.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : missed;

@@ -1,14 +1,14 @@
 package io.sandrift.load.gossip;
 
 /**
- * What a gossip has cost so far.
+ * Counts the ZooKeeper traffic of the gossip.
  *
  * @param writes samples written
- * @param bytesWritten their bytes
- * @param readRequests requests to ZooKeeper that read others' samples or the list of them
- * @param samplesRead samples that these brought
- * @param bytesRead their bytes
- * @param notifications changes that ZooKeeper told of
+ * @param bytesWritten the size of the written samples
+ * @param readRequests requests to ZooKeeper that read or list other servers' samples
+ * @param samplesRead samples that those requests returned
+ * @param bytesRead the size of the samples read
+ * @param notifications change notifications from ZooKeeper
  * @param failures writes and reads that failed
  */
 public record GossipTraffic(

@@ -7,12 +7,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a sample is worth writing: when it differs enough from the last that was written, and not
- * too soon after it; and in any case at the heartbeat. Confined to the thread of its monitor.
+ * Decides when to write a sample: when it differs enough from the last written sample and the
+ * minimum interval has passed, and always at the heartbeat. Confined to the thread of its monitor.
  */
 public final class WritingRule {
 
-  /** A change of pressure that others should know of: absolute, and relative to what it was. */
+  /**
+   * The smallest changes of pressure that are worth publishing: absolute, and relative to the
+   * previous value.
+   */
   private static final double ABSOLUTE = 0.05;
 
   private static final double RELATIVE = 0.1;
@@ -27,7 +30,7 @@ public final class WritingRule {
   private double lastPressure;
   private int lastSessions;
 
-  /** Whether the sample is to be written now; if so, it is taken for written. */
+  /** Whether to write the sample now. If so, the rule records the sample as written. */
   public boolean isDue(Sample sample, Pressure pressure, GossipPace pace, Instant now) {
     if (lastAt != null) {
       Duration since = Duration.between(lastAt, now);

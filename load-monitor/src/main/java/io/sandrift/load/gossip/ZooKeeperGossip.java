@@ -35,22 +35,22 @@ import org.slf4j.LoggerFactory;
  * Gossip through ZooKeeper: the ephemeral znode {@code /sandrift/load/<id>} holds a server's last
  * sample.
  *
- * <p>One persistent recursive watch tells of every change, without being set again. What has
- * changed is noted, and read at this monitor's own pace, many samples in one request: however often
- * the others write, a monitor's reading is bounded.
+ * <p>One persistent recursive watch reports every change, without being set again. Changed znodes
+ * are marked, and read at this monitor's own pace, many in one request. So a monitor's reads are
+ * bounded, however often other servers write.
  *
  * <pre>
- *   watch: changed a, b, a ──▶ {a, b} ──every "shortest"──▶ one multi-read of a and b ──▶ heard
+ *   watch: changed a, b, a ──▶ {a, b} ──every "shortest"──▶ one multi-read of a and b ──▶ listener
  * </pre>
  *
  * <p>When the connection comes back, with the old session or a new one, the watch is set again and
- * everything is read once; our own znode is made again if it went, or belongs to a session that is
- * about to go. All requests are made on one thread, {@code load-gossip}, so that a ZooKeeper that
- * doesn't answer holds up nothing else.
+ * everything is read once; this server's znode is created again if it has vanished, or belongs to a
+ * session that is about to expire. All requests are made on one thread, {@code load-gossip}, so
+ * that a ZooKeeper that doesn't answer holds up nothing else.
  */
 public final class ZooKeeperGossip implements AutoCloseable {
 
-  /** Where the samples are. */
+  /** The parent znode of the samples. */
   static final String LOADS = "/sandrift/load";
 
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperGossip.class);
@@ -71,7 +71,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private final ConnectionStateListener onConnectionState = this::connectionChanged;
   private final Worker thread = new Worker("load-gossip");
 
-  /** The next sample to write; a newer one takes its place. */
+  /** The next sample to write; a newer sample replaces it. */
   private final AtomicReference<@Nullable Sample> outgoing = new AtomicReference<>();
 
   /** Znodes whose data have changed since they were read. */
@@ -91,9 +91,9 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
-   * @param pace asked before each round
-   * @param listener hears of the others' samples, on {@code load-gossip}
+   * @param zookeeper the caller starts it, and closes it after this object
+   * @param pace queried before each round
+   * @param listener receives other servers' samples, on {@code load-gossip}
    */
   public ZooKeeperGossip(
       CuratorFramework zookeeper,
@@ -108,7 +108,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     this.watcher = new PersistentWatcher(zookeeper, LOADS, true);
   }
 
-  /** Begins to listen. ZooKeeper need not answer yet. */
+  /** Starts to watch the samples. ZooKeeper need not be reachable yet. */
   public void start() {
     zookeeper.getConnectionStateListenable().addListener(onConnectionState);
     watcher.getListenable().addListener(this::notified);
@@ -116,7 +116,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     thread.execute(
         () -> {
           try {
-            // The watch needs no znode, but the list does.
+            // The watch works without the parent znode, but listing its children doesn't.
             zookeeper.createContainers(LOADS);
           } catch (Exception e) {
             failed("could not make " + LOADS, e);
@@ -129,14 +129,14 @@ public final class ZooKeeperGossip implements AutoCloseable {
     thread.every(Duration.ofSeconds(RELIST_SECONDS), this::listAgain);
   }
 
-  /** Writes a sample as soon as may be; if an earlier one still waits, it is dropped. */
+  /** Writes a sample as soon as possible. An earlier sample that is still waiting is dropped. */
   public void say(Sample sample) {
     if (outgoing.getAndSet(sample) == null) {
       thread.execute(this::write);
     }
   }
 
-  /** What it has cost so far. */
+  /** Returns the traffic so far. */
   public GossipTraffic traffic() {
     return new GossipTraffic(
         writes.sum(),
@@ -148,7 +148,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
         failures.sum());
   }
 
-  /** Takes the sample back and listens no longer. May be called twice. */
+  /** Deletes this server's sample and stops watching. May be called twice. */
   @Override
   public void close() {
     if (closed) {
@@ -191,7 +191,8 @@ public final class ZooKeeperGossip implements AutoCloseable {
       if (stat.getEphemeralOwner() == session().getSessionId()) {
         return;
       }
-      // An earlier session's, or an earlier process's: it would go when that session ends.
+      // The znode belongs to an earlier session or process, and would vanish when that
+      // session ends.
       zookeeper.delete().forPath(path);
     } catch (KeeperException.NoNodeException e) {
       LOG.debug("{} is made", path);
@@ -224,7 +225,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     reading.wake();
   }
 
-  /** Returns whether it has to be repeated. */
+  /** Runs one round of reads, and returns whether another round is needed. */
   private boolean round() {
     try {
       if (isListDue) {
@@ -240,7 +241,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   }
 
   private void list() throws Exception {
-    // Before the list is read: what changes after that is noted.
+    // Clear the flag before reading the list, so that a later change sets it again.
     isListDue = false;
     readRequests.increment();
     try {
@@ -258,7 +259,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
     List<String> due = new ArrayList<>(changed);
     for (int from = 0; from < due.size() && !closed; from += MAX_READS_IN_ONE) {
       List<String> some = due.subList(from, Math.min(due.size(), from + MAX_READS_IN_ONE));
-      // Before they are read: a change after that is noted anew.
+      // Clear the marks before reading, so that a later change marks the znode again.
       some.forEach(changed::remove);
       readRequests.increment();
       List<OpResult> results = session().multi(some.stream().map(Op::getData).toList());
@@ -282,7 +283,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
         listener.accept(sample);
       }
     } catch (SampleFormatException e) {
-      LOG.warn("Ignoring a load in ZooKeeper: {}", e.getMessage());
+      LOG.warn("Ignoring an unreadable load sample in ZooKeeper: {}", e.getMessage());
     }
   }
 
@@ -301,7 +302,7 @@ public final class ZooKeeperGossip implements AutoCloseable {
   private void failed(String what, Exception e) {
     failures.increment();
     if (!closed) {
-      LOG.warn("{}: {}; it is tried again", what, e.toString());
+      LOG.warn("{}: {}; retrying", what, e.toString());
     }
   }
 

@@ -1,9 +1,9 @@
 /**
- * Samples out and in, through ZooKeeper: each load monitor writes its own, and hears of the
- * others'.
+ * Exchanges samples through ZooKeeper: each load monitor writes its own sample, and reads those of
+ * the other servers.
  *
- * <p>Called by the load monitor; delivers on its own thread, {@code load-gossip}. May import
- * Curator; knows nothing of what the numbers mean.
+ * <p>Called by the load monitor; delivers on its own thread, {@code load-gossip}. This package
+ * doesn't interpret the numbers.
  */
 @NullMarked
 package io.sandrift.load.gossip;

@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
  */
 public final class Json {
 
-  /** Shared by all; nobody may configure it. */
+  /** The shared mapper. Callers must not reconfigure it. */
   public static final ObjectMapper MAPPER =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -30,7 +30,7 @@ public final class Json {
   }
 
   /**
-   * @throws IOException if the bytes are not such a value
+   * @throws IOException if the bytes are not a value of that type
    */
   public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
     T value = MAPPER.readValue(bytes, type);
@@ -40,18 +40,18 @@ public final class Json {
     return value;
   }
 
-  /** Writes a record behind the number of its format. */
+  /** Encodes a record, with its format number first. */
   public static byte[] stored(int format, Object record) {
     ObjectNode fields = MAPPER.valueToTree(record);
     return bytes(MAPPER.createObjectNode().put(FORMAT, format).setAll(fields));
   }
 
   /**
-   * Reads what {@link #stored} wrote.
+   * Decodes the output of {@link #stored}.
    *
-   * @param newestFormat the highest that this version knows
-   * @throws NewerFormatException if a newer version wrote it
-   * @throws IOException if the bytes are not such a record
+   * @param newestFormat the highest format number that this version knows
+   * @throws NewerFormatException if a newer version wrote the record
+   * @throws IOException if the bytes are not a record of that type
    */
   public static <T> T readStored(byte[] bytes, int newestFormat, Class<T> type) throws IOException {
     ObjectNode record = read(bytes, ObjectNode.class);

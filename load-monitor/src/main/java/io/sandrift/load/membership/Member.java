@@ -6,21 +6,20 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * What one server says of itself to the others.
+ * The record with which a server registers in the cluster.
  *
- * @param dataId identifies the server's data directory: two processes with one {@code id} and
- *     different {@code dataId}s are a mistake in somebody's settings, the same {@code dataId} is a
- *     restart
- * @param portals where initiators reach it, each {@code host:port}; at least one
+ * @param dataId identifies the server's data directory. Two processes with the same {@code id} and
+ *     different {@code dataId}s are a configuration error; the same {@code dataId} means a restart
+ * @param portals where initiators reach the server, each {@code host:port}; at least one
  * @param peer where it listens for other servers, {@code host:port}
  * @param admin where its admin API listens, {@code host:port}
- * @param weight its share of what is placed newly, relative to the others; above 0
+ * @param weight its share of new placements, relative to other servers; above 0
  * @param services the types of service that it serves; empty means all
  * @param version the software's version
  * @param started when this process started
  * @param abilities names of the optional features it supports; a feature that older servers would
  *     misinterpret is used only once all servers support it
- * @param zone what fails together with it; empty if it doesn't say
+ * @param zone its failure domain; empty if it names none
  */
 public record Member(
     ServerId id,
@@ -47,7 +46,7 @@ public record Member(
     }
   }
 
-  /** One without particular abilities. */
+  /** Creates a member without optional abilities. */
   public Member(
       ServerId id,
       UUID dataId,
@@ -61,7 +60,7 @@ public record Member(
     this(id, dataId, portals, peer, admin, weight, services, version, started, Set.of(), "");
   }
 
-  /** One that names no zone. */
+  /** Creates a member without a zone. */
   public Member(
       ServerId id,
       UUID dataId,

@@ -52,7 +52,7 @@ final class MemberJson {
   }
 
   /**
-   * @throws MembershipException if the bytes are no member
+   * @throws MembershipException if the bytes are not a valid member record
    */
   static Member decode(byte[] bytes) {
     try {

@@ -24,29 +24,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's place among the members, and the list of them.
+ * Registers this server as a member of the cluster, and keeps the list of members.
  *
- * <p>A member is an ephemeral znode {@code /sandrift/servers/<id>}: it goes when the ZooKeeper
- * session that made it ends, and it is made again when the connection comes back with another
- * session. A znode that an earlier process of the same data directory left behind is replaced at
- * once; one of a living server with another data directory is a conflict.
+ * <p>A member is an ephemeral znode {@code /sandrift/servers/<id>}. The znode vanishes when its
+ * ZooKeeper session ends, and is created again when the client reconnects with a new session. A
+ * znode left by an earlier process with the same data directory is replaced at once. A znode of a
+ * live server with another data directory is a conflict.
  *
- * <p>{@link #watch}, {@link #register} and {@link #close} are called by the node. Registration runs
- * on {@code membership}, a thread of its own; listeners are called on Curator's cache thread and
- * must not block.
+ * <p>The node calls {@link #watch}, {@link #register} and {@link #close}. Registration runs on its
+ * own thread, {@code membership}. Listeners are called on Curator's cache thread and must not
+ * block.
  */
 public final class Membership implements AutoCloseable {
 
-  /** Where the members' znodes are. */
+  /** The parent znode of the members. */
   public static final String SERVERS = "/sandrift/servers";
 
   private static final Logger log = LoggerFactory.getLogger(Membership.class);
   private static final long RETRY_MILLIS = 500;
   private static final int FIRST_LIST_SECONDS = 10;
 
-  /** Hears of members that came, changed or went; called on Curator's cache thread. */
+  /** Is notified when members join, change or leave. Called on Curator's cache thread. */
   public interface Listener {
-    /** {@code member} is new, or said something new of itself. */
+    /** {@code member} is new, or its record has changed. */
     void present(Member member);
 
     /** {@code id}'s session ended. */
@@ -66,7 +66,7 @@ public final class Membership implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    */
   public Membership(CuratorFramework zookeeper) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
@@ -81,7 +81,8 @@ public final class Membership implements AutoCloseable {
   public void register(Member member) {
     self = Objects.requireNonNull(member);
     register();
-    // In the list at once: who registers finds itself there.
+    // Add this server to the list at once, so that the caller finds it there after
+    // registering.
     put(member);
     zookeeper.getConnectionStateListenable().addListener(onConnectionState);
   }
@@ -147,7 +148,7 @@ public final class Membership implements AutoCloseable {
         });
   }
 
-  /** Gives up the registration. May be called twice. */
+  /** Removes the registration. May be called twice. */
   @Override
   public void close() {
     if (closed) {
@@ -205,7 +206,10 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Deletes the znode of an earlier process of this data directory; refuses another server's. */
+  /**
+   * Deletes the znode left by an earlier process with this data directory; throws if the znode
+   * belongs to another server.
+   */
   private void removeLeftover() throws Exception {
     Stat stat = new Stat();
     String path = path();

@@ -1,8 +1,9 @@
 /**
- * Who is in the cluster, and where: the identity of a server and its presence in ZooKeeper.
+ * The cluster's members and their addresses: a server's identity, and its registration in
+ * ZooKeeper.
  *
- * <p>Called by the node when it starts and stops, and by whoever needs the list of members. May
- * import Curator; knows nothing of volumes.
+ * <p>Called by the node when it starts and stops, and by any code that needs the list of members.
+ * This package knows nothing of volumes.
  */
 @NullMarked
 package io.sandrift.load.membership;

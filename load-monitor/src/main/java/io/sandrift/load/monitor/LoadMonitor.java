@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  *                             gossip ◀──▶ others' samples
  * </pre>
  *
- * <p>A server's own sample goes into its own view without ZooKeeper between, so that a server that
- * is cut off still knows itself.
+ * <p>A server's own sample goes into its own view directly, not through ZooKeeper, so that a server
+ * that is cut off still knows its own load.
  */
 public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
 
@@ -51,7 +51,10 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   /** Ten minutes of windows. */
   private static final int TREND_POINTS = 600;
 
-  /** Windows that are so far apart are no delay: this server stood still, or its clock was set. */
+  /**
+   * A longer gap between windows is not an ordinary delay: this server was paused, or its clock was
+   * set.
+   */
   private static final Duration STANDSTILL = WINDOW.multipliedBy(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(LoadMonitor.class);
@@ -72,8 +75,8 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
   private @Nullable Instant lastWindow;
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
-   * @param membership who is registered; may be started before or after this
+   * @param zookeeper the caller starts it, and closes it after this object
+   * @param membership the registered servers; may be started before or after this object
    */
   public LoadMonitor(
       CuratorFramework zookeeper,
@@ -104,44 +107,44 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
         });
   }
 
-  /** Begins to measure and to talk. */
+  /** Starts to measure and to gossip. */
   public void start() {
     gossip.start();
     thread.atRate(WINDOW, this::window);
   }
 
-  /** The load of the system as it is known here now. */
+  /** Returns this server's current view of the system's load. */
   @Override
   public SystemLoad get() {
     return tracker.get();
   }
 
-  /** How it varied lately, oldest first, one point for each window. */
+  /** Returns the recent load, oldest first, with one point for each window. */
   public List<TrendPoint> trend() {
     return trend.points();
   }
 
-  /** A session was sent to a server: its load counts there from now on. */
+  /** Counts a session's load at the server to which it was sent, before it arrives. */
   public void expect(Expected session) {
     tracker.expect(session);
   }
 
-  /** A session isn't on its way any more. */
+  /** Stops counting a session that is no longer expected. */
   public void expectNoMore(String session) {
     tracker.expectNoMore(session);
   }
 
-  /** What the gossip has cost so far. */
+  /** Returns the gossip's traffic so far. */
   public GossipTraffic traffic() {
     return gossip.traffic();
   }
 
-  /** Adds one that hears each of this server's own samples, on {@code load-monitor}. */
+  /** Adds a listener for this server's own samples. It is called on {@code load-monitor}. */
   public void addListener(Consumer<Sample> listener) {
     listeners.add(listener);
   }
 
-  /** Measures no longer, and takes back what it said. May be called twice. */
+  /** Stops measuring, and deletes this server's published sample. May be called twice. */
   @Override
   public void close() {
     thread.close();
@@ -171,8 +174,8 @@ public final class LoadMonitor implements AutoCloseable, Supplier<SystemLoad> {
       trend.add(tracker.get());
       listeners.forEach(listener -> listener.accept(sample));
     } catch (RuntimeException e) {
-      // One window is lost; an escaping exception would lose all that follow.
-      LOG.error("a window of this server's load could not be measured", e);
+      // Only this window is lost. An escaping exception would stop all later windows.
+      LOG.error("Could not measure this server's load in one window", e);
     }
   }
 

@@ -6,6 +6,6 @@ import io.sandrift.load.sample.Sample;
 @FunctionalInterface
 public interface Sampler {
 
-  /** What has happened since the last call. */
+  /** Returns the load since the last call. */
   Sample sample();
 }

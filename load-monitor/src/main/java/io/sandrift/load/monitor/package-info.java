@@ -1,8 +1,9 @@
 /**
- * The load monitor itself: samples this server, tells the others, and keeps the view of them all.
+ * The load monitor itself: samples this server, publishes the samples, and keeps a view of all
+ * servers' load.
  *
- * <p>Made, started and closed by the node; read on any thread. Runs on {@code load-monitor}, a
- * thread of its own. Imports the other packages of this module.
+ * <p>Created, started and closed by the node; read on any thread. Runs on its own thread, {@code
+ * load-monitor}.
  */
 @NullMarked
 package io.sandrift.load.monitor;

@@ -3,34 +3,33 @@ package io.sandrift.load.pressure;
 import java.util.Arrays;
 
 /**
- * What a server has learned of itself: the knee, which is the number of commands under way from
- * which latency climbs, and the latency that it has when there is little to do. Immutable; each
- * window makes the next one.
+ * A server's estimates of its knee, which is the number of commands in flight from which latency
+ * climbs, and of its latency under light load. Immutable; each window yields a new instance.
  *
- * <p><em>Unloaded latency</em> is a low quantile of the windows' percentiles, followed in unequal
- * steps: down fast, and up slowly and only in windows with little under way, so that load never
- * passes for the hardware's own speed.
+ * <p><em>Unloaded latency</em> is a low quantile of the windows' percentiles. It falls fast, but
+ * rises slowly and only in windows with light load, so that load is never mistaken for the
+ * hardware's own speed.
  *
- * <p><em>The knee</em> comes from how far the median has climbed at each depth, kept for depths of
- * 1, 2, 4, …: it lies where the climb passes two, between the deepest depth that is below that and
- * the next one that was seen. Where no climb has been seen the knee only rises, to twice the depth
- * that went well; it never falls for want of load.
+ * <p><em>The knee</em> follows from the median's climb, its ratio to its unloaded value, which is
+ * kept for depths of 1, 2, 4, …. The knee lies where the climb passes two: between the greatest
+ * depth with a lower climb and the next observed depth. If no climb has been observed, the knee
+ * only rises, to twice the depth that was handled well. It never falls for lack of load.
  *
- * <p>Policies compare servers by this, so one bad minute must not set two apart. Windows in which
- * others keep the machine's processors busy teach nothing. A climb is measured against the unloaded
- * latency of its own time, so that what was slow before its code was compiled isn't held against
- * the server. A depth counts while many windows stand for it, earlier ones for less; and the knee
- * follows slowly.
+ * <p>Policies compare servers by these values, so one bad minute must not make two equal servers
+ * differ. Windows in which other processes keep the processors busy are ignored. A climb is
+ * measured against the unloaded latency at that time, so that slowness before JIT compilation
+ * doesn't count against the server. A depth counts only with enough windows, of which older windows
+ * weigh less, and the knee moves slowly.
  */
 public final class Learned {
 
   /** Initial estimate, before any measurement. */
   public static final double FIRST_KNEE = 32;
 
-  /** Two commands can be under way before one waits for another and takes twice its time. */
+  /** The lowest knee: latency can't double from queueing with fewer than two commands in flight. */
   static final double LEAST_KNEE = 2;
 
-  /** Windows with fewer commands say nothing. */
+  /** Windows with fewer commands are ignored. */
   static final long MIN_OPERATIONS = 20;
 
   /** Minimum number of windows for a depth to count; older windows weigh less. */
@@ -49,10 +48,12 @@ public final class Learned {
   /** Decay factor: a window's weight halves after 400 later windows. */
   private static final double FADING = Math.pow(0.5, 1.0 / 400);
 
-  /** Little is under way up to this share of the knee, or up to one command. */
+  /** Load is light up to this share of the knee, or up to one command in flight. */
   private static final double LIGHT = 0.25;
 
-  /** Others disturb when they use more than this share of the machine's processors. */
+  /**
+   * A window is ignored if other processes use more than this share of the machine's processors.
+   */
   private static final double DISTURBED = 0.5;
 
   public static final Learned NOTHING =
@@ -62,10 +63,10 @@ public final class Learned {
   private final double unloadedP50;
   private final double unloadedP99;
 
-  /** How many times its unloaded value the median was at each depth, on average. Never changed. */
+  /** The mean ratio of the median to its unloaded value, for each depth. Never modified. */
   private final double[] climbs;
 
-  /** Of how many windows that is the average, earlier ones counting for less. Never changed. */
+  /** The number of windows behind each mean, with older windows weighing less. Never modified. */
   private final double[] windows;
 
   private Learned(
@@ -77,24 +78,24 @@ public final class Learned {
     this.windows = windows;
   }
 
-  /** The number of commands under way from which latency climbs, 2 to 8192. */
+  /** The number of commands in flight from which latency climbs, 2 to 8192. */
   public double knee() {
     return knee;
   }
 
-  /** The 99th percentile with little to do, in microseconds; 0 before the first busy window. */
+  /** The 99th percentile under light load, in microseconds; 0 before the first busy window. */
   public double unloadedP99Micros() {
     return unloadedP99;
   }
 
   /**
-   * What is known after one more window.
+   * Returns the estimates after one more window.
    *
-   * @param inFlight mean number of commands under way
-   * @param operations commands that ended
-   * @param p50Micros their median time
+   * @param inFlight mean number of commands in flight
+   * @param operations completed commands
+   * @param p50Micros their median latency
    * @param p99Micros their 99th percentile
-   * @param othersCpu share of the machine's processors that others used, 0 to 1
+   * @param othersCpu share of the machine's processors that other processes used, 0 to 1
    */
   public Learned after(
       double inFlight, long operations, double p50Micros, double p99Micros, double othersCpu) {
@@ -112,8 +113,8 @@ public final class Learned {
     double[] nextWindows = new double[DEPTHS];
     Arrays.setAll(nextWindows, depth -> FADING * windows[depth]);
     int depth = depthIndex(inFlight);
-    // Who waits for all others that are under way takes as many times as long; what is beyond that
-    // has other reasons.
+    // Queueing multiplies latency by at most the number of commands in flight. A larger
+    // climb has other causes.
     double climb = Math.min(Math.max(1, inFlight), p50Micros / nextP50);
     nextWindows[depth]++;
     nextClimbs[depth] += (climb - climbs[depth]) / nextWindows[depth];
@@ -147,7 +148,10 @@ public final class Learned {
     return deepestGood < 0 ? knee : Math.max(knee, Math.scalb(1.0, deepestGood + 1));
   }
 
-  /** Where the climb passes two; half of the first depth that was seen when all are beyond that. */
+  /**
+   * Returns the depth at which the climb passes two, or half of the first observed depth if the
+   * climb is above two at all depths.
+   */
   private static double between(double[] climbs, int good, int bad) {
     if (good < 0) {
       return Math.scalb(1.0, bad - 1);

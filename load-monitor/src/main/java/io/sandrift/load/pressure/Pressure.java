@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * How near a server is to what it can do: 0 is idle, 1 saturated, on any hardware; more than 1
+ * How close a server is to its capacity: 0 is idle and 1 is saturated, on any hardware; more than 1
  * means that clients wait.
  *
  * @param value the largest of the parts
@@ -13,11 +13,11 @@ import java.util.Map;
  */
 public record Pressure(double value, Map<Part, Double> parts) {
 
-  /** What can saturate. */
+  /** The resources that can saturate. */
   public enum Part {
-    /** Commands under way against the knee. */
+    /** Commands in flight, relative to the knee. */
     DEPTH,
-    /** The 99th percentile against its own value when there is little to do. */
+    /** The 99th percentile of latency, relative to its value under light load. */
     LATENCY,
     /** Network use. */
     NETWORK,
@@ -27,7 +27,7 @@ public record Pressure(double value, Map<Part, Double> parts) {
     CPU
   }
 
-  /** An idle server's. */
+  /** The pressure of an idle server. */
   public static final Pressure NONE = new Pressure(0, Map.of());
 
   public Pressure {

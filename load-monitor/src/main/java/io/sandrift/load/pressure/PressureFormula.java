@@ -18,8 +18,9 @@ import java.util.Map;
  * </pre>
  *
  * <p>The knee and the unloaded p99 are the server's own, so that a number means the same on any
- * hardware: half of what it can do is 0.5 on a small server and on a large one. DEPTH alone goes
- * beyond 1, as it says how many wait; the others say that something is full.
+ * hardware: half of its capacity is 0.5 on a small server and on a large one. DEPTH alone goes
+ * beyond 1, because it shows how many commands wait; the other parts only show that a resource is
+ * full.
  */
 public final class PressureFormula {
 

@@ -3,16 +3,16 @@ package io.sandrift.load.pressure;
 import java.time.Duration;
 
 /**
- * What counts as saturated, for those resources that have no learned limit. The defaults are what
- * docs/load.md explains.
+ * The saturation thresholds of the resources that have no learned limit. docs/load.md explains the
+ * defaults.
  *
- * @param latencyRatio how many times its unloaded value the 99th percentile is when a server counts
- *     as saturated by latency; above 1
- * @param depthShare from which share of the knee on the latency counts in full: below it, one slow
- *     command more or less says little; above 0
+ * @param latencyRatio the ratio of the 99th percentile to its unloaded value at which latency
+ *     counts as saturated; above 1
+ * @param depthShare the share of the knee from which latency counts in full; below it, a single
+ *     slow command means little; above 0
  * @param dirtyBytes unflushed bytes that count as saturated; above 0
  * @param flushTime mean time of a flush that counts as saturated; above 0
- * @param cpuGuard share of the processors from which they count at all; 0 to below 1
+ * @param cpuGuard the processor utilisation from which processors count at all; 0 to below 1
  */
 public record PressureScale(
     double latencyRatio, double depthShare, long dirtyBytes, Duration flushTime, double cpuGuard) {

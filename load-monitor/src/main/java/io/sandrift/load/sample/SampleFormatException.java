@@ -1,6 +1,6 @@
 package io.sandrift.load.sample;
 
-/** Bytes that should be a sample are none; the message says what is wrong with them. */
+/** Bytes are not a valid sample; the message says what is wrong with them. */
 public final class SampleFormatException extends Exception {
 
   SampleFormatException(String message) {

@@ -19,12 +19,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@link Sample} as JSON, for gossip and service messages. Numbers keep five significant digits.
- * Fields that a newer version added are ignored, and those that an older one doesn't know are 0.
+ * Encodes a {@link Sample} as JSON, for gossip and service messages. Numbers keep five significant
+ * digits. Fields that a newer version added are ignored, and fields that an older version omits are
+ * 0.
  */
 public final class SampleJson {
 
-  /** No sample is longer, and no longer one is read. */
+  /** The size limit of a sample, for both writing and reading. */
   public static final int MAX_BYTES = 64 << 10;
 
   private static final MathContext FIVE_DIGITS = new MathContext(5);
@@ -42,7 +43,8 @@ public final class SampleJson {
     List<ObjectNode> clients = sample.clients().stream().map(SampleJson::client).toList();
     ObjectNode numbers = numbers(sample);
     int left = maxBytes - length(numbers) - "\"resources\":[],\"clients\":[],".length();
-    // Each list may have half, and what the other doesn't need.
+    // Each list may use half of the space, plus the space that the other list doesn't
+    // need.
     int resourceBytes = resources.stream().mapToInt(SampleJson::length).sum();
     int clientBytes = clients.stream().mapToInt(SampleJson::length).sum();
     int forResources = Math.max(left / 2, left - clientBytes);
@@ -203,7 +205,7 @@ public final class SampleJson {
     }
   }
 
-  /** Its bytes, and a comma's. */
+  /** Returns the encoded length, including a separating comma. */
   private static int length(ObjectNode node) {
     return node.toString().getBytes(StandardCharsets.UTF_8).length + 1;
   }

@@ -6,10 +6,10 @@ import java.util.Set;
 /**
  * One service instance as its node's control process sees it.
  *
- * @param instance who it is
- * @param status what it said of itself last
+ * @param instance the instance's id
+ * @param status its last reported status
  * @param services the types of service that it serves; empty means all
- * @param pressure how near it is to what it can do: 0 idle, 1 saturated
+ * @param pressure how close it is to its capacity: 0 idle, 1 saturated
  * @param rating how fit it is to take clients: 1 is best, 0 is not at all
  */
 public record InstanceRating(

@@ -4,14 +4,13 @@ import io.sandrift.load.membership.ServerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance asks its node to enter the next intake of a service in the node's own list, before
- * anybody else is told.
+ * An instance's request that its node enter the next intake of a service in the node's own list,
+ * before the intake is announced.
  *
  * @param service the type of service
- * @param epoch the next intake's
- * @param previous the intake that is to be followed, which can't follow itself; null when there is
- *     none
- * @param wanted the instance that the intake itself hands over to; null when the node is to pick
+ * @param epoch the next intake's epoch
+ * @param previous the intake to replace, which can't be its own successor; null if there is none
+ * @param wanted the successor that the current intake has chosen; null if the node is to choose
  */
 public record IntakeClaim(
     String service, long epoch, @Nullable ServerId previous, @Nullable ServerId wanted) {}

@@ -17,10 +17,10 @@ final class LineReader {
   }
 
   /**
-   * The next line without its end.
+   * Returns the next line without its terminator.
    *
-   * @throws EOFException when there is no further line
-   * @throws IOException also when the line is too long
+   * @throws EOFException if there is no further line
+   * @throws IOException also if the line is too long
    */
   byte[] next() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream(1024);

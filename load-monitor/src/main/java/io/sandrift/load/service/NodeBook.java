@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Works out the instances' ratings and the node's load from their service messages, and keeps the
- * node's list of intakes. Time comes in with each call. Safe for all threads.
+ * node's list of intakes. The caller passes the time with each call. Safe for all threads.
  *
  * <pre>
  *   rating    = max(0, 1 − pressure) × what the status lets through:
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  *   node load = mean pressure of the instances, each weighted with its knee
  * </pre>
  *
- * <p>The weights make nodes comparable: an instance that can do ten times as much as another counts
- * ten times as much. An instance whose messages have stopped is left out, and forgotten.
+ * <p>The weights make nodes comparable: an instance with ten times the capacity counts ten times as
+ * much. An instance whose messages have stopped is left out, and forgotten.
  *
  * <p>The list has each intake as it was announced to the instances. An instance that hands over
- * within the node, or takes over for it, has the next one entered here first, and announces it
- * then:
+ * within the node, or takes over for it, first has the next intake entered here, and then announces
+ * it:
  *
  * <pre>
- *   announced n ──claim of n + 1──▶ entered n + 1 ──the instances hear of it──▶ announced n + 1
+ *   announced n ──claim of n + 1──▶ entered n + 1 ──the instances report it───▶ announced n + 1
  *        ▲                              │
  *        └──────not announced in time───┘
  * </pre>
@@ -43,7 +43,7 @@ public final class NodeBook {
   /** Timeout after which a silent instance is considered stopped. */
   public static final Duration SILENCE = Duration.ofSeconds(10);
 
-  /** No machine has more instances; those beyond are refused. */
+  /** The most instances on one machine; further instances are refused. */
   public static final int MAX_INSTANCES = 64;
 
   /** Lifetime of an entry that has not been announced. */
@@ -59,7 +59,7 @@ public final class NodeBook {
   /** Guarded by this. */
   private final Map<ServerId, Heard> instances = new HashMap<>();
 
-  /** What was entered, and perhaps not announced yet, by service. Guarded by this. */
+  /** The entered intakes, which may not be announced yet, by service. Guarded by this. */
   private final Map<String, Entered> entered = new TreeMap<>();
 
   private record Heard(ServiceMessage message, Instant at) {}
@@ -72,7 +72,7 @@ public final class NodeBook {
   }
 
   /**
-   * Takes a message in.
+   * Records a message.
    *
    * @return false if there are too many instances already
    */
@@ -106,9 +106,10 @@ public final class NodeBook {
   }
 
   /**
-   * The wanted instance if it serves; otherwise the best rated.
+   * Returns the wanted instance if it is serving, and otherwise the best rated instance.
    *
-   * @param failed was entered before, and nobody heard of it; it is taken if there is no other
+   * @param failed an instance that was entered before but never announced; chosen only if there is
+   *     no other
    */
   private @Nullable ServerId pick(IntakeClaim claim, @Nullable ServerId failed, Instant now) {
     List<ServerId> fit = new ArrayList<>();
@@ -130,7 +131,7 @@ public final class NodeBook {
     return fit.isEmpty() ? null : fit.get(0);
   }
 
-  /** The node's list: what was announced, and what was entered after that. */
+  /** Returns the node's list: the announced intakes, and any that were entered later. */
   private Map<String, NodeIntake> intakes(Instant now) {
     Map<String, NodeIntake> list = new TreeMap<>();
     for (Heard heard : instances.values()) {
@@ -147,7 +148,10 @@ public final class NodeBook {
     return list;
   }
 
-  /** Of equal epochs what was announced, which comes first. */
+  /**
+   * Returns the intake with the higher epoch. On a tie, the first argument, which is the announced
+   * intake, wins.
+   */
   private static NodeIntake later(NodeIntake one, NodeIntake other) {
     return other.epoch() > one.epoch() ? other : one;
   }
@@ -163,7 +167,7 @@ public final class NodeBook {
     return new NodeReport(node, now, load.value(), ratings, List.copyOf(intakes(now).values()));
   }
 
-  /** The instances that are heard of, the best first. */
+  /** Returns the instances that are still reporting, the best first. */
   private List<InstanceRating> ratings(Instant now) {
     forgetSilent(now);
     List<InstanceRating> ratings = new ArrayList<>();

@@ -12,21 +12,21 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
  * All nodes' reports, as their control processes publish them: which servers share a machine, and
- * how fit each is. An intake is handed over within the node first by this list. Safe for all
+ * how fit each is. An intake uses this list to prefer a successor on its own node. Safe for all
  * threads; nothing here waits for ZooKeeper.
  */
 public final class NodeDirectory implements AutoCloseable {
 
-  /** Where the nodes' reports are. */
+  /** The parent znode of the nodes' reports. */
   static final String NODES = "/sandrift/nodes";
 
   private final ZnodeTable<NodeReport> table;
 
-  /** Each instance's node; made anew when a report comes or goes. */
+  /** Each instance's node; rebuilt when a report appears or vanishes. */
   private volatile Map<ServerId, NodeReport> byInstance = Map.of();
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    */
   public NodeDirectory(CuratorFramework zookeeper) {
     this.table =

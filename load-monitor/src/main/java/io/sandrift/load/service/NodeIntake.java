@@ -4,10 +4,10 @@ import io.sandrift.load.membership.ServerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is the intake of a type of service, as a node's own list has it.
+ * The intake of a type of service, according to a node's own list.
  *
  * @param service the type of service
- * @param intake on whichever node; null while nobody is
- * @param epoch one more with each change
+ * @param intake the intake, on any node; null while there is none
+ * @param epoch increases by one with each change
  */
 public record NodeIntake(String service, @Nullable ServerId intake, long epoch) {}

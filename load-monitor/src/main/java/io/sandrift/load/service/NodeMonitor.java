@@ -18,12 +18,12 @@ public final class NodeMonitor implements AutoCloseable {
   private final NodePublisher publisher;
 
   /**
-   * Begins to listen and to publish.
+   * Starts to listen and to publish.
    *
    * @param node the machine's name
    * @param address where instances send their messages, on the loopback interface
-   * @param zookeeper started by the caller, and closed by it after this
-   * @throws IOException if it can't listen, with a message that says what to do
+   * @param zookeeper the caller starts it, and closes it after this object
+   * @throws IOException if listening fails, with a message that says what to do
    */
   public NodeMonitor(
       String node, InetSocketAddress address, CuratorFramework zookeeper, Clock clock)
@@ -35,7 +35,7 @@ public final class NodeMonitor implements AutoCloseable {
     publisher.start();
   }
 
-  /** The port on which messages are taken. */
+  /** The port that receives the messages. */
   public int port() {
     return listener.port();
   }
@@ -45,7 +45,7 @@ public final class NodeMonitor implements AutoCloseable {
     return book.report(clock.instant());
   }
 
-  /** Ends both. May be called twice. */
+  /** Stops the listener and the publisher. May be called twice. */
   @Override
   public void close() {
     listener.close();

@@ -35,7 +35,7 @@ public final class NodePublisher implements AutoCloseable {
   private @Nullable NodeReport published;
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    */
   public NodePublisher(CuratorFramework zookeeper, NodeBook book, Clock clock) {
     this.zookeeper = zookeeper;
@@ -48,7 +48,7 @@ public final class NodePublisher implements AutoCloseable {
     thread.every(Duration.ZERO, LOOK, this::publish);
   }
 
-  /** Publishes no longer; the znode goes with the session. May be called twice. */
+  /** Stops publishing; the znode vanishes with the session. May be called twice. */
   @Override
   public void close() {
     thread.close();
@@ -64,7 +64,7 @@ public final class NodePublisher implements AutoCloseable {
       published = report;
     } catch (Exception e) {
       published = null;
-      LOG.warn("The node's report could not be published: {}; it is tried again", e.toString());
+      LOG.warn("Could not publish the node's report: {}; retrying", e.toString());
     }
   }
 

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * A node's load and its list of instances, as its control process publishes them.
  *
  * @param node the machine's name: 1 to 63 lower-case letters, digits, dots and hyphens
- * @param at when it was put together, by the node's clock
- * @param load the node's: 0 idle, 1 saturated, whatever the node can do
+ * @param at when the report was made, by the node's clock
+ * @param load the node's load: 0 idle, 1 saturated, on any hardware
  * @param instances best rating first
- * @param intakes the intake of each type of service, on whichever node it is, by service; empty
- *     also where the control process is of a version that keeps none
+ * @param intakes the intake of each type of service, on any node, by service; empty if the control
+ *     process is too old to keep intakes
  */
 public record NodeReport(
     String node,
@@ -33,12 +33,12 @@ public record NodeReport(
     intakes = List.copyOf(intakes);
   }
 
-  /** A list that names no intakes. */
+  /** Creates a report without intakes. */
   public NodeReport(String node, Instant at, double load, List<InstanceRating> instances) {
     this(node, at, load, instances, List.of());
   }
 
-  /** Refuses what can't be a node's name. */
+  /** Throws if the text is not a valid node name. */
   public static String requireName(String node) {
     if (!NAME.matcher(node).matches()) {
       throw new IllegalArgumentException(
@@ -49,12 +49,12 @@ public record NodeReport(
     return node;
   }
 
-  /** What the list says of the intake of a service; empty when it doesn't say. */
+  /** Returns the listed intake of a service; empty if the list has no entry. */
   public Optional<NodeIntake> intake(String service) {
     return intakes.stream().filter(each -> each.service().equals(service)).findFirst();
   }
 
-  /** An instance of this node; null if it isn't one. */
+  /** Returns this node's instance with that id, or null. */
   public @Nullable InstanceRating find(ServerId instance) {
     for (InstanceRating one : instances) {
       if (Objects.equals(one.instance(), instance)) {

@@ -1,15 +1,15 @@
 package io.sandrift.load.service;
 
-/** What a service instance says of its own state. */
+/** The state that a service instance reports. */
 public enum OperationalStatus {
   /** Not ready yet. */
   STARTING,
-  /** Serves. */
+  /** The instance is serving. */
   SERVING,
-  /** Serves, and takes no new sessions. */
+  /** The instance is serving, but takes no new sessions. */
   DRAINING,
-  /** Runs, and can't serve as it should. */
+  /** The instance is running, but can't serve properly. */
   IMPAIRED,
-  /** Is about to end. */
+  /** The instance is about to stop. */
   STOPPING
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceJson {
 
-  /** No line is longer. */
+  /** The size limit of a line. */
   static final int MAX_BYTES = 64 << 10;
 
   /** Size limit for the sample in a message, which needs no long lists. */

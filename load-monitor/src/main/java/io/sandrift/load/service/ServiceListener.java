@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the instances of a node send their service messages: one JSON line each, answered with one
- * line, the node's report. Listens on a loopback address only, as instances are on the same
- * machine.
+ * Receives the service messages of a node's instances. Each message is one JSON line, and is
+ * answered with one line, the node's report. Listens on a loopback address only, because the
+ * instances are on the same machine.
  *
- * <p>Each connection has a thread, of at most {@link NodeBook#MAX_INSTANCES}; one that is silent
- * for longer than an instance may be is closed.
+ * <p>Each connection has its own thread, up to {@link NodeBook#MAX_INSTANCES}. A connection is
+ * closed after an instance's silence timeout.
  */
 public final class ServiceListener implements AutoCloseable {
 
@@ -52,10 +52,10 @@ public final class ServiceListener implements AutoCloseable {
           });
 
   /**
-   * Begins to listen.
+   * Starts to listen.
    *
-   * @param address on the loopback interface; port 0 is any free one
-   * @throws IOException if it can't, with a message that says what to do
+   * @param address on the loopback interface; port 0 picks a free port
+   * @throws IOException if listening fails, with a message that says what to do
    */
   public ServiceListener(InetSocketAddress address, NodeBook book, Clock clock) throws IOException {
     this.book = book;
@@ -92,7 +92,7 @@ public final class ServiceListener implements AutoCloseable {
     return socket.getLocalPort();
   }
 
-  /** Listens no longer, and closes all connections. May be called twice. */
+  /** Stops listening, and closes all connections. May be called twice. */
   @Override
   public void close() {
     closeQuietly(socket);
@@ -108,12 +108,13 @@ public final class ServiceListener implements AutoCloseable {
         try {
           threads.execute(() -> serve(connection));
         } catch (RejectedExecutionException e) {
-          LOG.warn("More than {} connections of instances; one is closed", NodeBook.MAX_INSTANCES);
+          LOG.warn(
+              "Closing a connection: more than {} instances are connected", NodeBook.MAX_INSTANCES);
           end(connection);
         }
       } catch (IOException e) {
         if (!socket.isClosed()) {
-          LOG.warn("A connection of an instance could not be taken: {}", e.toString());
+          LOG.warn("Could not accept an instance's connection: {}", e.toString());
         }
       }
     }
@@ -142,7 +143,7 @@ public final class ServiceListener implements AutoCloseable {
       LOG.debug("An instance has closed its connection");
     } catch (IOException | ServiceFormatException e) {
       if (!socket.isClosed()) {
-        LOG.info("The connection of an instance is closed: {}", e.getMessage());
+        LOG.info("Closing an instance's connection: {}", e.getMessage());
       }
     } finally {
       end(connection);

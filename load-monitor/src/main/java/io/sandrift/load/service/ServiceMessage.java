@@ -7,15 +7,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service instance tells the control process of its node: its identity, its operational
- * status, and its numbers.
+ * A service instance's message to the control process of its node.
  *
- * @param instance who it is
- * @param status its own word on its state
+ * @param instance the sender's id
+ * @param status the sender's operational status
  * @param services the types of service that it serves; empty means all
- * @param sample what it has measured last
- * @param intakes who is the intake of each type of service, as it was announced to the instance
- * @param claim what it asks its node to enter; null when nothing
+ * @param sample its latest sample
+ * @param intakes the intake of each type of service, as announced to the instance
+ * @param claim the intake that the node is asked to enter, or null
  */
 public record ServiceMessage(
     ServerId instance,
@@ -34,7 +33,7 @@ public record ServiceMessage(
     }
   }
 
-  /** One that tells nothing of intakes, and asks for nothing. */
+  /** Creates a message without intakes and without a claim. */
   public ServiceMessage(
       ServerId instance, OperationalStatus status, Set<String> services, Sample sample) {
     this(instance, status, services, sample, List.of(), null);

@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends a service instance's messages to the control process of its node, and keeps the node's
- * report that comes back. A control process that isn't there is looked for again with each message:
- * the instance serves all the same.
+ * report from the reply. If the control process is down, the instance keeps serving, and each
+ * message tries to connect again.
  *
- * <p>Runs on {@code node-report}, a thread of its own; {@link #report} may be called by any.
+ * <p>Runs on its own thread, {@code node-report}; any thread may call {@link #report}.
  */
 public final class ServiceReporter implements AutoCloseable {
 
@@ -42,8 +42,8 @@ public final class ServiceReporter implements AutoCloseable {
   private boolean isTroubleTold;
 
   /**
-   * @param monitor where the control process takes messages
-   * @param messages asked before each; empty while there is nothing to say
+   * @param monitor the control process's address
+   * @param messages supplies each message; empty while there is nothing to report
    */
   public ServiceReporter(InetSocketAddress monitor, Supplier<Optional<ServiceMessage>> messages) {
     this.monitor = monitor;
@@ -55,7 +55,7 @@ public final class ServiceReporter implements AutoCloseable {
     thread.every(Duration.ZERO, INTERVAL, this::send);
   }
 
-  /** The node as its control process saw it last; empty while none answers. */
+  /** Returns the control process's latest report; empty while no control process answers. */
   public Optional<NodeReport> report() {
     return Optional.ofNullable(report);
   }
@@ -63,8 +63,8 @@ public final class ServiceReporter implements AutoCloseable {
   /**
    * Asks the node to enter an intake in its own list, at once.
    *
-   * @return the node's report that has the answer; empty when there is none to be had. Completes
-   *     within a few seconds, on {@code node-report}, and never fails
+   * @return the node's report with the answer; empty if no report is available. Completes within a
+   *     few seconds, on {@code node-report}, and never fails
    */
   public CompletableFuture<Optional<NodeReport>> ask(IntakeClaim claim) {
     return thread
@@ -77,7 +77,7 @@ public final class ServiceReporter implements AutoCloseable {
         .completeOnTimeout(Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Sends no longer. May be called twice. */
+  /** Stops sending. May be called twice. */
   @Override
   public void close() {
     closed = true;
@@ -108,7 +108,7 @@ public final class ServiceReporter implements AutoCloseable {
             e.getMessage());
       }
     } catch (RuntimeException e) {
-      LOG.error("a service message could not be sent", e);
+      LOG.error("Could not send a service message", e);
     }
   }
 

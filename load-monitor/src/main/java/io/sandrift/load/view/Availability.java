@@ -4,12 +4,12 @@ import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
 /**
- * What an administrator has laid down for each server: whether it is being emptied, and what it
+ * The administrator's settings for each server: whether it is draining, and which services it
  * serves. Implemented by client distribution; called on any thread, and must not block.
  */
 public interface Availability {
 
-  /** Everyone takes sessions of every type of service. */
+  /** Every server takes sessions of every type of service. */
   Availability EVERYTHING =
       new Availability() {
         @Override

@@ -4,11 +4,11 @@ import io.sandrift.load.membership.ServerId;
 import java.time.Instant;
 
 /**
- * A session that is on its way to a server: its load counts there before it has come.
+ * A session that was sent to a server. Its load counts there before it arrives.
  *
  * @param session its identity, as in samples
  * @param server where it was sent
- * @param pressure what it is expected to add there, 0 or more
+ * @param pressure the pressure that it is expected to add there, 0 or more
  * @param expires when it is no longer expected, by this server's clock
  */
 public record Expected(String session, ServerId server, double pressure, Instant expires) {

@@ -1,11 +1,11 @@
 package io.sandrift.load.view;
 
-/** What is believed of a server. */
+/** A server's assumed state. */
 public enum Liveness {
-  /** It has been heard of lately. */
+  /** The server has sent a sample recently. */
   ALIVE,
-  /** It has been silent for some heartbeats; nothing new is sent there, and nothing is moved. */
+  /** The server has missed several heartbeats. It gets no new sessions, and nothing is moved. */
   SUSPECT,
-  /** Its registration has ended. */
+  /** The server's registration has ended. */
   DEAD
 }

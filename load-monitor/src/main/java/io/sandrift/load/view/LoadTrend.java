@@ -13,7 +13,7 @@ import java.util.TreeMap;
  */
 public final class LoadTrend {
 
-  /** In a larger cluster the points have no server's own load: memory stays bounded. */
+  /** In a larger cluster, the points omit the load of individual servers, to bound memory. */
   static final int MAX_SERVERS = 64;
 
   private final int capacity;
@@ -31,7 +31,7 @@ public final class LoadTrend {
     this.capacity = capacity;
   }
 
-  /** Adds a point; one that isn't later than the last is ignored. */
+  /** Adds a point, unless it isn't later than the last point. */
   public synchronized void add(SystemLoad load) {
     TrendPoint last = points.peekLast();
     if (last != null && !load.at().isAfter(last.at())) {

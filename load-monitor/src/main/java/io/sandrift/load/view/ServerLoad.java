@@ -11,15 +11,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One server in a {@link SystemLoad}.
  *
- * @param server who
- * @param liveness whether it can be counted on
+ * @param server the server's id
+ * @param liveness whether the server is alive, suspect or dead
  * @param isDraining whether it takes no new sessions
  * @param services the types of service that it serves; empty means all
- * @param sample the last one heard; null before the first
- * @param pressure that sample's
- * @param reserved the pressure that sessions under way to it will add: a reservation counts here
- *     until a sample that includes the session has come
- * @param heardAt when the sample arrived, by this server's clock; the epoch before the first
+ * @param sample the last sample received; null before the first
+ * @param pressure the pressure of that sample
+ * @param reserved the pressure that expected sessions will add: a reservation counts here until a
+ *     sample includes the session
+ * @param heardAt when the sample arrived, by this server's clock; {@code Instant.EPOCH} before the
+ *     first sample
  */
 public record ServerLoad(
     ServerId server,
@@ -36,7 +37,7 @@ public record ServerLoad(
     services = Set.copyOf(services);
   }
 
-  /** Its pressure as it will be when those that are under way have arrived. */
+  /** The server's pressure once the expected sessions have arrived. */
   public double predicted() {
     return pressure.value() + reserved;
   }

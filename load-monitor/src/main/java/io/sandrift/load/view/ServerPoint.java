@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One server's load at one moment of the past.
  *
- * @param pressure with what made it up
- * @param operationsPerSecond reads and writes that ended
+ * @param pressure the pressure, with its parts
+ * @param operationsPerSecond completed reads and writes
  * @param bytesPerSecond to and from clients
  */
 public record ServerPoint(Pressure pressure, double operationsPerSecond, double bytesPerSecond) {

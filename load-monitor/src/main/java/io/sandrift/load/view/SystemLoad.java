@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The system's load at one moment.
  *
- * @param at when it was put together, by this server's clock
- * @param servers all that are registered or were until lately, by id
+ * @param at when the snapshot was made, by this server's clock
+ * @param servers all servers that are registered, or were until recently, by id
  */
 public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
 
   /**
-   * A pressure below this is as good as none: moving it elsewhere would help nobody. The adaptive
-   * policy begins nothing there either.
+   * A pressure below this is negligible: moving such load would not help. The adaptive policy
+   * starts no moves below it either.
    */
   public static final double LITTLE = 0.15;
 
-  /** Nobody is known. */
+  /** A view without servers. */
   public static final SystemLoad EMPTY = new SystemLoad(Instant.EPOCH, new TreeMap<>());
 
   public SystemLoad {
@@ -40,12 +40,12 @@ public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
     return servers.get(server);
   }
 
-  /** Those that are alive, by id. */
+  /** Returns the servers that are alive, by id. */
   public List<ServerLoad> alive() {
     return servers.values().stream().filter(load -> load.liveness() == Liveness.ALIVE).toList();
   }
 
-  /** Those that a new session of {@code service} may be sent to, by id. */
+  /** Returns the servers that may get a new session of {@code service}, by id. */
   public List<ServerLoad> admitting(String service) {
     return servers.values().stream().filter(load -> load.admits(service)).toList();
   }
@@ -66,8 +66,8 @@ public record SystemLoad(Instant at, SortedMap<ServerId, ServerLoad> servers) {
   }
 
   /**
-   * The largest pressure over the mean. What is below {@link #LITTLE} counts as that much, so that
-   * a cluster in which hardly anybody works is balanced.
+   * The largest pressure divided by the mean. Values below {@link #LITTLE} count as {@code LITTLE},
+   * so that a nearly idle cluster is balanced.
    */
   public static double imbalance(double max, double mean) {
     return Math.max(max, LITTLE) / Math.max(mean, LITTLE);

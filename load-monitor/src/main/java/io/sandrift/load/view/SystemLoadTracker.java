@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds samples, membership and sessions that are on their way into {@link SystemLoad} snapshots.
- * Does nothing by itself: time comes in with each call. Safe for all threads; each call is short.
+ * Combines samples, membership and expected sessions into {@link SystemLoad} snapshots. Has no
+ * thread of its own: each call reads the clock. Safe for all threads; each call is short.
  *
  * <pre>
  *   registered ──▶ ALIVE ──silent for too long──▶ SUSPECT ──registration ends──▶ DEAD ──▶ forgotten
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemLoadTracker implements Supplier<SystemLoad> {
 
-  /** How long a server that has gone is still shown. */
+  /** How long a dead server is still shown. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
   /** Maximum number of expected sessions; beyond it the oldest is dropped. */
@@ -49,7 +49,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
   /** Guarded by this. */
   private final Map<ServerId, Known> known = new HashMap<>();
 
-  /** Since when this server would have heard the others. Guarded by this. */
+  /** Since when this server has been receiving samples without a pause. Guarded by this. */
   private Instant listeningSince = Instant.EPOCH;
 
   /** By session, oldest first. Guarded by this. */
@@ -63,7 +63,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     boolean isRegistered;
     boolean wasEverRegistered;
 
-    /** When its registration came or ended. */
+    /** When the server's registration began or ended. */
     Instant since = Instant.EPOCH;
   }
 
@@ -81,7 +81,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     this.suspectAfter = suspectAfter;
   }
 
-  /** A sample has arrived. One that is known already, or older than that, is ignored. */
+  /** Records a sample, unless it is a repeat or older than the server's last sample. */
   public synchronized void heard(Sample sample) {
     Known server = known.get(sample.server());
     if (server == null) {
@@ -119,7 +119,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     listeningSince = clock.instant();
   }
 
-  /** A server has registered, or said something new of itself. */
+  /** A server has registered, or its record has changed. */
   public synchronized void registered(ServerId id) {
     Known server = known.computeIfAbsent(id, any -> new Known());
     if (!server.isRegistered) {
@@ -149,12 +149,14 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     }
   }
 
-  /** A session was sent to a server; replaces what was expected of it before. */
+  /**
+   * Records that a session was sent to a server. Replaces any earlier expectation for the session.
+   */
   public synchronized void expect(Expected session) {
     expected.remove(session.session());
     if (session.pressure() == 0) {
-      // Only sessions that a sample has listed add any. So a storm of logins isn't summed in each
-      // view.
+      // Only sessions that a sample has listed add pressure. Skipping the rest keeps a storm
+      // of logins from being summed in each view.
       return;
     }
     if (expected.size() >= MAX_EXPECTED) {
@@ -165,12 +167,12 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     expected.put(session.session(), session);
   }
 
-  /** A session isn't on its way any more. */
+  /** Stops expecting a session. */
   public synchronized void expectNoMore(String session) {
     expected.remove(session);
   }
 
-  /** The sessions that are under way now and add pressure, oldest first. */
+  /** Returns the expected sessions that add pressure, oldest first. */
   public synchronized List<Expected> expected() {
     Instant now = clock.instant();
     expected.values().removeIf(session -> !session.expires().isAfter(now));
@@ -217,7 +219,7 @@ public final class SystemLoadTracker implements Supplier<SystemLoad> {
     if (!server.isRegistered) {
       return Liveness.DEAD;
     }
-    // A server that has just registered has its time to send the first sample.
+    // A server that has just registered gets the full timeout for its first sample.
     Instant lastSign = server.heardAt.isAfter(server.since) ? server.heardAt : server.since;
     Instant from = lastSign.isAfter(listeningSince) ? lastSign : listeningSince;
     return from.plus(patience).isBefore(now) ? Liveness.SUSPECT : Liveness.ALIVE;

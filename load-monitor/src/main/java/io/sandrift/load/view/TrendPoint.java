@@ -10,10 +10,10 @@ import java.util.TreeMap;
  * The system's load at one moment of the past.
  *
  * @param mean mean pressure of the servers that were alive
- * @param max largest of them
- * @param imbalance how unevenly it was spread; 1 is balanced
- * @param sessions of all servers that were alive
- * @param servers each that was alive, by id; empty in a large cluster
+ * @param max the largest of those pressures
+ * @param imbalance how unevenly the load was spread; 1 is balanced
+ * @param sessions the sessions of all servers that were alive
+ * @param servers each server that was alive, by id; empty in a large cluster
  */
 public record TrendPoint(
     Instant at,

@@ -21,7 +21,7 @@ class JaasSectionTest {
   }
 
   @Test
-  void oneIdentityIsAddedOnce() {
+  void theSameIdentityIsAddedOnlyOnce() {
     assertThat(JaasSection.install(US)).isEqualTo(JaasSection.install(US));
   }
 

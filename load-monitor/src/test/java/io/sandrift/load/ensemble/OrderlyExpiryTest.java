@@ -16,7 +16,7 @@ class OrderlyExpiryTest {
       new OrderlyExpiry.Orderly(event -> heard.add(event.getState()));
 
   @Test
-  void anExpiryWithoutADisconnectionGetsOne() {
+  void anExpiryWithoutADisconnectionIsPrecededByOne() {
     tell(KeeperState.SyncConnected, KeeperState.Expired);
     assertThat(heard)
         .containsExactly(KeeperState.SyncConnected, KeeperState.Disconnected, KeeperState.Expired);
@@ -30,7 +30,7 @@ class OrderlyExpiryTest {
   }
 
   @Test
-  void aChangedNodeIsNoWordOnTheConnection() {
+  void aNodeEventDoesNotCountAsAConnectionEvent() {
     tell(KeeperState.SyncConnected);
     watcher.process(new WatchedEvent(EventType.NodeDataChanged, KeeperState.SyncConnected, "/a"));
     tell(KeeperState.Expired);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom the client trusts, as a member of the ensemble learns it from the handshake. */
+/** Tests which certificates the client trusts, as seen by an ensemble member in the handshake. */
 @Timeout(180)
 class TlsTest {
 
@@ -47,19 +47,19 @@ class TlsTest {
   }
 
   @Test
-  void aMemberWhoseCertificateIsForAnotherHostIsNot() throws Exception {
+  void aMemberWhoseCertificateIsForAnotherHostIsNotTrusted() throws Exception {
     assertThat(isTrusted("elsewhere", null)).isFalse();
   }
 
-  /** ZooKeeper's client checks names by other code then. */
+  /** With a password, ZooKeeper's client checks host names in other code. */
   @Test
-  void norIsItWhereThereIsAPassword() throws Exception {
+  void theHostNameIsAlsoCheckedWithAPassword() throws Exception {
     assertThat(isTrusted("here", US)).isTrue();
     assertThat(isTrusted("elsewhere", US)).isFalse();
   }
 
   @Test
-  void filesThatAreNoCertificatesAreNamed() throws Exception {
+  void theErrorNamesAFileWithoutCertificates() throws Exception {
     Path empty = Files.createFile(directory.resolve("empty.pem"));
     assertThatThrownBy(() -> new Tls(empty, null).check())
         .isInstanceOf(EnsembleException.class)
@@ -71,7 +71,8 @@ class TlsTest {
   }
 
   /**
-   * Whether a client that trusts both authorities goes on with a member that has one's certificate.
+   * Whether a client that trusts both authorities accepts a member with a certificate from one of
+   * them.
    */
   private static boolean isTrusted(String certificate, @Nullable Identity identity)
       throws Exception {
@@ -88,17 +89,18 @@ class TlsTest {
               identity,
               false);
       try (CuratorFramework client = ensemble.client(Duration.ofSeconds(20));
-          // Closed before the client is, which would wait for it to answer.
+          // Close this socket before the client, which would wait for its answer.
           SSLServerSocket listening = member) {
         client.start();
         try (SSLSocket accepted = (SSLSocket) listening.accept()) {
           accepted.setSoTimeout(PATIENCE_MILLIS);
           try {
             accepted.startHandshake();
-            // A client that doesn't trust may say so only after a handshake of TLS 1.3.
+            // With TLS 1.3, a client may reject the certificate only after the handshake.
             return accepted.getInputStream().read() >= 0;
           } catch (SSLException | SocketException refusal) {
-            // Its alert, or the connection that it closed behind it, whichever is noticed first.
+            // This is the client's alert, or its closing of the connection, whichever is noticed
+            // first.
             return false;
           }
         }

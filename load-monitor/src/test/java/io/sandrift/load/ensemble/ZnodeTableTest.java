@@ -45,7 +45,7 @@ class ZnodeTableTest {
   }
 
   @Test
-  void listenersHearOfChangesThatOthersMake() {
+  void listenersAreNotifiedOfOtherClientsChanges() {
     List<String> heard = new CopyOnWriteArrayList<>();
     there.onChange(key -> heard.add(key + "=" + there.cached(key).map(Count::n).orElse(-1)));
 

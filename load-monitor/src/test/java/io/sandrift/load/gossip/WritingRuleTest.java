@@ -25,34 +25,35 @@ class WritingRuleTest {
   }
 
   @Test
-  void whatHasHardlyChangedWaitsForTheHeartbeat() {
+  void aBarelyChangedSampleWaitsForTheHeartbeat() {
     isDue(0.5, 0);
     assertThat(isDue(0.52, 1000)).isFalse();
     assertThat(isDue(0.52, 2000)).isTrue();
   }
 
   @Test
-  void aWindowThatEndsAMomentBeforeTheHeartbeatIsNotLetPass() {
+  void aWindowThatEndsJustBeforeTheHeartbeatIsWritten() {
     isDue(0.5, 0);
     assertThat(isDue(0.5, 1000)).isFalse();
     assertThat(isDue(0.5, 1990)).isTrue();
   }
 
   @Test
-  void whatHasChangedEnoughIsWrittenButNotTooSoon() {
+  void aChangedSampleIsWrittenAfterTheMinimumInterval() {
     isDue(0.5, 0);
     assertThat(isDue(0.9, 200)).isFalse();
     assertThat(isDue(0.9, 600)).isTrue();
   }
 
   @Test
-  void aClockThatIsSetBackSilencesNobody() {
+  void aClockThatIsSetBackDoesNotStopWrites() {
     isDue(0.5, 3_600_000);
     assertThat(isDue(0.5, 0)).isTrue();
   }
 
   @Property
-  void whatAMonitorHearsIsBoundedHoweverManyThereAre(@ForAll @IntRange(min = 1, max = 2000) int n) {
+  void receivedTrafficIsBoundedForAnyNumberOfMonitors(
+      @ForAll @IntRange(min = 1, max = 2000) int n) {
     GossipPace pace = GossipPace.forMonitors(n);
     double bytesHeardPerSecond = (double) n * pace.maxBytes() * 1000 / pace.shortest().toMillis();
     assertThat(bytesHeardPerSecond).isLessThanOrEqualTo(512 << 10);

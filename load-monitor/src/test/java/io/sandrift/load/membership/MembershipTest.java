@@ -113,7 +113,7 @@ class MembershipTest {
   }
 
   @Test
-  void aRestartOfTheSameDataDirectoryReplacesWhatTheKilledProcessLeft() {
+  void aRestartWithTheSameDataDirectoryReplacesTheStaleRegistration() {
     UUID dataId = UUID.randomUUID();
     try (Membership killed = membership(first, member("a", dataId));
         Membership restarted = membership(second, member("a", dataId))) {

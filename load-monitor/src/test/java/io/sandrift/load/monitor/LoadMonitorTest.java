@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whole monitors over a real ZooKeeper. */
+/** Tests complete monitors with a real ZooKeeper. */
 @Timeout(120)
 class LoadMonitorTest {
 
@@ -72,7 +72,7 @@ class LoadMonitorTest {
   }
 
   @Test
-  void aMonitorThatLostItsSessionIsHeardAndHearsAgain() throws Exception {
+  void aMonitorThatLostItsSessionSendsAndReceivesAgain() throws Exception {
     try (Server a = new Server("e", 8);
         Server b = new Server("f", 16)) {
       await().atMost(SOON).until(() -> a.sees("f", 0.5) && b.sees("e", 0.25));

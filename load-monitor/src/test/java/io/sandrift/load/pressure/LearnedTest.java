@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class LearnedTest {
 
-  /** A server with a number of units that work side by side, each 100 µs a command. */
+  /** A simulated server with a number of parallel units, each of which takes 100 µs per command. */
   private record Hardware(int units) {
 
     double medianMicros(double inFlight) {
@@ -24,7 +24,7 @@ class LearnedTest {
   }
 
   @Test
-  void nothingIsLearnedFromWindowsWithHardlyACommand() {
+  void windowsWithFewCommandsAreIgnored() {
     assertThat(Learned.NOTHING.after(50, 3, 100, 200, 0)).isSameAs(Learned.NOTHING);
   }
 
@@ -54,7 +54,7 @@ class LearnedTest {
   }
 
   @Test
-  void aLargerServerThanExpectedIsFoundToBeSo() {
+  void theKneeRisesOnAServerThatIsLargerThanExpected() {
     Learned learned = Learned.NOTHING;
     Random random = new Random(2);
     for (int window = 0; window < 500; window++) {
@@ -64,7 +64,7 @@ class LearnedTest {
   }
 
   @Test
-  void hoursOfLoadDoNotPassForTheHardwaresOwnSpeed() {
+  void hoursOfLoadDoNotRaiseTheUnloadedLatency() {
     Learned learned = Learned.NOTHING;
     Random random = new Random(3);
     for (int window = 0; window < 100; window++) {
@@ -90,7 +90,7 @@ class LearnedTest {
   }
 
   @Test
-  void whatWasSlowBeforeItsCodeWasCompiledIsNotHeldAgainstTheServer() {
+  void slownessBeforeJitCompilationDoesNotCountAgainstTheServer() {
     Learned learned = Learned.NOTHING;
     double micros = 2000;
     for (int window = 0; window < 120; window++) {
@@ -104,10 +104,10 @@ class LearnedTest {
   }
 
   @Test
-  void commandsThatWaitForMoreThanEachOtherAreNoSignOfASmallServer() {
+  void latencyThatQueueingCannotExplainDoesNotLowerTheKnee() {
     Learned learned = Learned.NOTHING;
     for (int window = 0; window < 300; window++) {
-      // Hardly ever two at a time, and yet ten times as slow every other second.
+      // Hardly ever two commands are in flight, yet every other window is ten times as slow.
       learned = learned.after(1.2, 1000, window % 2 == 0 ? 100 : 1000, 5000, 0);
     }
     assertThat(learned.knee()).isGreaterThanOrEqualTo(Learned.FIRST_KNEE);
@@ -130,7 +130,7 @@ class LearnedTest {
 
   @Test
   @Tag("I12")
-  void equalServersWithDifferentPastsAgree() {
+  void equalServersWithDifferentHistoriesLearnSimilarValues() {
     for (int seed = 0; seed < 20; seed++) {
       Random random = new Random(seed);
       Learned one = slowStart(Learned.NOTHING, 1 + random.nextInt(10), random);
@@ -144,7 +144,7 @@ class LearnedTest {
     }
   }
 
-  /** Windows of a server that begins a hundred times as slow as it will be. */
+  /** Feeds the windows of a server that starts a hundred times slower than its final speed. */
   private static Learned slowStart(Learned learned, int windows, Random random) {
     Learned next = learned;
     for (int window = 0; window < windows; window++) {
@@ -172,7 +172,7 @@ class LearnedTest {
   }
 
   @Property
-  void whatHappensBesideBusyNeighboursTeachesNothing(
+  void windowsWithBusyNeighboursAreIgnored(
       @ForAll @IntRange(min = 1, max = 300) int windows,
       @ForAll @DoubleRange(max = 1_000) double depth,
       @ForAll @DoubleRange(min = 0.51, max = 1) double othersCpu) {
@@ -184,7 +184,7 @@ class LearnedTest {
   }
 
   @Property(tries = 100)
-  void aServerThatIsSoManyTimesAsFastHasTheSameKnee(
+  void aUniformlyFasterServerHasTheSameKnee(
       @ForAll @DoubleRange(min = 0.01, max = 100) double times, @ForAll long seed) {
     Random random = new Random(seed);
     Learned one = Learned.NOTHING;
@@ -199,7 +199,7 @@ class LearnedTest {
   }
 
   @Property
-  void whatIsLearnedStaysWithinWhatCanBe(
+  void learnedKneeAndLatencyStayInBounds(
       @ForAll @IntRange(min = 1, max = 60) int windows,
       @ForAll @DoubleRange(max = 10_000) double depth,
       @ForAll @DoubleRange(min = 1, max = 1_000_000) double p50,

@@ -17,7 +17,7 @@ class PressureFormulaTest {
   private static final PressureFormula FORMULA = PressureFormula.DEFAULT;
 
   @Test
-  void anIdleServerHasNone() {
+  void anIdleServerHasNoPressure() {
     assertThat(FORMULA.of(Samples.idle("a")).value()).isZero();
   }
 
@@ -38,7 +38,7 @@ class PressureFormulaTest {
 
   @Test
   @Tag("I12")
-  void unequalServersAtTheSameShareOfWhatTheyCanDoCompareAsEqual() {
+  void unequalServersAtTheSameShareOfTheirCapacityHaveEqualPressure() {
     Pressure small = FORMULA.of(Samples.of("small", 1, Samples.NOON, 4, 8, 8000, 2000));
     Pressure large = FORMULA.of(Samples.of("large", 1, Samples.NOON, 64, 128, 400, 100));
     assertThat(small).isEqualTo(large);
@@ -64,7 +64,7 @@ class PressureFormulaTest {
   }
 
   @Property
-  void moreOfAnythingIsNeverLessPressure(
+  void raisingAnyMetricNeverLowersThePressure(
       @ForAll @DoubleRange(max = 200) double inFlight,
       @ForAll @DoubleRange(min = 1, max = 200) double knee,
       @ForAll @DoubleRange(max = 100_000) double p99,

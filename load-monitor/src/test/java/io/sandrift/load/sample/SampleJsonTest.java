@@ -56,7 +56,7 @@ class SampleJsonTest {
   @Test
   @Tag("M3")
   @Tag("I10")
-  void everyMetricArrivesWithTheIdentityOfWhoMeasuredIt() throws SampleFormatException {
+  void allMetricsAndTheServerIdSurviveEncoding() throws SampleFormatException {
     assertThat(SampleJson.decode(SampleJson.encode(FULL, SampleJson.MAX_BYTES))).isEqualTo(FULL);
   }
 
@@ -77,7 +77,7 @@ class SampleJsonTest {
   }
 
   @Test
-  void whatIsNoSampleIsRefusedWithAReason() {
+  void anInvalidSampleIsRefusedWithAReason() {
     assertThatThrownBy(() -> SampleJson.decode("[".getBytes(StandardCharsets.UTF_8)))
         .isInstanceOf(SampleFormatException.class)
         .hasMessageContaining("no JSON");
@@ -90,7 +90,7 @@ class SampleJsonTest {
   }
 
   @Property(tries = 100)
-  void aSampleStaysWithinItsBytesAndKeepsTheHeaviest(
+  void anEncodedSampleFitsItsLimitAndKeepsTheHeaviestEntries(
       @ForAll @IntRange(max = 300) int resources,
       @ForAll @IntRange(max = 300) int clients,
       @ForAll @IntRange(min = 1024, max = 65_536) int maxBytes)

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Samples for tests: an idle server's, with what a test is about put in. */
+/** Builds samples for tests: an idle server's sample, with the values that a test needs. */
 public final class Samples {
 
   public static final Instant NOON = Instant.parse("2026-11-21T12:00:00Z");
@@ -20,7 +20,7 @@ public final class Samples {
     return of(server, sequence, NOON.plusSeconds(sequence), inFlight, 32, 0, 0);
   }
 
-  /** One whose inFlight, knee and percentiles are given. */
+  /** Returns a sample with the given inFlight, knee and percentiles. */
   public static Sample of(
       String server,
       long sequence,
@@ -56,7 +56,7 @@ public final class Samples {
         List.of());
   }
 
-  /** The same with other processors, network and store. */
+  /** Returns a copy with other processor, network and store figures. */
   public static Sample with(
       Sample s, double cpu, double network, long dirtyBytes, double flushMillis, double stalled) {
     return new Sample(
@@ -86,7 +86,7 @@ public final class Samples {
         s.clients());
   }
 
-  /** The same with other resources and sessions. */
+  /** Returns a copy with other resources and sessions. */
   public static Sample with(Sample s, List<ResourceLoad> resources, List<SessionLoad> clients) {
     return new Sample(
         s.server(),

@@ -34,7 +34,7 @@ class NodeBookTest {
   }
 
   @Test
-  void anInstanceThatDoesNotServeIsRatedNothing() {
+  void anInstanceThatDoesNotServeIsRatedZero() {
     hear("a", OperationalStatus.DRAINING, 0, 32);
     hear("b", OperationalStatus.STARTING, 0, 32);
     hear("c", OperationalStatus.IMPAIRED, 0, 32);
@@ -45,7 +45,7 @@ class NodeBookTest {
 
   @Test
   @Tag("I12")
-  void nodesOfUnequalInstancesCompare() {
+  void nodesWithUnequalInstancesAreComparable() {
     hear("small", OperationalStatus.SERVING, 8, 8);
     hear("large", OperationalStatus.SERVING, 0, 72);
     assertThat(book.report(NOON).load())
@@ -97,7 +97,7 @@ class NodeBookTest {
 
   @Test
   @Tag("I9")
-  void theListNamesTheIntakeWhereverItIsAsTheInstancesHeard() {
+  void theListNamesTheAnnouncedIntakeOnAnyNode() {
     say("a", OperationalStatus.SERVING, new NodeIntake("gold", id("elsewhere"), 7), null);
     say("b", OperationalStatus.SERVING, new NodeIntake("gold", id("before"), 6), null);
     assertThat(gold(NOON)).isEqualTo(id("elsewhere"));
@@ -105,7 +105,7 @@ class NodeBookTest {
 
   @Test
   @Tag("I9")
-  void whomTheIntakeHandsOverToIsInTheListBeforeAnybodyHearsOfIt() {
+  void theChosenSuccessorIsListedBeforeItIsAnnounced() {
     hear("b", OperationalStatus.SERVING, 0, 32);
     hear("c", OperationalStatus.SERVING, 16, 32);
     say("a", OperationalStatus.DRAINING, new NodeIntake("gold", id("a"), 7), claim(8, "a", "c"));
@@ -126,7 +126,7 @@ class NodeBookTest {
 
   @Test
   @Tag("I9")
-  void whoIsFollowedDoesNotFollowItself() {
+  void thePreviousIntakeIsNotItsOwnSuccessor() {
     hear("a", OperationalStatus.SERVING, 0, 32);
     say("b", OperationalStatus.SERVING, null, claim(8, "a", null));
     assertThat(gold(NOON)).isEqualTo(id("b"));
@@ -134,7 +134,7 @@ class NodeBookTest {
 
   @Test
   @Tag("I9")
-  void whatNobodyAnnouncedIsForgottenAndAnotherIsPickedThen() {
+  void anUnannouncedEntryExpiresAndAnotherInstanceIsPicked() {
     hear("b", OperationalStatus.SERVING, 0, 32);
     NodeIntake before = new NodeIntake("gold", id("gone"), 7);
     say("a", OperationalStatus.SERVING, before, claim(8, "gone", null));
@@ -176,7 +176,7 @@ class NodeBookTest {
   }
 
   @Property
-  void aNodeIsNeverMoreLoadedThanItsMostLoadedInstanceNorLessThanItsLeast(
+  void aNodesLoadLiesBetweenItsLeastAndMostLoadedInstances(
       @ForAll @DoubleRange(max = 100) double first,
       @ForAll @DoubleRange(max = 100) double second,
       @ForAll @DoubleRange(min = 1, max = 1000) double knee) {

@@ -99,7 +99,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void whereNoControlProcessAnswersNothingIsEntered() throws Exception {
+  void aClaimEntersNothingWhenNoControlProcessAnswers() throws Exception {
     int port = monitor.port();
     monitor.close();
     try (ServiceReporter a = new ServiceReporter(loopback(port), messages("a", 16))) {
@@ -108,7 +108,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void aReporterGoesOnWithTheControlProcessThatComesNext() throws Exception {
+  void aReporterReconnectsToARestartedControlProcess() throws Exception {
     byte[] report = ServiceJson.encode(new NodeReport("host-2", Samples.NOON, 0, List.of()));
     try (ServerSocket control = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         ServiceReporter a =
@@ -128,7 +128,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void whatIsNoMessageEndsTheConnectionAndNothingElse() throws Exception {
+  void anInvalidMessageEndsOnlyItsConnection() throws Exception {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), monitor.port())) {
       socket.setSoTimeout((int) SOON.toMillis());
       socket.getOutputStream().write("hello\n".getBytes(StandardCharsets.UTF_8));
@@ -141,7 +141,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void otherMachinesAreNotListenedTo() {
+  void theListenerRefusesANonLoopbackAddress() {
     assertThatThrownBy(
             () ->
                 new NodeMonitor(

@@ -25,7 +25,7 @@ class LoadTrendTest {
   }
 
   @Test
-  void aMomentIsKeptOnce() {
+  void aSecondPointWithTheSameTimeIsIgnored() {
     LoadTrend trend = new LoadTrend(3);
     trend.add(SystemLoad.of(Samples.NOON, List.of()));
     trend.add(SystemLoad.of(Samples.NOON, List.of()));
@@ -33,7 +33,7 @@ class LoadTrendTest {
   }
 
   @Test
-  void aPointHasWhatEachServersPressureWasMadeOf() {
+  void aPointHasThePartsOfEachServersPressure() {
     ServerId server = new ServerId("a");
     LoadTrend trend = new LoadTrend(3);
     trend.add(

@@ -62,7 +62,7 @@ class SystemLoadTrackerTest {
   }
 
   @Test
-  void aClusterInWhichHardlyAnybodyWorksIsBalanced() {
+  void aNearlyIdleClusterIsBalanced() {
     assertThat(SystemLoad.imbalance(0.0, 0.0)).isEqualTo(1);
     assertThat(SystemLoad.imbalance(0.06, 0.01)).isEqualTo(1);
     assertThat(SystemLoad.imbalance(0.3, 0.1)).isEqualTo(2, within(1e-9));
@@ -83,7 +83,7 @@ class SystemLoadTrackerTest {
 
   @Test
   @Tag("I7")
-  void whoStoodStillHimselfSuspectsNobodyForThat() {
+  void aPausedServerDoesNotSuspectOthersForItsOwnPause() {
     join(A);
     tracker.heard(Samples.deep("a", 1, 32));
     clock.advance(PATIENCE.plusSeconds(60));
@@ -95,7 +95,7 @@ class SystemLoadTrackerTest {
 
   @Test
   @Tag("I7")
-  void oneSampleMakesASuspectAliveAgain() {
+  void aSingleSampleMakesASuspectServerAliveAgain() {
     join(A);
     clock.advance(PATIENCE.plusSeconds(1));
     assertThat(server(A).liveness()).isEqualTo(Liveness.SUSPECT);
@@ -104,7 +104,7 @@ class SystemLoadTrackerTest {
   }
 
   @Test
-  void aSampleThatIsHeardAgainIsNoSignOfLife() {
+  void aRepeatedSampleIsNoSignOfLife() {
     join(A);
     tracker.heard(Samples.deep("a", 1, 1));
     clock.advance(PATIENCE.plusSeconds(1));
@@ -124,7 +124,7 @@ class SystemLoadTrackerTest {
   }
 
   @Test
-  void aServerThatHasOnlyBeenHeardOfIsNoMember() {
+  void anUnregisteredServerWithSamplesIsNotInTheView() {
     tracker.heard(Samples.deep("a", 1, 1));
     assertThat(tracker.get().servers()).isEmpty();
     tracker.registered(A);
@@ -172,7 +172,7 @@ class SystemLoadTrackerTest {
 
   @Test
   @Tag("I12")
-  void whatAnAdministratorLaidDownIsInTheView() {
+  void theViewShowsTheAdministratorsSettings() {
     join(A, B);
     draining.add(A);
     assertThat(tracker.get().admitting("gold")).isEmpty();
@@ -182,7 +182,7 @@ class SystemLoadTrackerTest {
   }
 
   @Test
-  void aSnapshotStaysAsItWas() {
+  void aSnapshotIsImmutable() {
     join(A);
     tracker.heard(Samples.deep("a", 1, 16));
     SystemLoad before = tracker.get();
@@ -191,7 +191,7 @@ class SystemLoadTrackerTest {
   }
 
   @Test
-  void aMissedDepartureIsMendedByTheListOfMembers() {
+  void theListOfMembersRepairsAMissedDeparture() {
     join(A, B);
     tracker.members(Set.of(B));
     assertThat(server(A).liveness()).isEqualTo(Liveness.DEAD);
