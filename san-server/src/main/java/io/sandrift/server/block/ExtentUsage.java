@@ -12,11 +12,25 @@ public interface ExtentUsage {
   /** Whether some layer has something of the unit. */
   boolean isAllocated(long unit);
 
-  /** The allocated units of a partition. */
+  /** The first allocated unit from this one on, or -1. */
+  default long nextAllocated(long from) {
+    return LongStream.range(from, unitLimit()).filter(this::isAllocated).findFirst().orElse(-1);
+  }
+
+  /** The allocated units of a partition, in order. Skips what a thin volume has never written. */
   default LongStream unitsOf(StripeLayout layout, int partition) {
-    long limit = unitLimit();
-    return LongStream.iterate(partition, unit -> unit < limit, unit -> unit + layout.partitions())
-        .filter(this::isAllocated);
+    return LongStream.iterate(
+        nextOf(layout, partition, 0),
+        unit -> unit >= 0,
+        unit -> nextOf(layout, partition, unit + layout.partitions()));
+  }
+
+  private long nextOf(StripeLayout layout, int partition, long from) {
+    long unit = nextAllocated(from);
+    while (unit >= 0 && layout.partitionOf(unit) != partition) {
+      unit = nextAllocated(unit + Math.floorMod(partition - unit, layout.partitions()));
+    }
+    return unit;
   }
 
   /** What each partition takes, by its number. Blocks. */

@@ -187,6 +187,14 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
         .map(LoadFindings::of)
         .ifPresent(findings::addAll);
     findings.addAll(catalogFindings());
+    volumes
+        .comparer()
+        .report()
+        .problem()
+        .ifPresent(
+            problem ->
+                findings.add(
+                    new Finding(AlertType.COPIES_DIFFERED, "server " + self + " " + problem)));
     status
         .damage()
         .ifPresent(

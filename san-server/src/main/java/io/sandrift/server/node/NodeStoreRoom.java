@@ -14,7 +14,7 @@ record NodeStoreRoom(ExtentStore store) implements StoreRoom {
 
   @Override
   public long freeBytes() throws IOException {
-    return store.usage().free();
+    return store.usageOnDisk().free();
   }
 
   /** What new replicas may take. */

@@ -3,8 +3,12 @@ package io.sandrift.server.replication;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.Answer;
+import io.sandrift.server.replication.protocol.Difference;
+import io.sandrift.server.replication.protocol.Digest;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -27,12 +31,20 @@ final class AnswerCodec {
   private static final int OPENED = 17;
   private static final int SETTLED = 18;
   private static final int SALVAGED = 19;
+  private static final int DIGESTED = 24;
+  private static final int COMPARED = 25;
+
+  /** FAILED with a further byte, which version 0.2 doesn't read. */
+  private static final byte[] FULL = {1, 1};
 
   private AnswerCodec() {}
 
   static byte[] encode(Answer answer) {
     if (answer == Answer.Plain.DONE) {
       return DONE;
+    }
+    if (answer == Answer.Plain.FULL) {
+      return FULL;
     }
     ByteBuf out = Unpooled.buffer();
     if (answer instanceof Answer.Granted granted) {
@@ -45,6 +57,11 @@ final class AnswerCodec {
       WireFields.putMarks(out, opened.marks());
     } else if (answer instanceof Answer.Salvaged found) {
       ((SalvagedSectors) found.salvage()).writeTo(out.writeByte(SALVAGED));
+    } else if (answer instanceof Answer.Digested digested) {
+      WireFields.putList(out.writeByte(DIGESTED), digested.digest().words(), ByteBuf::writeLong);
+    } else if (answer instanceof Answer.Compared compared) {
+      WireFields.putList(
+          out.writeByte(COMPARED), compared.differences(), AnswerCodec::putDifference);
     } else if (answer instanceof Answer.Settled settled) {
       WireFields.putList(out.writeByte(SETTLED), settled.unfinished(), WireFields::putRange);
     } else {
@@ -58,6 +75,9 @@ final class AnswerCodec {
     if (bytes.length == 0) {
       return Answer.Plain.DONE;
     }
+    if (Arrays.equals(bytes, FULL)) {
+      return Answer.Plain.FULL;
+    }
     ByteBuf in = Unpooled.wrappedBuffer(bytes);
     int kind = in.readByte();
     return switch (kind) {
@@ -69,7 +89,18 @@ final class AnswerCodec {
               WireFields.marks(in));
       case SALVAGED -> new Answer.Salvaged(SalvagedSectors.read(in));
       case SETTLED -> new Answer.Settled(WireFields.list(in, WireFields::range));
+      case DIGESTED -> new Answer.Digested(new Digest(WireFields.list(in, ByteBuf::readLong)));
+      case COMPARED -> new Answer.Compared(WireFields.list(in, AnswerCodec::difference));
       default -> BARE.get(kind);
     };
+  }
+
+  private static void putDifference(ByteBuf out, Difference difference) {
+    WireFields.putText(out, difference.server().value());
+    WireFields.putRange(out, difference.range());
+  }
+
+  private static Difference difference(ByteBuf in) {
+    return new Difference(new ServerId(WireFields.text(in)), WireFields.range(in));
   }
 }

@@ -31,6 +31,11 @@ record CopiedPart(int piece, ByteBuf history, @Nullable Place next, int bytesSoF
   }
 
   @Override
+  public boolean isEmpty() {
+    return PieceHistory.of(history).isEmpty();
+  }
+
+  @Override
   public boolean isLastPart() {
     return next == null;
   }

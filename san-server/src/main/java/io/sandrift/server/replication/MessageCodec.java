@@ -36,6 +36,13 @@ final class MessageCodec {
   private static final int ASK_SALVAGE = 12;
   private static final int ASK_MENDING = 13;
 
+  /** The version of the peer protocol that brought the three kinds below. */
+  static final int DIGESTS_SINCE = 3;
+
+  private static final int ASK_HISTORY_DIGEST = 24;
+  private static final int ASK_CHECKSUM_DIGEST = 25;
+  private static final int ASK_COMPARISON = 26;
+
   /** By their number on the wire. */
   private static final List<Message.Clear.Step> STEPS =
       List.of(Message.Clear.Step.TURN, Message.Clear.Step.SYNC, Message.Clear.Step.DROP);
@@ -81,6 +88,13 @@ final class MessageCodec {
     } else if (message instanceof Message.AskMending ask) {
       WireFields.putRange(begin(out, ASK_MENDING, ask), ask.range());
       out.writeLong(ask.view());
+    } else if (message instanceof Message.AskHistoryDigest ask) {
+      WireFields.putRange(begin(out, ASK_HISTORY_DIGEST, ask, ask.link()), ask.piece());
+    } else if (message instanceof Message.AskChecksumDigest ask) {
+      WireFields.putRange(begin(out, ASK_CHECKSUM_DIGEST, ask, ask.link()), ask.range());
+      WireFields.putList(out, ask.views(), ByteBuf::writeLong);
+    } else if (message instanceof Message.AskComparison ask) {
+      WireFields.putRange(begin(out, ASK_COMPARISON, ask), ask.range());
     } else if (message instanceof Message.Settle settle) {
       WireFields.putEntry(begin(out, SETTLE, settle), settle.entry());
     }
@@ -158,6 +172,15 @@ final class MessageCodec {
           new Message.AskSalvage(
               partition, WireFields.link(in), WireFields.range(in), in.readLong());
       case ASK_MENDING -> new Message.AskMending(partition, WireFields.range(in), in.readLong());
+      case ASK_HISTORY_DIGEST ->
+          new Message.AskHistoryDigest(partition, WireFields.link(in), WireFields.range(in));
+      case ASK_CHECKSUM_DIGEST ->
+          new Message.AskChecksumDigest(
+              partition,
+              WireFields.link(in),
+              WireFields.range(in),
+              WireFields.list(in, ByteBuf::readLong));
+      case ASK_COMPARISON -> new Message.AskComparison(partition, WireFields.range(in));
       case SETTLE -> new Message.Settle(partition, WireFields.entry(in));
       default -> throw new IllegalArgumentException("there is no message of kind " + kind);
     };

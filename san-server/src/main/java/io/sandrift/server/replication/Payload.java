@@ -27,6 +27,11 @@ record Payload(View view, ByteBuf buffer, int index, int length) implements Cont
     return length == 0;
   }
 
+  @Override
+  public boolean isEmpty() {
+    return isZeros();
+  }
+
   ByteBuf retainedSlice() {
     return buffer.retainedSlice(index, length);
   }

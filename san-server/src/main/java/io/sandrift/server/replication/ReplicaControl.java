@@ -3,6 +3,8 @@ package io.sandrift.server.replication;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * What others ask of this server's replicas. Safe for all threads; doesn't block. A wish that can't
@@ -35,6 +37,14 @@ public interface ReplicaControl {
 
   /** This server's replicas, of partitions that have several; no older than a second. */
   List<ReplicaStatus> standings(VolumeId volume);
+
+  /** Notes, by volume, the servers that lack the room for its missing copies. Replaces the last. */
+  default void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {}
+
+  /** As last noted. */
+  default Set<ServerId> withoutRoom(VolumeId volume) {
+    return Set.of();
+  }
 
   /** How many bytes this server has sent to joining replicas since its start. */
   long copiedBytes();

@@ -7,6 +7,7 @@ import io.sandrift.server.block.LentPartition;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.RetryToken;
 import io.sandrift.server.block.Stage;
+import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.PrimaryRole;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.Replica;
@@ -14,6 +15,7 @@ import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestId;
 import io.sandrift.server.replication.protocol.RequestOutcome;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,14 @@ final class ReplicatedPartition implements Stage {
 
   StoredCopy copy() {
     return copy;
+  }
+
+  /** See {@link Replica#compare}. On any thread; never completes if the server stops meanwhile. */
+  CompletableFuture<Answer> compare(long unit) {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    loop.soon(
+        () -> replica.compare(copy.rangeOf(unit, 0, store.layout().unitBytes()), answer::complete));
+    return answer;
   }
 
   /**
@@ -134,16 +144,23 @@ final class ReplicatedPartition implements Stage {
 
   private void change(PrimaryRole leading, BlockRequest request) {
     NexusGate nexus = Objects.requireNonNull(request.nexus());
-    if (isDraining || nexus.isShut() || !leading.admits(request.epoch()) || !hasEnoughCopies()) {
+    if (isDraining || nexus.isShut() || !leading.admits(request.epoch())) {
       loop.afterTurn(() -> request.end(IoStatus.MOVED));
       return;
     }
+    if (!hasEnoughCopies(leading, request)) {
+      IoStatus refusal =
+          hasEnoughButForSpace(leading) && !isInDoubt(request) ? IoStatus.NO_SPACE : IoStatus.MOVED;
+      loop.afterTurn(() -> request.end(refusal));
+      return;
+    }
     underWay++;
-    Reply reply = outcome -> changed(request, outcome);
+    Reply reply = outcome -> changed(leading, request, outcome);
     long epoch = request.epoch();
     Range range = copy.rangeOf(request);
     switch (request.operation()) {
-      case ZERO -> leading.write(epoch, range, Payload.zeros(request.view()), reply);
+      case ZERO ->
+          leading.write(epoch, range, Payload.zeros(request.view()), minInSync.getAsInt(), reply);
       case OR -> leading.change(epoch, epoch, range, new AtomicChange(request), null, reply);
       case COMPARE_AND_WRITE -> {
         RetryToken ticket = request.ticket();
@@ -152,13 +169,14 @@ final class ReplicatedPartition implements Stage {
             ticket == null ? null : new RequestId(nexus.nexus(), nexus.epoch(), ticket.number());
         leading.change(epoch, first, range, new AtomicChange(request), id, reply);
       }
-      default -> leading.write(epoch, range, data(request), reply);
+      default -> leading.write(epoch, range, data(request), minInSync.getAsInt(), reply);
     }
   }
 
-  private void changed(BlockRequest request, RequestOutcome outcome) {
+  private void changed(PrimaryRole leading, BlockRequest request, RequestOutcome outcome) {
     boolean isInDoubt =
-        outcome == RequestOutcome.MOVED || (outcome == RequestOutcome.DONE && !hasEnoughCopies());
+        outcome == RequestOutcome.MOVED
+            || (outcome == RequestOutcome.DONE && !hasEnoughCopies(leading, request));
     endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
     underWay--;
     if (underWay == 0 && whenDrained != null) {
@@ -167,8 +185,22 @@ final class ReplicatedPartition implements Stage {
     }
   }
 
-  private boolean hasEnoughCopies() {
-    return replica.entry().inSync().size() >= minInSync.getAsInt();
+  /** Replicas that wait for space are sent all zeros, so for those they count. */
+  private boolean hasEnoughCopies(PrimaryRole leading, BlockRequest request) {
+    return replica.entry().inSync().size() >= minInSync.getAsInt()
+        || (request.operation() == Operation.ZERO && hasEnoughButForSpace(leading));
+  }
+
+  private boolean hasEnoughButForSpace(PrimaryRole leading) {
+    return replica.entry().inSync().size() + leading.withoutSpace().size() >= minInSync.getAsInt();
+  }
+
+  /**
+   * An earlier attempt may have been carried out, so the request must not be said to have failed.
+   */
+  private static boolean isInDoubt(BlockRequest request) {
+    RetryToken ticket = request.ticket();
+    return ticket != null && ticket.isInDoubt();
   }
 
   private static Payload data(BlockRequest request) {

@@ -12,6 +12,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.Content;
+import io.sandrift.server.replication.protocol.Digest;
 import io.sandrift.server.replication.protocol.LocalCopy;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
@@ -22,6 +23,7 @@ import io.sandrift.volume.lineage.View;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +67,8 @@ final class StoredCopy implements LocalCopy {
     isClosed = true;
   }
 
-  /** Marks a range; returns whether the marks are durable. */
-  boolean mark(Range range) {
+  @Override
+  public boolean mark(Range range) {
     int first = pieceAt(range.offset());
     return ledger.mark(first, pieceAt(range.end() - 1) - first + 1);
   }
@@ -152,6 +154,45 @@ final class StoredCopy implements LocalCopy {
             found ->
                 loop.soon(
                     () -> then.accept(found == null ? null : new SalvagedSectors(view, found))));
+  }
+
+  @Override
+  public void digestHistory(Range piece, Consumer<@Nullable Digest> then) {
+    if (!isPossible(piece) || piece.length() != PIECE_BYTES) {
+      then.accept(null);
+      return;
+    }
+    store
+        .extents()
+        .digestHistory(unitAt(piece.offset()), pieceInUnit(piece.offset()), digested(then));
+  }
+
+  @Override
+  public void digestChecksums(Range range, List<Long> numbers, Consumer<@Nullable Digest> then) {
+    if (!isPossible(range) || range.length() != layout.unitBytes()) {
+      then.accept(null);
+      return;
+    }
+    store.extents().digestChecksums(unitAt(range.offset()), numbers, views::view, digested(then));
+  }
+
+  private Consumer<@Nullable List<Long>> digested(Consumer<@Nullable Digest> then) {
+    return words -> loop.soon(() -> then.accept(words == null ? null : new Digest(words)));
+  }
+
+  @Override
+  public List<Long> views() {
+    return views.lineage().views().keySet().stream().sorted().toList();
+  }
+
+  @Override
+  public boolean isCacheTrusted() {
+    return store.extents().isCacheTrusted();
+  }
+
+  @Override
+  public boolean isFull() {
+    return store.extents().isFull();
   }
 
   /** Needs no mark: it changes nothing that can be read. */
@@ -319,12 +360,14 @@ final class StoredCopy implements LocalCopy {
   @Override
   public BitSet allocated() {
     BitSet pieces = new BitSet();
-    long limit = store.extents().unitLimit();
-    for (long offset = 0; unitAt(offset) < limit; offset += layout.unitBytes()) {
-      if (store.extents().isAllocated(unitAt(offset))) {
-        pieces.set(pieceAt(offset), pieceAt(offset + layout.unitBytes()));
-      }
-    }
+    store
+        .extents()
+        .unitsOf(layout, partition)
+        .forEach(
+            unit -> {
+              Range range = rangeOf(unit, 0, layout.unitBytes());
+              pieces.set(pieceAt(range.offset()), pieceAt(range.end()));
+            });
     return pieces;
   }
 

@@ -55,7 +55,8 @@ final class HistoryReader {
     return history;
   }
 
-  private PieceHistory readPart(LayerKey first) throws IOException, RocksDBException {
+  /** With the unit's lock held. Pins nothing; the caller releases the bytes. */
+  PieceHistory readPart(LayerKey first) throws IOException, RocksDBException {
     SortedMap<LayerKey, Patch> patches = records.layers(unit).patches(piece).tailMap(first);
     int length = PieceHistory.HEADER_BYTES;
     LayerKey next = null;
@@ -111,7 +112,7 @@ final class HistoryReader {
     long[] sums =
         records
             .slots()
-            .salvage(records.home(unit), slot, run.offset(), out.nioBuffer(start, run.length()));
+            .rescue(records.home(unit), slot, run.offset(), out.nioBuffer(start, run.length()));
     int held = 0;
     for (int at = 0; at < run.length(); at += BlockMasks.BYTES) {
       ByteBuffer block = out.nioBuffer(start + at, BlockMasks.BYTES);

@@ -81,12 +81,8 @@ final class HistoryRestorer {
         && base.damaged() == 0
         && wanted.size() == 1
         && (base.held() == BlockMasks.ALL || !records.hasHome(unit))
-        && !records.isLayered(unit)) {
-      // Nothing of what is there stays, so it needn't be read.
-      PlainIo plain = new PlainIo(records);
-      for (BlockMasks.Run run : BlockMasks.runs(piece, base.held())) {
-        plain.write(unit, run.offset(), base.bytes(run.offset(), run.length()), System.nanoTime());
-      }
+        && !records.isLayered(unit)
+        && replace(base)) {
       return;
     }
     UnitLayers layers = records.layers(unit);
@@ -95,6 +91,26 @@ final class HistoryRestorer {
     patches.keySet().removeIf(key -> !history.concerns(key));
     patches.forEach((key, patch) -> differences.add(compare(key, patch)));
     apply(layers, this::add);
+  }
+
+  /**
+   * Writes a plain piece without reading it, since nothing of what is there stays.
+   *
+   * @return false if there is no space; the blocks that differ may still fit
+   */
+  private boolean replace(PieceHistory.Content base) throws IOException, RocksDBException {
+    PlainIo plain = new PlainIo(records);
+    try {
+      for (BlockMasks.Run run : BlockMasks.runs(piece, base.held())) {
+        plain.write(unit, run.offset(), base.bytes(run.offset(), run.length()), System.nanoTime());
+      }
+      return true;
+    } catch (IoStatusException e) {
+      if (e.status() == IoStatus.NO_SPACE && records.hasHome(unit)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /** A later part takes over the pin of the part before. */

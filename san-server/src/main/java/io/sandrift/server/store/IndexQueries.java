@@ -126,7 +126,7 @@ final class IndexQueries {
     long[] next = {first};
     LongConsumer plainUpTo =
         limit -> {
-          for (long unit = next[0]; unit < limit; unit++) {
+          for (long unit = firstIn(next[0], limit); unit < limit; unit = firstIn(unit + 1, limit)) {
             if (isPlain(unit) && units.test(unit)) {
               plain.accept(unit);
             }
@@ -144,6 +144,12 @@ final class IndexQueries {
               layered.accept(found);
             });
     plainUpTo.accept(Math.min(end, records.unitLimit()));
+  }
+
+  /** The first allocated unit of a range, or its end. */
+  private long firstIn(long from, long end) {
+    long unit = from < end ? records.nextAllocated(from) : -1;
+    return unit < 0 ? end : unit;
   }
 
   /** For a unit in which the scan found no layers. Loads no map of a volume that never had any. */

@@ -25,8 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -123,6 +125,21 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records.isAllocated(unit);
   }
 
+  @Override
+  public long nextAllocated(long from) {
+    return records.nextAllocated(from);
+  }
+
+  /** Whether the store has no space for another unit of this lineage. */
+  public boolean isFull() {
+    return store.space().isFull(slots());
+  }
+
+  /** False if a failed sync may have left data in the page cache that the disk lacks. */
+  public boolean isCacheTrusted() {
+    return store.isHealthy() && !store.hasLostPower();
+  }
+
   /** No unit from this one on has anything. */
   @Override
   public long unitLimit() {
@@ -156,15 +173,31 @@ public final class LineageStore implements Stage, ExtentUsage {
                 && io.isPrepared(request)
             ? io.writeAtOnce(store.gate(), request, inline(request))
             : null;
-    if (status != null) {
-      request.end(status);
-    } else {
+    if (status == null || isWorthWaiting(status)) {
       writePooled(request);
+    } else {
+      request.end(status);
     }
   }
 
   private void writePooled(BlockRequest request) {
-    pooled(request, () -> io.prepareAndWrite(store.gate(), request, data(request)));
+    pooled(
+        request,
+        () -> withFreedSpace(() -> io.prepareAndWrite(store.gate(), request, data(request))));
+  }
+
+  private boolean isWorthWaiting(IoStatus status) {
+    return status == IoStatus.NO_SPACE && store.space().isBeingFreed();
+  }
+
+  /** Repeats a write that lacked space which was freed, and not yet reclaimed. */
+  private IoStatus withFreedSpace(Supplier<IoStatus> write) {
+    IoStatus status = write.get();
+    if (!isWorthWaiting(status)) {
+      return status;
+    }
+    store.space().awaitFreed(slots());
+    return write.get();
   }
 
   private void zero(BlockRequest request) {
@@ -263,6 +296,41 @@ public final class LineageStore implements Stage, ExtentUsage {
           return IoStatus.OK;
         },
         store.times().followCopy(status -> then.accept(part[0])));
+  }
+
+  /**
+   * Digests the history of a piece, without blocking.
+   *
+   * @param then gets null if that failed, or the history has several parts
+   */
+  public void digestHistory(long unit, int piece, Consumer<@Nullable List<Long>> then) {
+    digest(unit, () -> new UnitDigests(records, unit).ofHistory(piece), then);
+  }
+
+  /**
+   * Digests the checksums of what views show of a unit, one word for each piece, without blocking.
+   *
+   * @param views gives null for a view that is gone, or not known yet
+   * @param then gets null in that case, and if the store has failed
+   */
+  public void digestChecksums(
+      long unit,
+      List<Long> numbers,
+      LongFunction<@Nullable View> views,
+      Consumer<@Nullable List<Long>> then) {
+    digest(unit, () -> new UnitDigests(records, unit).ofChecksums(numbers, views), then);
+  }
+
+  private interface Digesting {
+    @Nullable List<Long> run() throws IOException, RocksDBException;
+  }
+
+  private void digest(long unit, Digesting work, Consumer<@Nullable List<Long>> then) {
+    AtomicReference<@Nullable List<Long>> words = new AtomicReference<>();
+    later(
+        store.layers().copyThreads(),
+        () -> io.shared(unit, () -> words.set(work.run())),
+        status -> then.accept(words.get()));
   }
 
   /**

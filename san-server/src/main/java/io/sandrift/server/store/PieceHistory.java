@@ -103,6 +103,11 @@ public final class PieceHistory {
         : cursor(16);
   }
 
+  /** Whether it has no layers, so that all views read zeros. */
+  public boolean isEmpty() {
+    return bytes.readableBytes() <= HEADER_BYTES;
+  }
+
   Cursor first() {
     return cursor(0);
   }

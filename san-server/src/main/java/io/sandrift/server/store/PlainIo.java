@@ -48,7 +48,14 @@ final class PlainIo {
     if (length == records.unitBytes()) {
       records.erase(unit);
     } else if (records.hasHome(unit)) {
-      slots.zero(records.home(unit), Patch.HOME, offset, length);
+      long home = records.home(unit);
+      slots.zero(home, Patch.HOME, offset, length);
+      // Hosts trim in pieces of any size, and the last one frees the unit.
+      if (!records.merges().isPinned(unit) && slots.homes().isBlank(home, offset + length)) {
+        records.erase(unit);
+      } else {
+        slots.trimAround(home, offset, length);
+      }
     }
   }
 }

@@ -4,13 +4,13 @@ package io.sandrift.server.store;
  * What a store holds now, in bytes.
  *
  * @param capacity how much it may hold, as far as is known now
- * @param allocated in extents of volumes
+ * @param allocated in extents of volumes, less what was trimmed within them
  * @param reclaiming given back by volumes, but not fit for use yet
  */
 public record StoreUsage(long capacity, long allocated, long reclaiming) {
 
-  /** What new extents can still take. */
+  /** What new extents can still take, now or once it is reclaimed. */
   public long free() {
-    return Math.max(0, capacity - allocated - reclaiming);
+    return Math.max(0, capacity - allocated);
   }
 }

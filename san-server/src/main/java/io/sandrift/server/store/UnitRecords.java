@@ -76,6 +76,11 @@ final class UnitRecords {
     return summary.units().get(unit);
   }
 
+  /** The first unit from this one on that has anything, or -1. Needs no I/O. */
+  long nextAllocated(long from) {
+    return summary.units().next(from);
+  }
+
   boolean mayHaveLayers() {
     return summary.totals().hasLayers();
   }

@@ -3,6 +3,7 @@ package io.sandrift.server.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.checksum.BlockChecksum;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.file.Zeros;
 import io.sandrift.server.store.index.UnitMap;
@@ -57,7 +58,7 @@ final class VolumeSlots {
 
   private void count(long bytes) {
     allocatedBytes.addAndGet(bytes);
-    store.countAllocated(bytes);
+    store.space().countAllocated(bytes);
   }
 
   long takeHome() throws IoStatusException {
@@ -69,7 +70,7 @@ final class VolumeSlots {
   }
 
   private long take(SlotPool family) throws IoStatusException {
-    long slot = store.takeSlot(family, System.nanoTime());
+    long slot = store.space().takeSlot(family, System.nanoTime());
     if (slot < 0) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
@@ -124,6 +125,21 @@ final class VolumeSlots {
     return family(slot).salvage(number(home, slot), within(slot, offset), destination);
   }
 
+  /** The same for a copy to another store; see {@link CheckedFile#rescue}. */
+  long @Nullable [] rescue(long home, int slot, int offset, ByteBuffer destination)
+      throws IOException {
+    return slot == Patch.NO_SLOT
+        ? salvage(home, slot, offset, destination)
+        : family(slot).rescue(number(home, slot), within(slot, offset), destination);
+  }
+
+  /** See {@link CheckedFile#checksum}. */
+  long checksum(long home, int slot, int offset) throws IOException {
+    return slot == Patch.NO_SLOT
+        ? BlockChecksum.OF_ZEROS
+        : family(slot).checksum(number(home, slot), within(slot, offset));
+  }
+
   boolean isDamaged(long home, int slot, int offset, int length) {
     return slot != Patch.NO_SLOT
         && family(slot).isDamaged(number(home, slot), within(slot, offset), length);
@@ -166,7 +182,7 @@ final class VolumeSlots {
       zero(home, to, run.offset(), run.length());
       return;
     }
-    if (!store.hasHalfTheReserve()) {
+    if (!store.space().hasHalfTheReserve()) {
       requireRoom(home, to, run.offset(), run.length(), System.nanoTime());
     }
     ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(run.length());
@@ -186,9 +202,20 @@ final class VolumeSlots {
     }
   }
 
+  /** See {@link SlotPool#trimAround}. */
+  void trimAround(long home, int offset, int length) throws IOException {
+    try {
+      homes.trimAround(home, offset, length);
+    } finally {
+      mark(home, Patch.HOME);
+    }
+  }
+
   private void requireRoom(long home, int slot, int offset, int length, long now)
       throws IOException {
-    if (!store.mayWrite(family(slot), number(home, slot), within(slot, offset), length, now)) {
+    if (!store
+        .space()
+        .mayWrite(family(slot), number(home, slot), within(slot, offset), length, now)) {
       throw new IoStatusException(IoStatus.NO_SPACE);
     }
   }

@@ -8,6 +8,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.protocol.Answer;
+import io.sandrift.server.replication.protocol.Difference;
+import io.sandrift.server.replication.protocol.Digest;
 import io.sandrift.server.replication.protocol.LinkId;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.PartitionId;
@@ -61,6 +63,9 @@ class CodecTest {
             PARTITION, LINK, 14, 13, new Range(0, 1 << 20), CopiedPart.EMPTY_UNIT, null),
         new Message.Complete(PARTITION, LINK, ENTRY, ids),
         new Message.Confirm(PARTITION, LINK),
+        new Message.AskHistoryDigest(PARTITION, LINK, new Range(0, 1 << 16)),
+        new Message.AskChecksumDigest(PARTITION, LINK, new Range(0, 1 << 20), List.of(0L, 7L)),
+        new Message.AskComparison(PARTITION, new Range(0, 1 << 20)),
         new Message.AskSalvage(PARTITION, LINK, new Range(512, 1024), 16),
         new Message.AskMending(PARTITION, new Range(512, 1024), 17),
         new Message.Write(PARTITION, LINK, 14, 13, new Range(512, 1024), SALVAGE, null),
@@ -75,6 +80,9 @@ class CodecTest {
         Answer.Plain.DONE,
         Answer.Plain.REFUSED,
         Answer.Plain.FAILED,
+        Answer.Plain.FULL,
+        new Answer.Digested(new Digest(List.of(1L, -2L))),
+        new Answer.Compared(List.of(new Difference(new ServerId("a"), new Range(7, 8)))),
         Answer.Standing.SURE,
         Answer.Standing.UNSURE,
         Answer.Standing.NONE,
@@ -139,5 +147,11 @@ class CodecTest {
     } finally {
       encoded.release();
     }
+  }
+
+  @Test
+  void fullBeginsLikeFailedWhichIsAllThatOlderServersRead() {
+    assertThat(AnswerCodec.encode(Answer.Plain.FULL))
+        .startsWith(AnswerCodec.encode(Answer.Plain.FAILED));
   }
 }

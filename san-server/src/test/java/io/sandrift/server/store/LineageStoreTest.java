@@ -163,7 +163,7 @@ class LineageStoreTest {
     assertThat(store.allocatedBytes(A)).isEqualTo(UNIT);
     assertThat(disk.zero(1, 0, UNIT - 1)).isEqualTo(IoStatus.OK);
     assertThat(disk.zero(1, 1, UNIT - 1)).isEqualTo(IoStatus.OK);
-    assertThat(store.allocatedBytes(A)).as("of which all was zeroed in parts").isEqualTo(UNIT);
+    assertThat(store.allocatedBytes(A)).as("of which all was zeroed in parts").isZero();
   }
 
   @Test

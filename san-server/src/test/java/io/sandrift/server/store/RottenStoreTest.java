@@ -225,4 +225,36 @@ class RottenStoreTest {
     at.submit(request);
     return ended.join();
   }
+
+  @Test
+  void copiesWithOtherLayersHaveEqualChecksumsAsLongAsTheirViewsAreEqual() throws Exception {
+    LineageStore copy = copy();
+    write(volume, AFTER, 0, BLOCK, 2);
+    write(copy, View.PLAIN, 0, BLOCK, 2);
+
+    assertThat(checksums(copy, AFTER)).isEqualTo(checksums(volume, AFTER));
+    assertThat(checksums(copy, SNAPSHOT).get(0)).isNotEqualTo(checksums(volume, SNAPSHOT).get(0));
+  }
+
+  @Test
+  void writtenZerosHaveTheChecksumsOfAUnitThatWasNeverWritten() throws Exception {
+    write(volume, View.PLAIN, 0, 4 * BLOCK, 0);
+
+    assertThat(checksums(volume, View.PLAIN))
+        .isEqualTo(checksums(store.replica(COPY, UNIT), View.PLAIN));
+  }
+
+  @Test
+  void aPieceWithDamageIsLeftOutOfComparisons() throws Exception {
+    flipAtHome(0);
+    read(volume, View.PLAIN, 0, BLOCK);
+
+    assertThat(checksums(volume, View.PLAIN)).startsWith(0L).containsOnlyOnce(0L);
+  }
+
+  private static List<Long> checksums(LineageStore of, View view) {
+    CompletableFuture<List<Long>> words = new CompletableFuture<>();
+    of.digestChecksums(0, List.of(0L), number -> view, words::complete);
+    return words.join();
+  }
 }

@@ -96,6 +96,12 @@ public final class RedundancyWords {
       Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
     Set<ServerId> away = volume.away();
     away.removeIf(isRemoved);
+    if (!volume.withoutRoom().isEmpty()) {
+      return (away.isEmpty() ? "" : "start " + Words.listed(away) + ", or ")
+          + "free space at "
+          + Words.listed(volume.withoutRoom())
+          + " (trim, or delete snapshots or volumes), or add a server";
+    }
     if (away.isEmpty()) {
       return volume.hasEnoughServers()
           ? "copies are made in turn, at servers that have room and aren't drained"
@@ -114,7 +120,14 @@ public final class RedundancyWords {
     return "copies are missing in "
         + share(volume.lacking(), volume)
         + (absent.isEmpty() ? "" : "; " + causes(volume, absent))
+        + noRoom(volume.withoutRoom())
         + volume.rebuild().map(RedundancyWords::progress).orElse("");
+  }
+
+  private static String noRoom(Set<ServerId> full) {
+    return full.isEmpty()
+        ? ""
+        : "; " + Words.listed(full) + (full.size() == 1 ? " has" : " have") + " no room for them";
   }
 
   /** Why these servers' copies don't count. */

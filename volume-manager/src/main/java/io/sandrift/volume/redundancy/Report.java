@@ -5,6 +5,8 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param partitionBytes the mean size of its copies
  * @param bytesPerSecond that it sends to this volume's joining replicas
  * @param fault why none of its copies can be used; null if they can
+ * @param withoutRoom of a primary: the servers that lack the room for missing copies
  */
 public record Report(
     Map<Integer, Replica> replicas,
     long partitionBytes,
     long bytesPerSecond,
-    @Nullable Fault fault) {
+    @Nullable Fault fault,
+    Set<String> withoutRoom) {
 
   /** Of a server at which all is as the map says. */
   public static final Report NOTHING = new Report(Map.of(), 0, 0);
@@ -29,6 +33,19 @@ public record Report(
   public enum Fault {
     DISK_FAILED,
     NOT_OPENED
+  }
+
+  /** Servers of version 0.2 say nothing of room. */
+  public Report {
+    withoutRoom = Objects.requireNonNullElse(withoutRoom, Set.of());
+  }
+
+  public Report(
+      Map<Integer, Replica> replicas,
+      long partitionBytes,
+      long bytesPerSecond,
+      @Nullable Fault fault) {
+    this(replicas, partitionBytes, bytesPerSecond, fault, Set.of());
   }
 
   public Report(Map<Integer, Replica> replicas, long partitionBytes, long bytesPerSecond) {
@@ -48,12 +65,16 @@ public record Report(
             telling.put(partition, replica);
           }
         });
-    return new Report(telling, partitionBytes, bytesPerSecond, fault);
+    return new Report(telling, partitionBytes, bytesPerSecond, fault, withoutRoom);
+  }
+
+  boolean findsNoRoomAt(ServerId server) {
+    return withoutRoom.contains(server.value());
   }
 
   /** The same, of a server with that fault. */
   public Report with(Fault found) {
-    return new Report(replicas, partitionBytes, bytesPerSecond, found);
+    return new Report(replicas, partitionBytes, bytesPerSecond, found, withoutRoom);
   }
 
   /**

@@ -19,6 +19,8 @@ import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.replication.ReplicaControl;
+import io.sandrift.server.replication.repair.ComparisonReport;
+import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DamageReport;
 import io.sandrift.server.store.scrub.ScrubProgress;
 import io.sandrift.server.store.scrub.Scrubber;
@@ -39,14 +41,20 @@ public final class ScrubResource implements AdminResource {
   private final PeerQuestions peers;
   private final Scrubber scrubber;
   private final Supplier<DamageReport> damage;
+  private final CopyComparer comparer;
 
   /** Answers the other servers from now on. */
   public ScrubResource(
-      ServerStatus status, PeerQuestions peers, Scrubber scrubber, Supplier<DamageReport> damage) {
+      ServerStatus status,
+      PeerQuestions peers,
+      Scrubber scrubber,
+      Supplier<DamageReport> damage,
+      CopyComparer comparer) {
     this.status = status;
     this.peers = peers;
     this.scrubber = scrubber;
     this.damage = damage;
+    this.comparer = comparer;
     peers.serve(TOPIC, (from, question) -> answer(question));
   }
 
@@ -112,13 +120,17 @@ public final class ScrubResource implements AdminResource {
     }
     // In this order, so that a pass which has ended is told with all that it has found.
     ScrubProgress progress = scrubber.progress();
+    boolean isComparing = comparer.isRunning();
     DamageReport report = damage.get();
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
             .put("server", status.self().id().value())
             .put(
-                "state", progress.isRunning() ? "running" : report.isMending() ? "mending" : "idle")
+                "state",
+                progress.isRunning()
+                    ? "running"
+                    : isComparing ? "comparing" : report.isMending() ? "mending" : "idle")
             .put("doneBytes", progress.doneBytes())
             .put("totalBytes", progress.totalBytes())
             .put("bytesPerSecond", progress.bytesPerSecond())
@@ -134,6 +146,27 @@ public final class ScrubResource implements AdminResource {
           .put("offset", loss.offset())
           .put("length", loss.length())
           .set("names", Views.names(loss.names()));
+    }
+    view.set("comparison", view(comparer.report()));
+    return view;
+  }
+
+  private static ObjectNode view(ComparisonReport report) {
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("differingBytes", report.differingBytes())
+            .put("unrepairedBytes", report.unrepairedBytes())
+            .put("skippedPartitions", report.skippedPartitions());
+    ArrayNode ranges = view.putArray("ranges");
+    for (ComparisonReport.Differing range : report.ranges()) {
+      ranges
+          .addObject()
+          .put("copyAt", range.server().value())
+          .put("offset", range.offset())
+          .put("length", range.length())
+          .put("repaired", range.isRepaired())
+          .set("names", Views.names(range.names()));
     }
     return view;
   }

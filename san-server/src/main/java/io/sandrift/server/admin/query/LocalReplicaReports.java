@@ -12,8 +12,10 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.Report;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What this server says of its replicas: nothing, while all is well. Doesn't block. */
@@ -57,7 +59,12 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
         (volume, its) ->
             reports.put(
                 volume.volume().id().toString(),
-                new Report(its, partitionBytes(volume), Math.round(ratePerWeight * weight(its)))));
+                new Report(
+                    its,
+                    partitionBytes(volume),
+                    Math.round(ratePerWeight * weight(its)),
+                    null,
+                    withoutRoom(volume.volume().id()))));
     if (hasDiskFailed.getAsBoolean()) {
       volumes
           .allHosted()
@@ -86,6 +93,14 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
       }
     }
     return notable;
+  }
+
+  private Set<String> withoutRoom(VolumeId id) {
+    return Stream.concat(
+            replicas.withoutRoom(id).stream(),
+            replicas.standings(id).stream().flatMap(standing -> standing.withoutSpace().stream()))
+        .map(ServerId::value)
+        .collect(Collectors.toSet());
   }
 
   private boolean isWhole(PartitionEntry entry, ReplicaStatus standing) {

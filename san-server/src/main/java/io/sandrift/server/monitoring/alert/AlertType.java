@@ -13,6 +13,7 @@ public enum AlertType {
   DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
   DISK_HUNG("DiskHung", "critical", Duration.ofSeconds(5)),
   BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
+  COPIES_DIFFERED("CopiesDiffered", "critical", Duration.ZERO),
   OVERCOMMITTED("Overcommitted", "warning", Duration.ZERO),
   STORE_FULL_SOON("StoreFullSoon", "warning", Duration.ZERO),
   STORE_FILLING("StoreFilling", "warning", Duration.ZERO),

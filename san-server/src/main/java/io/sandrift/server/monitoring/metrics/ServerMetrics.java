@@ -150,6 +150,13 @@ public final class ServerMetrics {
   public static final Metric SCRUB_READ =
       counter("sandrift_scrub_read_bytes", "bytes", null, "What the scrub has checked.");
 
+  public static final Metric SCRUB_DIFFERING =
+      counter(
+          "sandrift_scrub_differing_bytes",
+          "bytes",
+          null,
+          "What scrubs have found to differ between copies that were in sync.");
+
   public static final Metric SCRUB_ENDED =
       gauge(
           "sandrift_scrub_ended_timestamp_seconds",

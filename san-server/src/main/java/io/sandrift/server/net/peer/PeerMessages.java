@@ -5,7 +5,9 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.sandrift.load.membership.ServerId;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class PeerMessages {
   private final EventLoop loop;
   private final String topic;
   private final int version;
+  private final Map<ServerId, Integer> versions = new ConcurrentHashMap<>();
 
   private final FastThreadLocal<Optional<PeerLinks.OfLoop>> ownLinks =
       new FastThreadLocal<>() {
@@ -63,6 +66,11 @@ public final class PeerMessages {
       }
     }
     return Optional.empty();
+  }
+
+  /** The protocol version of the lane's last message to a server; 0 if it has sent none. */
+  public int versionOf(ServerId server) {
+    return versions.getOrDefault(server, 0);
   }
 
   /** Answers from now on, on the loop. */
@@ -115,6 +123,7 @@ public final class PeerMessages {
     connection.whenOpen(
         stands -> {
           if (isUsable(connection)) {
+            versions.put(to, connection.version());
             connection.call(topic, message, outcome);
           } else {
             message.release();

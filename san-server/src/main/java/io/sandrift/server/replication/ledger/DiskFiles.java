@@ -1,5 +1,6 @@
 package io.sandrift.server.replication.ledger;
 
+import io.sandrift.server.store.file.CopyOnWrite;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,6 +97,11 @@ final class DiskFiles implements LedgerFiles {
     @Override
     public void sync() throws IOException {
       channel.force(false);
+    }
+
+    @Override
+    public boolean isWrittenInPlace() throws IOException {
+      return !CopyOnWrite.isUsedBy(Files.getFileStore(path).type());
     }
 
     @Override

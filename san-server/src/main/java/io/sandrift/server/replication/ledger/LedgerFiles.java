@@ -26,6 +26,14 @@ interface LedgerFiles extends Closeable {
     /** Makes what was written durable. If it fails, that has to be written again. */
     void sync() throws IOException;
 
+    /**
+     * Whether writing over a part needs no space. If it may, the file must not be mapped: a full
+     * disk would be a SIGBUS, which Java throws as an InternalError at some later place.
+     */
+    default boolean isWrittenInPlace() throws IOException {
+      return true;
+    }
+
     /** Maps a part that has been written. */
     ByteBuffer map(long position, int lengthBytes) throws IOException;
 

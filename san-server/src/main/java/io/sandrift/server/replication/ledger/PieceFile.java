@@ -7,9 +7,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The mapped file of piece marks. Page 0 has the format. A segment is written and synced before it
- * is mapped, so a full disk is an exception here and not a SIGBUS on an event loop. Owned by the
- * ledger's thread.
+ * The file of piece marks. Page 0 has the format. Owned by the ledger's thread.
+ *
+ * <p>Pages are mapped, so that marks survive a kill. A segment is written and synced before it is
+ * mapped, so a full disk is an exception here and not a SIGBUS on an event loop.
+ *
+ * <p>That doesn't hold on a copy-on-write file system. There the pages are on the heap, and the
+ * file says "all marked" until {@link #sync}. After a kill the marked regions then count whole.
  */
 final class PieceFile {
 
@@ -23,10 +27,12 @@ final class PieceFile {
 
   private final LedgerFiles.File file;
   private final List<ByteBuffer> segments = new ArrayList<>();
+  private final boolean isMapped;
   private long filledBytes;
 
   PieceFile(LedgerFiles files) throws IOException {
     this.file = files.open("pieces");
+    this.isMapped = file.isWrittenInPlace();
   }
 
   /** To be called first: takes over the file up to this page. The rest is filled before use. */
@@ -40,15 +46,41 @@ final class PieceFile {
     while (segments.size() <= number / SEGMENT_PAGES) {
       long start = (long) segments.size() * SEGMENT_BYTES;
       fillTo(start + SEGMENT_BYTES);
-      segments.add(file.map(start, SEGMENT_BYTES));
+      segments.add(isMapped ? file.map(start, SEGMENT_BYTES) : moveToHeap(start));
     }
-    ByteBuffer segment = segments.get(number / SEGMENT_PAGES);
+    return pageIn(segments.get(number / SEGMENT_PAGES), number);
+  }
+
+  private static PiecePage pageIn(ByteBuffer segment, int number) {
     return new PiecePage(
         segment.slice(number % SEGMENT_PAGES * PiecePage.BYTES, PiecePage.BYTES), number);
   }
 
+  private ByteBuffer moveToHeap(long start) throws IOException {
+    byte[] saved = file.read(start, SEGMENT_BYTES);
+    ByteBuffer allMarked = ByteBuffer.wrap(saved.clone());
+    int first = (int) (start / PiecePage.BYTES);
+    for (int number = Math.max(1, first); number < first + SEGMENT_PAGES; number++) {
+      PiecePage page = pageIn(allMarked, number);
+      for (int word = 0; word < PiecePage.WORDS; word++) {
+        page.set(word, -1);
+      }
+    }
+    file.write(start, allMarked.array());
+    file.sync();
+    return ByteBuffer.wrap(saved);
+  }
+
+  /** Makes the marks durable. None may be made afterwards. */
   void sync() throws IOException {
-    file.syncMapped();
+    if (isMapped) {
+      file.syncMapped();
+      return;
+    }
+    for (int i = 0; i < segments.size(); i++) {
+      file.write((long) i * SEGMENT_BYTES, segments.get(i).array());
+    }
+    file.sync();
   }
 
   private void fillTo(long end) throws IOException {

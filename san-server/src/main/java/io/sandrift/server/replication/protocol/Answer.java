@@ -12,8 +12,10 @@ public sealed interface Answer {
     DONE,
     /** The link isn't the one that the receiver follows, or its epoch is over. */
     REFUSED,
-    /** The receiver's store has failed, or is full. */
+    /** The receiver's store has failed. Version 0.2 also says so if it is full. */
     FAILED,
+    /** The receiver has no space for a write. */
+    FULL,
     /** The connection has broken; the message may have arrived. */
     LOST
   }
@@ -37,6 +39,12 @@ public sealed interface Answer {
 
   /** To {@link Message.AskSalvage}. */
   record Salvaged(SalvagedRange salvage) implements Answer {}
+
+  /** To {@link Message.AskHistoryDigest} and {@link Message.AskChecksumDigest}. */
+  record Digested(Digest digest) implements Answer {}
+
+  /** To {@link Message.AskComparison}. */
+  record Compared(List<Difference> differences) implements Answer {}
 
   /** To {@link Message.AskStanding}. */
   enum Standing implements Answer {

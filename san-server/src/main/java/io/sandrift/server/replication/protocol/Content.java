@@ -7,4 +7,9 @@ public interface Content {
   default boolean isLastPart() {
     return true;
   }
+
+  /** Whether writing it frees space, and as a rule takes none. */
+  default boolean isEmpty() {
+    return false;
+  }
 }

@@ -2,6 +2,7 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.volume.lineage.View;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,33 @@ public interface LocalCopy {
    * @param then gets null if the store has failed, or the view isn't known yet
    */
   void salvage(Range range, long view, Consumer<@Nullable SalvagedRange> then);
+
+  /**
+   * Digests what {@link #readToCopy} would give for a piece.
+   *
+   * @param then gets null if it can't be read, or has several parts
+   */
+  void digestHistory(Range piece, Consumer<@Nullable Digest> then);
+
+  /**
+   * Digests the checksums of what views show of a range, in one word for each piece. Equal data
+   * give equal words, however they are stored.
+   *
+   * @param then gets null if the store has failed, or a view isn't known
+   */
+  void digestChecksums(Range range, List<Long> views, Consumer<@Nullable Digest> then);
+
+  /** The numbers of all views: the volume, its snapshots and its clones. */
+  List<Long> views();
+
+  /** Whether a sync makes durable all that can be read. Not so after one has failed. */
+  boolean isCacheTrusted();
+
+  /** Whether the store has no space for another unit. */
+  boolean isFull();
+
+  /** Marks the pieces that the range touches; returns whether the marks are durable already. */
+  boolean mark(Range range);
 
   /** Marks the pieces that the range touches, and writes it. */
   void write(Range range, Content content, Consumer<Written> then);

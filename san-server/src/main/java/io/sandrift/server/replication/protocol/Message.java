@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,16 @@ public sealed interface Message {
 
   /** The sender has found damage in its copy, and asks the primary to mend the range. */
   record AskMending(PartitionId partition, Range range, long view) implements OfPartition {}
+
+  /** The primary holds the piece, and asks for the receiver's {@link LocalCopy#digestHistory}. */
+  record AskHistoryDigest(PartitionId partition, LinkId link, Range piece) implements OfPartition {}
+
+  /** The primary holds the range, and asks for the receiver's {@link LocalCopy#digestChecksums}. */
+  record AskChecksumDigest(PartitionId partition, LinkId link, Range range, List<Long> views)
+      implements OfPartition {}
+
+  /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */
+  record AskComparison(PartitionId partition, Range range) implements OfPartition {}
 
   /** The marks are cleared, one step after the other. */
   record Clear(PartitionId partition, LinkId link, Step step, long epoch) implements OfPartition {

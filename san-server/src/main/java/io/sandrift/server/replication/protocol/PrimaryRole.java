@@ -6,10 +6,13 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A partition's primary, from its takeover until it is replaced or gives the lead away. */
@@ -34,6 +37,9 @@ public final class PrimaryRole {
     private final Reply reply;
     private boolean isFlush;
 
+    /** How many copies must stay in the set, even if that leaves no space for this request. */
+    private int minInSync = 1;
+
     private Request(Reply reply) {
       this.reply = reply;
       requests.add(this);
@@ -53,6 +59,7 @@ public final class PrimaryRole {
   private final RangeLocks ranges = new RangeLocks();
   private final ReplicaSet membership;
   private final ReplicatedWrites writes;
+  private final PieceCopier copier;
   private final ReplicaJoin joining;
   private final LeaseCheck assurance;
   private final MarkClearing clearing;
@@ -78,7 +85,8 @@ public final class PrimaryRole {
     this.sureUntil = replica.now();
     this.membership = new ReplicaSet(replica, this);
     this.writes = new ReplicatedWrites(replica, membership.members(), this::lost);
-    this.joining = new ReplicaJoin(replica, this, ranges, writes, isResumed);
+    this.copier = new PieceCopier(replica, this, ranges, writes);
+    this.joining = new ReplicaJoin(replica, this, ranges, writes, copier, isResumed);
     this.assurance = new LeaseCheck(replica, membership.members());
     this.clearing = new MarkClearing(replica, this, membership, writes);
     settled.forEach(
@@ -101,14 +109,15 @@ public final class PrimaryRole {
         && successor == null
         && !membership.isChanging()
         && !clearing.isUnderWay()
-        && membership.members().stream()
-            .allMatch(
-                member ->
-                    !member.isLost
-                        && member.step
-                            == (member.isCounted
-                                ? SecondaryLink.Step.COMPLETE
-                                : SecondaryLink.Step.OPENING));
+        && membership.members().stream().allMatch(PrimaryRole::isAtRest);
+  }
+
+  private static boolean isAtRest(SecondaryLink member) {
+    if (member.isCounted) {
+      return !member.isLost && member.step == SecondaryLink.Step.COMPLETE;
+    }
+    return member.step == SecondaryLink.Step.OPENING
+        || (member.backlog.isStanding() && member.backlog.underWay() == 0);
   }
 
   void clearMarks() {
@@ -167,6 +176,15 @@ public final class PrimaryRole {
     }
   }
 
+  /** See {@link RangeComparison}. */
+  void compare(Range range, Consumer<Answer> reply) {
+    if (admits(since)) {
+      new RangeComparison(replica, this, copier, range, reply).begin(ranges, writes);
+    } else {
+      reply.accept(Answer.Plain.REFUSED);
+    }
+  }
+
   /** The local copy can't be read: another member leads, if there is one. */
   public void readFailed(Reply reply) {
     Request request = admit(since, reply);
@@ -187,10 +205,21 @@ public final class PrimaryRole {
   }
 
   public void write(long epoch, Range range, Content content, Reply reply) {
+    write(epoch, range, content, 1, reply);
+  }
+
+  /**
+   * @param minInSync the write ends with NO_SPACE if a full copy would leave fewer in the set
+   */
+  public void write(long epoch, Range range, Content content, int minInSync, Reply reply) {
     Request request = admit(epoch, reply);
-    if (request != null && replica.rules().has(SafetyRule.OVERLAPPING_WRITES_WAIT)) {
+    if (request == null) {
+      return;
+    }
+    request.minInSync = minInSync;
+    if (replica.rules().has(SafetyRule.OVERLAPPING_WRITES_WAIT)) {
       ranges.take(range, hold -> write(request, hold, content, null));
-    } else if (request != null) {
+    } else {
       write(request, new RangeLocks.Hold(range, hold -> {}), content, null);
     }
   }
@@ -274,17 +303,23 @@ public final class PrimaryRole {
     if (isOver) {
       return;
     }
+    Refusal refusal = new Refusal(request, hold);
+    // A member would remember an id as carried out, so such a write can't be taken back.
     writes.write(
         hold.range,
         content,
         id,
+        id == null ? refusal : ReplicatedWrites.WhenFull.DROP_THE_COPY,
         written -> {
+          if (refusal.isTakenBack) {
+            request.end(RequestOutcome.NO_SPACE);
+            return;
+          }
           if (written == LocalCopy.Written.DONE && id != null) {
             replica.ids().add(id);
           }
           ranges.release(hold);
           if (written != LocalCopy.Written.DONE) {
-            // A member would remember an id as carried out.
             boolean canTakeBack = written == LocalCopy.Written.FULL && id == null;
             membership.closeJoining(member -> canTakeBack && joining.takeBack(member, hold.range));
             fail(request, outcome(written));
@@ -294,6 +329,41 @@ public final class PrimaryRole {
             acknowledge(request);
           }
         });
+  }
+
+  /** Fails a write that lacks space if the set can't spare a copy, or would gain nothing by it. */
+  private final class Refusal implements ReplicatedWrites.WhenFull {
+    private final Request request;
+    private final RangeLocks.Hold hold;
+    private boolean isTakenBack;
+
+    Refusal(Request request, RangeLocks.Hold hold) {
+      this.request = request;
+      this.hold = hold;
+    }
+
+    @Override
+    public boolean refuses(boolean isFullHere) {
+      long others =
+          membership.members().stream()
+              .filter(member -> member.isCounted && !member.isLost)
+              .count();
+      return others > 0
+          && (others < request.minInSync
+              || (!isFullHere && others == 1 && replica.store().isFull()));
+    }
+
+    @Override
+    public void takeBack(List<SecondaryLink> members, Runnable then) {
+      isTakenBack = true;
+      ranges.release(hold);
+      membership.closeJoining(member -> joining.takeBack(member, hold.range));
+      Map<SecondaryLink, List<Range>> pieces = new LinkedHashMap<>();
+      if (replica.rules().has(SafetyRule.REFUSED_WRITES_ARE_TAKEN_BACK)) {
+        members.forEach(member -> pieces.put(member, copier.piecesOf(hold.range)));
+      }
+      copier.copyAll(pieces, then);
+    }
   }
 
   private static RequestOutcome outcome(LocalCopy.Written written) {
@@ -404,15 +474,25 @@ public final class PrimaryRole {
     }
   }
 
-  /** How many pieces each joining replica still lacks. */
+  /** How many pieces each joining replica still lacks, unless its join stands. */
   public Map<ServerId, Integer> piecesToCopy() {
     Map<ServerId, Integer> pieces = new HashMap<>();
     for (SecondaryLink member : membership.members()) {
-      if (!member.isCounted && member.step != SecondaryLink.Step.OPENING) {
-        pieces.put(member.server, member.toCopy.cardinality() + member.copying);
+      if (!member.isCounted
+          && member.step != SecondaryLink.Step.OPENING
+          && !member.backlog.isStanding()) {
+        pieces.put(member.server, member.backlog.size());
       }
     }
     return pieces;
+  }
+
+  /** The replicas whose joins stand, because their servers have no space. */
+  public Set<ServerId> withoutSpace() {
+    return membership.members().stream()
+        .filter(member -> member.backlog.isStanding())
+        .map(member -> member.server)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private @Nullable ServerId next() {
@@ -470,6 +550,7 @@ public final class PrimaryRole {
       successor = null;
     }
     membership.tick(now);
+    joining.tick();
     clearing.tick(now);
     changed();
     becomeQuiet();

@@ -319,7 +319,11 @@ public final class Replica {
 
   /** Another server says something. */
   void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
-    if (!(message instanceof Message.AskMending ask)) {
+    if (message instanceof Message.AskComparison comparison && leading != null) {
+      leading.compare(comparison.range(), reply);
+    } else if (message instanceof Message.AskComparison) {
+      reply.accept(Answer.Plain.REFUSED);
+    } else if (!(message instanceof Message.AskMending ask)) {
       secondary.handle(from, message, reply);
     } else if (leading != null) {
       leading.mend(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
@@ -345,6 +349,24 @@ public final class Replica {
               answer -> then.run());
     } else {
       then.run();
+    }
+  }
+
+  /**
+   * Has the primary compare a range in all copies of the set, and repair what differs.
+   *
+   * @param then gets {@link Answer.Compared}, or another answer if that can't be done now
+   */
+  public void compare(Range range, Consumer<Answer> then) {
+    FollowedPrimary following = secondary.following();
+    if (leading != null) {
+      leading.compare(range, then);
+    } else if (following != null
+        && following.isWhole
+        && around().knowsDigests(following.primary.server())) {
+      around().send(following.primary.server(), new Message.AskComparison(partition, range), then);
+    } else {
+      then.accept(Answer.Plain.REFUSED);
     }
   }
 

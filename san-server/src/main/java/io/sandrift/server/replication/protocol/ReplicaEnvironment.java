@@ -22,6 +22,11 @@ public interface ReplicaEnvironment {
    */
   void send(ServerId server, Message message, Consumer<Answer> then);
 
+  /** Whether a server's version understands the messages that compare copies. */
+  default boolean knowsDigests(ServerId server) {
+    return true;
+  }
+
   /** Runs something once the requests that have arrived together were all handed in. */
   default void afterBatch(Runnable then) {
     then.run();

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings another copy to the primary's: from the moment its link is accepted it gets every write,
- * and besides the pieces that differ, each while its range is held.
+ * and besides the pieces that differ, each while its range is held. A copy without space keeps its
+ * link, and gets only what frees space until it has some again.
  */
 final class ReplicaJoin {
 
@@ -25,6 +26,7 @@ final class ReplicaJoin {
   private final PrimaryRole leading;
   private final RangeLocks ranges;
   private final ReplicatedWrites writes;
+  private final PieceCopier copier;
   private final boolean isResumed;
 
   ReplicaJoin(
@@ -32,11 +34,13 @@ final class ReplicaJoin {
       PrimaryRole leading,
       RangeLocks ranges,
       ReplicatedWrites writes,
+      PieceCopier copier,
       boolean isResumed) {
     this.replica = replica;
     this.leading = leading;
     this.ranges = ranges;
     this.writes = writes;
+    this.copier = copier;
     this.isResumed = isResumed;
   }
 
@@ -78,12 +82,17 @@ final class ReplicaJoin {
     member.lease = replica.leases().from(new ServerRun(member.server, opened.process()), now());
     member.step = SecondaryLink.Step.COPYING;
     if (member.isCounted) {
-      unfinished.forEach(range -> add(member.toCopy, range));
+      unfinished.forEach(member.backlog::add);
       writes.opened(member);
     } else {
-      member.toCopy = differing(opened);
+      member.backlog.begin(
+          differing(opened),
+          replica.around().knowsDigests(member.server)
+              ? (BitSet) opened.marks().clone()
+              : new BitSet(),
+          opened.record().isNone());
       // Writes that were sent before the link was there, and land here later.
-      ranges.taken().forEach(range -> add(member.toCopy, range));
+      ranges.taken().forEach(member.backlog::add);
     }
     goOn(member);
   }
@@ -100,21 +109,24 @@ final class ReplicaJoin {
     return pieces;
   }
 
-  private void add(BitSet pieces, Range range) {
-    LocalCopy copy = replica.store();
-    pieces.set(copy.pieceAt(range.offset()), copy.pieceAt(range.end() - 1) + 1);
+  /** Has a join that stands try again. */
+  void tick() {
+    for (SecondaryLink member : List.copyOf(leading.membership().members())) {
+      if (member.backlog.isStanding()) {
+        goOn(member);
+      }
+    }
   }
 
   private void goOn(SecondaryLink member) {
-    while (member.copying < AT_ONCE && !member.toCopy.isEmpty() && !member.isClosed()) {
-      int piece = member.toCopy.nextSetBit(member.nextToCopy);
-      Range range = replica.store().piece(piece);
-      member.nextToCopy = replica.store().pieceAt(range.end() - 1) + 1;
-      member.toCopy.clear(piece, member.nextToCopy);
-      member.copying++;
+    while (member.backlog.underWay() < AT_ONCE && !member.isClosed() && !member.isLost) {
+      JoinBacklog.Next next = member.backlog.next(now());
+      if (next == null) {
+        break;
+      }
       if (member.isCounted) {
         // Clients wait for these.
-        hold(member, range, sent -> {});
+        copy(member, next, sent -> {});
       } else {
         replica
             .around()
@@ -122,11 +134,10 @@ final class ReplicaJoin {
                 replica.partition(),
                 member.server,
                 replica.entry().inSync().size(),
-                ended -> hold(member, range, ended));
+                ended -> copy(member, next, ended));
       }
     }
-    if (member.copying == 0
-        && member.toCopy.isEmpty()
+    if (member.backlog.isEmpty()
         && member.step == SecondaryLink.Step.COPYING
         && !member.isClosed()) {
       if (member.isCounted
@@ -152,84 +163,22 @@ final class ReplicaJoin {
     if (member.step != SecondaryLink.Step.COPYING) {
       return false;
     }
-    for (long offset = written.offset(); offset < written.end(); ) {
-      Range piece = replica.store().piece(replica.store().pieceAt(offset));
-      offset = piece.end();
-      member.copying++;
-      hold(member, piece, sent -> {});
+    for (Range piece : copier.piecesOf(written)) {
+      copy(member, member.backlog.outOfTurn(piece), sent -> {});
     }
     return true;
   }
 
-  private void hold(SecondaryLink member, Range range, Consumer<@Nullable Content> ended) {
-    if (member.isClosed() || !replica.rules().has(SafetyRule.COPIES_HOLD_THEIR_RANGE)) {
-      copy(member, range, null, ended);
-      return;
-    }
-    ranges.take(
-        range,
-        hold ->
-            copy(
-                member,
-                range,
-                null,
-                sent -> {
-                  ranges.release(hold);
-                  ended.accept(sent);
-                }));
-  }
-
   private void copy(
-      SecondaryLink member,
-      Range range,
-      @Nullable Content after,
-      Consumer<@Nullable Content> ended) {
-    if (member.isClosed()) {
-      ended.accept(null);
-      return;
-    }
-    replica
-        .store()
-        .readToCopy(
-            range,
-            after,
-            content -> {
-              if (content == null && member.isCounted && !member.isLost) {
-                // This copy has failed, and the other one has all that was acknowledged.
-                leading.stepDown();
-                ended.accept(null);
-              } else if (content == null || member.isClosed()) {
-                member.hasFailed = true;
-                ended.accept(null);
-                leading.lost(member);
-              } else if (member.isCounted && !content.isLastPart()) {
-                // Between two parts its snapshots may be wrong, and a member of the set may take
-                // over.
-                ended.accept(null);
-                leading.lost(member);
-              } else {
-                send(member, range, content, ended);
-              }
-            });
-  }
-
-  private void send(
-      SecondaryLink member, Range range, Content content, Consumer<@Nullable Content> ended) {
-    member.ask(
-        writes.copy(member, range, content),
-        SecondaryLink.PATIENCE_WITH_WRITES,
-        answer -> {
-          if (answer == Answer.Plain.DONE && !content.isLastPart()) {
-            copy(member, range, content, ended);
-            return;
-          }
-          ended.accept(content);
-          member.copying--;
-          if (answer == Answer.Plain.DONE) {
-            goOn(member);
-          } else {
-            leading.lost(member);
-          }
+      SecondaryLink member, JoinBacklog.Next next, Consumer<@Nullable Content> ended) {
+    copier.copy(
+        member,
+        next.piece(),
+        next.mode(),
+        (result, sent) -> {
+          ended.accept(sent);
+          member.backlog.ended(next, result, now());
+          goOn(member);
         });
   }
 

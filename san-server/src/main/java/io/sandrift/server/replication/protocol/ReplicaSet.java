@@ -91,8 +91,7 @@ final class ReplicaSet {
   /** A member of the set, or one that wants to join, gets a new link. */
   SecondaryLink open(ServerId server, boolean isCounted) {
     SecondaryLink member =
-        new SecondaryLink(
-            server, new LinkId(leading.since(), ++links), isCounted, replica.around());
+        new SecondaryLink(server, new LinkId(leading.since(), ++links), isCounted, replica);
     members.put(server, member);
     return member;
   }

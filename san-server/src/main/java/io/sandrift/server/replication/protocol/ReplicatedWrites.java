@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,16 +14,47 @@ import org.jspecify.annotations.Nullable;
  * own copy. So no read at the primary can show a write that may yet vanish.
  */
 final class ReplicatedWrites {
+  /** What becomes of a write for which some copy of the set has no space. */
+  interface WhenFull {
+    /** That copy leaves the set. */
+    WhenFull DROP_THE_COPY =
+        new WhenFull() {
+          @Override
+          public boolean refuses(boolean isFullHere) {
+            return false;
+          }
+
+          @Override
+          public void takeBack(List<SecondaryLink> members, Runnable then) {
+            then.run();
+          }
+        };
+
+    /**
+     * Whether the write fails instead, and the set stays as it is.
+     *
+     * @param isFullHere whether it is the primary's copy that has no space
+     */
+    boolean refuses(boolean isFullHere);
+
+    /** Makes the range of a refused write at these members what it is at the primary. */
+    void takeBack(List<SecondaryLink> members, Runnable then);
+  }
 
   private final class UnderWay {
     private final Message.Write write;
     private final Consumer<LocalCopy.Written> then;
+    private final WhenFull whenFull;
     private final List<SecondaryLink> awaited = new ArrayList<>(2);
     private boolean isHere;
+    private boolean isRefused;
+    private boolean isTakingBack;
+    private boolean isTakenBack;
     private LocalCopy.@Nullable Written written;
 
-    private UnderWay(Message.Write write, Consumer<LocalCopy.Written> then) {
+    private UnderWay(Message.Write write, WhenFull whenFull, Consumer<LocalCopy.Written> then) {
       this.write = write;
+      this.whenFull = whenFull;
       this.then = then;
     }
 
@@ -31,13 +63,26 @@ final class ReplicatedWrites {
           over(member.link),
           SecondaryLink.PATIENCE_WITH_WRITES,
           answer -> {
-            if (answer == Answer.Plain.DONE) {
+            if (answer == Answer.Plain.DONE || (answer == Answer.Plain.FULL && bearsFull(member))) {
               awaited.remove(member);
               goOn();
             } else if (!member.isClosed()) {
               lost.accept(member);
             }
           });
+    }
+
+    /** Returns whether a member that had no space for the write keeps its link. */
+    private boolean bearsFull(SecondaryLink member) {
+      if (member.isCatchingUp()) {
+        member.backlog.foundNoSpace(write.range(), replica.now());
+        return true;
+      }
+      if (!member.isCounted || member.isLost || !whenFull.refuses(false)) {
+        return false;
+      }
+      isRefused = true;
+      return true;
     }
 
     private Message.Write over(LinkId link) {
@@ -52,12 +97,35 @@ final class ReplicatedWrites {
     }
 
     private void goOn() {
-      if (awaited.isEmpty() && !isHere) {
+      if (awaited.isEmpty() && !isHere && !isRefused) {
         writeHere();
       }
-      if (awaited.isEmpty() && written != null && underWay.remove(this)) {
-        then.accept(written);
+      if (!awaited.isEmpty() || (isHere && written == null)) {
+        return;
       }
+      if (isRefused && !isTakenBack) {
+        takeBack();
+      } else if (underWay.remove(this)) {
+        then.accept(isRefused ? LocalCopy.Written.FULL : Objects.requireNonNull(written));
+      }
+    }
+
+    /** The write stays unfinished meanwhile, so that a takeover would settle its range. */
+    private void takeBack() {
+      if (isTakingBack) {
+        return;
+      }
+      isTakingBack = true;
+      List<SecondaryLink> counted = members.stream().filter(member -> member.isCounted).toList();
+      whenFull.takeBack(
+          counted,
+          () -> {
+            isTakenBack = true;
+            counted.stream()
+                .filter(member -> member.isLost && !member.isClosed())
+                .forEach(awaited::add);
+            goOn();
+          });
     }
 
     private void writeHere() {
@@ -69,6 +137,7 @@ final class ReplicatedWrites {
               write.content(),
               result -> {
                 written = result;
+                isRefused |= result == LocalCopy.Written.FULL && whenFull.refuses(true);
                 goOn();
               });
     }
@@ -101,15 +170,29 @@ final class ReplicatedWrites {
    */
   void write(
       Range range, Content content, @Nullable RequestId id, Consumer<LocalCopy.Written> then) {
+    write(range, content, id, WhenFull.DROP_THE_COPY, then);
+  }
+
+  void write(
+      Range range,
+      Content content,
+      @Nullable RequestId id,
+      WhenFull whenFull,
+      Consumer<LocalCopy.Written> then) {
     long number = next++;
     UnderWay write =
         new UnderWay(
             new Message.Write(replica.partition(), LinkId.NONE, number, number, range, content, id),
+            whenFull,
             then);
     underWay.add(write);
     for (SecondaryLink member : members) {
       boolean isOpen = member.step != SecondaryLink.Step.OPENING && !member.isLost;
-      if (isOpen || member.isCounted) {
+      if (member.isCatchingUp() && member.backlog.isStanding() && !content.isEmpty()) {
+        if (replica.rules().has(SafetyRule.WRITES_THAT_A_JOIN_MISSES_ARE_COPIED)) {
+          member.backlog.add(range);
+        }
+      } else if (isOpen || member.isCounted) {
         write.awaited.add(member);
       }
     }
@@ -146,6 +229,11 @@ final class ReplicatedWrites {
         write.goOn();
       }
     }
+  }
+
+  /** Whether copies may differ in a range that isn't held, until a refused write is taken back. */
+  boolean isTakingBack(Range range) {
+    return underWay.stream().anyMatch(each -> each.isRefused && each.write.range().overlaps(range));
   }
 
   /** All writes with smaller numbers have ended. */

@@ -42,6 +42,12 @@ enum SafetyRule {
   A_RESTART_IS_A_TAKEOVER,
   /** A piece differs as well when only the returning replica has changed it. */
   MARKS_OF_BOTH_SIDES_COUNT,
+  /** A piece that an interrupted join has copied may have changed since. */
+  JOINS_SKIP_ONLY_EQUAL_PIECES,
+  /** A replica without space isn't sent writes, so it gets their pieces before its join ends. */
+  WRITES_THAT_A_JOIN_MISSES_ARE_COPIED,
+  /** A write that failed for lack of space at one copy may have reached the others. */
+  REFUSED_WRITES_ARE_TAKEN_BACK,
   /** What was flushed before the join is on the new member's disk, too. */
   JOINS_END_WITH_A_FLUSH,
   /** What is flushed during the addition would not be on the new member's disk. */

@@ -4,7 +4,6 @@ import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -49,7 +48,7 @@ final class SecondaryLink {
     @Override
     public void accept(Answer answer) {
       if (questions.remove(this)) {
-        hasFailed |= answer == Answer.Plain.FAILED;
+        hasFailed |= answer == Answer.Plain.FAILED || answer == Answer.Plain.FULL;
         then.accept(answer);
       }
     }
@@ -84,29 +83,24 @@ final class SecondaryLink {
   /** When the lease was first seen to have ended, or 0. */
   long withoutLeaseSince;
 
-  /** Pieces that are still to be copied, and how many are under way. */
-  BitSet toCopy = new BitSet();
-
-  int copying;
+  final JoinBacklog backlog;
 
   /** Whether the long flush at the end of its join has begun, and has ended. */
   boolean isSyncing;
 
   boolean isSynced;
 
-  /** No piece before this one is still to be copied. */
-  int nextToCopy;
-
   /** Whether it has said that its store is full, or has failed. */
   boolean hasFailed;
 
   private boolean isClosed;
 
-  SecondaryLink(ServerId server, LinkId link, boolean isCounted, ReplicaEnvironment around) {
+  SecondaryLink(ServerId server, LinkId link, boolean isCounted, Replica primary) {
     this.server = server;
     this.link = link;
     this.isCounted = isCounted;
-    this.around = around;
+    this.around = primary.around();
+    this.backlog = new JoinBacklog(primary.store());
   }
 
   /**
@@ -117,6 +111,11 @@ final class SecondaryLink {
     Question question = new Question(around.now() + patience, then);
     questions.add(question);
     around.send(server, message, question);
+  }
+
+  /** Whether it is out of the set and gets its backlog, so that it may miss a write for now. */
+  boolean isCatchingUp() {
+    return !isCounted && step == Step.COPYING && !isClosed;
   }
 
   boolean isOverdue(long now) {

@@ -48,6 +48,10 @@ final class SecondaryRole {
       reply.accept(follows(confirm.link()) ? Answer.Plain.DONE : Answer.Plain.REFUSED);
     } else if (message instanceof Message.AskSalvage ask) {
       salvage(ask, reply);
+    } else if (message instanceof Message.AskHistoryDigest ask) {
+      digestHistory(ask, reply);
+    } else if (message instanceof Message.AskChecksumDigest ask) {
+      replica.store().digestChecksums(ask.range(), ask.views(), digested(ask.link(), reply));
     } else if (message instanceof Message.Clear clear) {
       clear(clear, reply);
     } else if (message instanceof Message.Release release) {
@@ -112,9 +116,25 @@ final class SecondaryRole {
             }
             reply.accept(Answer.Plain.DONE);
           } else {
-            reply.accept(Answer.Plain.FAILED);
+            reply.accept(
+                written == LocalCopy.Written.FULL ? Answer.Plain.FULL : Answer.Plain.FAILED);
           }
         });
+  }
+
+  /** What a failed sync has left in the cache alone must be written again, even if it is equal. */
+  private void digestHistory(Message.AskHistoryDigest ask, Consumer<Answer> reply) {
+    if (replica.store().isCacheTrusted()) {
+      replica.store().digestHistory(ask.piece(), digested(ask.link(), reply));
+    } else {
+      reply.accept(Answer.Plain.REFUSED);
+    }
+  }
+
+  private Consumer<@Nullable Digest> digested(LinkId link, Consumer<Answer> reply) {
+    return digest ->
+        reply.accept(
+            digest != null && follows(link) ? new Answer.Digested(digest) : Answer.Plain.REFUSED);
   }
 
   /** The link is looked at last: another primary doesn't hold the range. */

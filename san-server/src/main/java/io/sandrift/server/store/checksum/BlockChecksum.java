@@ -29,7 +29,7 @@ public final class BlockChecksum {
   private static final long LOW_BITS = 0xffff_ffffL;
   private static final int SHORT_CRC = 0xff_ffff;
 
-  static final long OF_ZEROS = of(crc(Zeros.buffer(BLOCK_BYTES), 0), 0);
+  public static final long OF_ZEROS = of(crc(Zeros.buffer(BLOCK_BYTES), 0), 0);
 
   private BlockChecksum() {}
 

@@ -195,6 +195,81 @@ public final class CheckedFile implements ExtentFile {
   }
 
   /**
+   * As {@link #salvage}, but a bad sector is damage too: its block reads as zeros, with the sum of
+   * what it held. That lets a copy go on.
+   *
+   * @throws IOException if the whole disk fails, which may pass, and is no reason to give data up
+   */
+  public long @Nullable [] rescue(ByteBuffer destination, long position) throws IOException {
+    int start = destination.position();
+    int length = destination.remaining();
+    try {
+      return salvage(destination, position);
+    } catch (IOException e) {
+      long[] damaged = new long[length / BLOCK_BYTES];
+      for (int at = 0; at < length; at += BLOCK_BYTES) {
+        damaged[at / BLOCK_BYTES] =
+            rescueBlock(position + at, destination.slice(start + at, BLOCK_BYTES));
+      }
+      destination.position(start + length);
+      return BlockChecksum.isAnyDamaged(damaged) ? damaged : null;
+    }
+  }
+
+  private long rescueBlock(long position, ByteBuffer into) throws IOException {
+    try {
+      return inspect(position, into);
+    } catch (IOException first) {
+      synchronized (lockOf(position)) {
+        long sum = sums.get(blockAt(position), 1)[0];
+        requireWorkingDisk(position, sum, first);
+        if (canRead(position, into)) {
+          return inspect(position, into);
+        }
+        Zeros.fill(into.clear());
+        noteDamage(position, "can't be read (" + first.getMessage() + ")");
+        return BlockChecksum.mismatched(sum);
+      }
+    }
+  }
+
+  /** A disk works if it takes a durable write, and gives a block at some distance. */
+  private void requireWorkingDisk(long position, long sum, IOException failure) throws IOException {
+    sums.putDurably(blockAt(position), sum);
+    ByteBuffer scratch = ByteBuffer.allocate(BLOCK_BYTES);
+    long size = data.size();
+    for (long distance = BLOCK_BYTES; distance < size; distance *= 2) {
+      if ((position + distance < size && canRead(position + distance, scratch))
+          || (position >= distance && canRead(position - distance, scratch))) {
+        return;
+      }
+    }
+    throw failure;
+  }
+
+  private boolean canRead(long position, ByteBuffer block) {
+    try {
+      data.read(block.clear(), position);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The {@link BlockChecksum} of a block. Reads the block only if it has none. */
+  public long checksum(long position) throws IOException {
+    long sum = sums.get(blockAt(position), 1)[0];
+    if (sum != BlockChecksum.NONE) {
+      return sum;
+    }
+    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    long damaged = rescueBlock(position, block);
+    return damaged != BlockChecksum.NONE
+        ? damaged
+        : BlockChecksum.of(BlockChecksum.crc(block, 0), 0);
+  }
+
+  /**
    * Reads a block while nobody writes it, and notes what it finds. Returns its sum if it is
    * damaged, else none.
    */
@@ -517,6 +592,22 @@ public final class CheckedFile implements ExtentFile {
   @Override
   public boolean isSolid(long position, long length) throws IOException {
     return data.isSolid(position, length);
+  }
+
+  /** How many bytes of the blocks that a range touches take no space. */
+  public int holeBytes(long position, int length) throws IOException {
+    return length == 0 ? 0 : holes(blockAt(position), blocksIn(position, length)) * BLOCK_BYTES;
+  }
+
+  private int holes(int first, int count) throws IOException {
+    long position = (long) first * BLOCK_BYTES;
+    if (data.isHole(position, (long) count * BLOCK_BYTES)) {
+      return count;
+    }
+    if (count == 1 || data.isSolid(position, (long) count * BLOCK_BYTES)) {
+      return 0;
+    }
+    return holes(first, count / 2) + holes(first + count / 2, count - count / 2);
   }
 
   /** The data alone: the marks answer for the sums. */

@@ -53,6 +53,10 @@ public final class CheckedFiles {
     this.hasRoom = hasRoom;
   }
 
+  public FileLayer layer() {
+    return layer;
+  }
+
   /** Reads only the file's marks. */
   public Found look(Path path) throws IOException {
     long length = layer.length(path);

@@ -42,6 +42,19 @@ public final class StoredBitmap {
     return found >= 0 && found < from + count;
   }
 
+  /** The first set bit from this one on, or -1. Looks at each page once, and not at each bit. */
+  public long next(long from) {
+    int within = (int) (from % PAGE_BITS);
+    for (long page = from / PAGE_BITS; page * PAGE_BITS < limit; page++) {
+      int found = page(page).nextSetBit(within);
+      if (found >= 0) {
+        return page * PAGE_BITS + found;
+      }
+      within = 0;
+    }
+    return -1;
+  }
+
   /** No bit from this one on is set. */
   public long limit() {
     return limit;

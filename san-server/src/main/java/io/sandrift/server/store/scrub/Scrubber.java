@@ -66,6 +66,7 @@ public final class Scrubber {
   private volatile Duration interval = Duration.ZERO;
   private volatile long usualRate = 1;
   private volatile boolean isClosed;
+  private volatile Runnable onBegin = () -> {};
   private volatile long savedNanos = System.nanoTime();
 
   public Scrubber(
@@ -102,8 +103,17 @@ public final class Scrubber {
   public void begin(long bytesPerSecond) {
     pass.updateAndGet(last -> last.begun(bytesPerSecond, clock.millis()));
     LOG.info("A scrub of the store begins");
+    onBegin.run();
     save();
     LockSupport.unpark(thread);
+  }
+
+  /** Tells one listener of the pass under way, and of each that begins; it must not block. */
+  public void watch(Runnable listener) {
+    onBegin = listener;
+    if (pass().isRunning()) {
+      listener.run();
+    }
   }
 
   public ScrubProgress progress() {

@@ -5,6 +5,7 @@ import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.checksum.ChecksumException;
 import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.Zeros;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,6 +46,7 @@ public final class SlotPool implements Closeable {
   private final Path directory;
   private final int slotBytes;
   private final int slotsPerFile;
+  private final TrimmedSpace trimmed;
   private final AtomicReferenceArray<@Nullable CheckedFile> files =
       new AtomicReferenceArray<>(MAX_FILES);
 
@@ -85,6 +87,11 @@ public final class SlotPool implements Closeable {
     this.directory = directory;
     this.slotBytes = slotBytes;
     this.slotsPerFile = (int) (FileLayer.FILE_BYTES / slotBytes);
+    this.trimmed =
+        new TrimmedSpace(
+            opener.layer(),
+            index -> directory.resolve(name(index).replace("extents", "trimmed")),
+            slotBytes);
   }
 
   public int slotBytes() {
@@ -118,6 +125,7 @@ public final class SlotPool implements Closeable {
       }
       CheckedFiles.Found found = opener.look(path);
       lengths.add(found.length());
+      trimmed.load(index, owned);
       if (found.mayBeDirty()) {
         dirty.add(index);
       }
@@ -174,9 +182,25 @@ public final class SlotPool implements Closeable {
   }
 
   /** Gives a slot back that the index has no entry for any more, or never had. */
-  public synchronized void free(long slot) {
-    freed.set((int) slot);
-    freedSlots++;
+  public void free(long slot) {
+    trimmed.forget(slot);
+    synchronized (this) {
+      freed.set((int) slot);
+      freedSlots++;
+    }
+  }
+
+  /** How many bytes were trimmed within slots that are in use. */
+  public long trimmedBytes() {
+    return trimmed.bytes();
+  }
+
+  /** How many of those a write would take again. */
+  public int trimmedBytes(long slot, int offset, int length) throws IOException {
+    int inSlot = trimmed.bytes(slot);
+    return inSlot == 0
+        ? 0
+        : Math.min(inSlot, fileOf(slot).holeBytes(position(slot) + offset, length));
   }
 
   /** How many bytes of slots nobody owns that aren't fit for use yet. */
@@ -239,7 +263,9 @@ public final class SlotPool implements Closeable {
     int index = fileIndexOf(slot);
     long position = position(slot) + offset;
     int length = source.remaining();
+    int refilled = trimmedBytes(slot, offset, length);
     file(index).write(source, position);
+    trimmed.add(slot, -refilled);
     dirtyRegions.get(index).wrote(position, length);
   }
 
@@ -249,10 +275,23 @@ public final class SlotPool implements Closeable {
     return fileOf(slot).salvage(destination, position(slot) + offset);
   }
 
+  /** See {@link CheckedFile#rescue}. */
+  public long @Nullable [] rescue(long slot, int offset, ByteBuffer destination)
+      throws IOException {
+    return fileOf(slot).rescue(destination, position(slot) + offset);
+  }
+
+  /** See {@link CheckedFile#checksum}. */
+  public long checksum(long slot, int offset) throws IOException {
+    return fileOf(slot).checksum(position(slot) + offset);
+  }
+
   /** Within one piece of 64 KiB. */
   public void writeSalvaged(long slot, int offset, ByteBuffer source, long[] damaged)
       throws IOException {
+    int refilled = trimmedBytes(slot, offset, source.remaining());
     fileOf(slot).writeSalvaged(source, position(slot) + offset, damaged);
+    trimmed.add(slot, -refilled);
   }
 
   /** Whether any of these whole blocks is known to be damaged. Reads nothing. */
@@ -288,9 +327,58 @@ public final class SlotPool implements Closeable {
 
   /** Makes a part of a slot read as zeros, and gives its space back if it's worth it. */
   public void zero(long slot, int offset, int length) throws IOException {
-    if (length < SHORTEST_HOLE_BYTES || !punch(slot, offset, length)) {
-      overwrite(slot, offset, length);
+    if (length >= SHORTEST_HOLE_BYTES && trim(slot, offset, length)) {
+      return;
     }
+    overwrite(slot, offset, length);
+  }
+
+  /** Gives back the space around a short range that was just zeroed, if all of it is zeros. */
+  public void trimAround(long slot, int offset, int length) throws IOException {
+    int first = offset - offset % SHORTEST_HOLE_BYTES;
+    for (int at = first;
+        length < SHORTEST_HOLE_BYTES && at < offset + length;
+        at += SHORTEST_HOLE_BYTES) {
+      if (readsAsZeros(slot, at, ByteBuffer.allocate(SHORTEST_HOLE_BYTES))) {
+        trim(slot, at, SHORTEST_HOLE_BYTES);
+      }
+    }
+  }
+
+  /**
+   * Whether a whole slot reads as zeros.
+   *
+   * @param likelyData where the search begins
+   */
+  public boolean isBlank(long slot, int likelyData) {
+    ByteBuffer scratch = ByteBuffer.allocate(SHORTEST_HOLE_BYTES);
+    int first = likelyData - likelyData % SHORTEST_HOLE_BYTES;
+    for (int done = 0; done < slotBytes; done += SHORTEST_HOLE_BYTES) {
+      if (!readsAsZeros(slot, (first + done) % slotBytes, scratch.clear())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean readsAsZeros(long slot, int offset, ByteBuffer scratch) {
+    try {
+      read(slot, offset, scratch);
+      return scratch.clear().equals(Zeros.buffer(scratch.capacity()));
+    } catch (IOException e) {
+      return false; // what can't be read isn't known to be zeros
+    }
+  }
+
+  private boolean trim(long slot, int offset, int length) throws IOException {
+    if (!hasHoles) {
+      return false;
+    }
+    CheckedFile file = fileOf(slot);
+    int before = file.holeBytes(position(slot) + offset, length);
+    boolean isPunched = punch(slot, offset, length);
+    trimmed.add(slot, file.holeBytes(position(slot) + offset, length) - before);
+    return isPunched;
   }
 
   /**
@@ -362,6 +450,7 @@ public final class SlotPool implements Closeable {
 
   @Override
   public synchronized void close() throws IOException {
+    trimmed.close();
     for (int i = 0; i < MAX_FILES; i++) {
       CheckedFile file = files.getAndSet(i, null);
       if (file != null) {

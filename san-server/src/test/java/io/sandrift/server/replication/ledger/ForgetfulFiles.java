@@ -23,6 +23,10 @@ final class ForgetfulFiles implements LedgerFiles {
   private CompletableFuture<Boolean> death = new CompletableFuture<>();
 
   volatile boolean isFull;
+
+  /** Whether every write needs space, so that a mapping could fault. */
+  volatile boolean isCopyOnWrite;
+
   volatile boolean areSyncsFailing;
   volatile Runnable beforeSync = () -> {};
 
@@ -113,7 +117,13 @@ final class ForgetfulFiles implements LedgerFiles {
     }
 
     @Override
+    public boolean isWrittenInPlace() {
+      return !isCopyOnWrite;
+    }
+
+    @Override
     public ByteBuffer map(long position, int lengthBytes) {
+      assertThat(isCopyOnWrite).as("a mapping that a full disk would fault").isFalse();
       assertThat(position + lengthBytes).as("the end of a mapping").isLessThanOrEqualTo(size);
       return ByteBuffer.wrap(cache).slice((int) position, lengthBytes);
     }

@@ -39,25 +39,29 @@ class SafetyRuleTest {
 
   private static Schedule against(SafetyRule rule) {
     return switch (rule) {
-      case READS_NEED_THE_LEASE -> seed(rule, 50);
+      case READS_NEED_THE_LEASE -> seed(rule, 269);
       case CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS ->
           scene(Scene::withoutLeases, SafetyRuleTest::aReplacedPrimaryWakesUp);
-      case OVERLAPPING_WRITES_WAIT -> seed(rule, 11);
-      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 0);
-      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 241);
-      case OLDER_REIGNS_ARE_REFUSED -> seed(rule, 39);
-      case COPIES_ARE_QUIET_FIRST -> seed(rule, 260);
-      case THE_PRIMARY_WRITES_LAST -> seed(rule, 22);
+      case OVERLAPPING_WRITES_WAIT -> seed(rule, 13);
+      case COPIES_HOLD_THEIR_RANGE -> seed(rule, 6);
+      case OLDER_LINKS_ARE_REFUSED -> seed(rule, 477);
+      case OLDER_REIGNS_ARE_REFUSED -> seed(rule, 56);
+      case COPIES_ARE_QUIET_FIRST -> seed(rule, 1002);
+      case THE_PRIMARY_WRITES_LAST -> seed(rule, 23);
       case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 0);
+      case JOINS_SKIP_ONLY_EQUAL_PIECES ->
+          InterruptedJoinTest::aCopiedPieceChangesBeforeTheJoinGoesOn;
+      case WRITES_THAT_A_JOIN_MISSES_ARE_COPIED -> FullCopyTest::aWriteComesWhileAJoinStands;
+      case REFUSED_WRITES_ARE_TAKEN_BACK -> FullCopyTest::aWriteIsRefusedByAFullPrimary;
       case JOINS_END_WITH_A_FLUSH -> seed(rule, 0);
-      case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 22);
+      case FLUSHES_WAIT_FOR_ADDITIONS -> seed(rule, 34);
       case MEMBERS_ARE_WHOLE -> seed(rule, 0);
-      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 94);
-      case ONLY_MEMBERS_LEAD -> seed(rule, 6);
-      case UNSURE_COPIES_WAIT -> seed(rule, 208);
+      case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 118);
+      case ONLY_MEMBERS_LEAD -> seed(rule, 17);
+      case UNSURE_COPIES_WAIT -> seed(rule, 283);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
-      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 39);
-      case FLUSHES_ARE_CONFIRMED -> seed(rule, 248);
+      case EMPTY_DISKS_DONT_LEAD -> seed(rule, 62);
+      case FLUSHES_ARE_CONFIRMED -> seed(rule, 313);
       case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
           scene(2, SafetyRuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
       case READS_END_WITH_THEIR_REIGN -> scene(2, SafetyRuleTest::aStaleReadOutlastsItsPrimary);

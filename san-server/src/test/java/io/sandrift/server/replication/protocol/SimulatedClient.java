@@ -86,6 +86,9 @@ final class SimulatedClient {
     isBusy = true;
     requests++;
     PartitionId partition = partitions.get(world.random(partitions.size()));
+    if (number >= WRITERS || requests % 4 == 0) {
+      scrub(partition);
+    }
     int kind = world.random(100);
     if (number >= WRITERS && kind < 88) {
       read(partition, world.random(check.pieces() - 1));
@@ -118,13 +121,41 @@ final class SimulatedClient {
                 server
                     .leading(partition)
                     .write(
-                        epoch, range(first, count), content, outcome -> then.accept(outcome, null)),
+                        epoch,
+                        range(first, count),
+                        content,
+                        minInSync(),
+                        outcome -> then.accept(outcome, null)),
             (outcome, read) -> {
               for (int i = 0; i < count; i++) {
                 check.acknowledged(partition, first + i);
               }
             })
         .send();
+  }
+
+  /** The first client would rather find no space than lose a copy. */
+  private int minInSync() {
+    return number == 0 ? 2 : 1;
+  }
+
+  /** Has some server compare all copies, beside this client's request. */
+  private void scrub(PartitionId partition) {
+    SimulatedServer server = world.servers().get((int) (requests % world.servers().size()));
+    server.run(
+        server.run(),
+        () -> {
+          Replica replica = server.replicas().replica(partition);
+          if (replica != null && replica.rules() == SafetyRule.Book.ALL) {
+            replica.compare(
+                range(0, check.pieces()),
+                answer -> {
+                  if (answer instanceof Answer.Compared found && !found.differences().isEmpty()) {
+                    check.fail("a scrub of %d finds %s", partition.number(), found.differences());
+                  }
+                });
+          }
+        });
   }
 
   /** To the piece that all write to, with values that nobody else writes, or zeros. */
@@ -140,7 +171,12 @@ final class SimulatedClient {
             (server, epoch, then) ->
                 server
                     .leading(partition)
-                    .write(epoch, range(piece, 1), content, outcome -> then.accept(outcome, null)),
+                    .write(
+                        epoch,
+                        range(piece, 1),
+                        content,
+                        minInSync(),
+                        outcome -> then.accept(outcome, null)),
             (outcome, read) -> check.writesShared(partition, -1))
         .send();
   }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A partition in a server's store: the page cache, the disk below it, and the marks. Each piece has
@@ -19,6 +20,11 @@ final class SimulatedCopy implements LocalCopy {
 
   /** One value for each piece of a range. */
   record Values(int[] values) implements Content {
+    @Override
+    public boolean isEmpty() {
+      return Arrays.stream(values).allMatch(value -> value == 0);
+    }
+
     @Override
     public String toString() {
       return Arrays.toString(values);
@@ -66,7 +72,12 @@ final class SimulatedCopy implements LocalCopy {
   /** See {@link IdleSync}. */
   boolean isClean;
 
+  /** Whether it takes only zeros, and what it has already. */
   boolean isFull;
+
+  /** How many pieces may hold anything but zeros. */
+  int capacity = Integer.MAX_VALUE;
+
   boolean isStuck;
   boolean failsNextSync;
   boolean failsReads;
@@ -204,12 +215,12 @@ final class SimulatedCopy implements LocalCopy {
       later(() -> mend(pieceAt(range.offset()), good, then));
       return;
     }
-    if (isFull) {
+    int first = (int) (range.offset() / PIECE_BYTES);
+    int[] values = ((Values) content).values();
+    if (!hasSpaceFor(first, values)) {
       then.accept(Written.FULL);
       return;
     }
-    int first = (int) (range.offset() / PIECE_BYTES);
-    int[] values = ((Values) content).values();
     isClean = false;
     newer.set(first, first + values.length);
     for (int i = 0; i < values.length; i++) {
@@ -227,6 +238,68 @@ final class SimulatedCopy implements LocalCopy {
           world.touch(partition);
           then.accept(Written.DONE);
         });
+  }
+
+  private boolean hasSpaceFor(int first, int[] values) {
+    long used = usedPieces();
+    for (int i = 0; i < values.length; i++) {
+      boolean isNew = values[i] != 0 && values[i] != cache[first + i];
+      if (isNew && (isFull || (cache[first + i] == 0 && ++used > capacity))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private long usedPieces() {
+    return Arrays.stream(cache).filter(value -> value != 0).count();
+  }
+
+  @Override
+  public boolean isFull() {
+    return isFull || usedPieces() >= capacity;
+  }
+
+  @Override
+  public boolean mark(Range range) {
+    for (int piece = pieceAt(range.offset()); piece < pieceAt(range.end()); piece++) {
+      newer.set(piece);
+      regions.set(piece / PIECES_IN_REGION);
+    }
+    return true;
+  }
+
+  @Override
+  public void digestHistory(Range piece, Consumer<Digest> then) {
+    read(piece, View.PLAIN, found -> then.accept(found == null ? null : digest(piece)));
+  }
+
+  @Override
+  public void digestChecksums(Range range, List<Long> views, Consumer<Digest> then) {
+    later(() -> then.accept(failsReads ? null : digest(range)));
+  }
+
+  private Digest digest(Range range) {
+    return new Digest(
+        IntStream.range(pieceAt(range.offset()), pieceAt(range.end()))
+            .mapToObj(piece -> rotten.get(piece) ? Digest.DAMAGED : cache[piece] + 1L)
+            .toList());
+  }
+
+  @Override
+  public List<Long> views() {
+    return List.of(0L);
+  }
+
+  @Override
+  public boolean isCacheTrusted() {
+    return !syncsFail;
+  }
+
+  /** Gives a piece another value behind the replica's back, with a matching checksum. */
+  void falsify(int piece, int value) {
+    cache[piece] = value;
+    disk[piece] = value;
   }
 
   @Override

@@ -1,0 +1,180 @@
+package io.sandrift.server.replication.protocol;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one piece of another copy equal to the primary's, and holds its range meanwhile. */
+final class PieceCopier {
+  /** When the piece is sent. */
+  enum Mode {
+    ALWAYS,
+    /** The other copy may have it from a join that was interrupted. */
+    UNLESS_EQUAL,
+    /** Only if that takes no space there. */
+    IF_EMPTY
+  }
+
+  enum Result {
+    EQUAL,
+    /** The piece has data, and the mode was {@link Mode#IF_EMPTY}. */
+    NOT_SENT,
+    /** A joining replica has no space for it. */
+    NO_SPACE,
+    /** The link is closed, or its member is being taken out of the set. */
+    FAILED
+  }
+
+  interface Ending {
+    /**
+     * @param sent the last part, if all parts were sent
+     */
+    void ended(Result result, @Nullable Content sent);
+  }
+
+  private final Replica replica;
+  private final PrimaryRole leading;
+  private final RangeLocks ranges;
+  private final ReplicatedWrites writes;
+
+  PieceCopier(Replica replica, PrimaryRole leading, RangeLocks ranges, ReplicatedWrites writes) {
+    this.replica = replica;
+    this.leading = leading;
+    this.ranges = ranges;
+    this.writes = writes;
+  }
+
+  /** The pieces that a range touches, as {@link #copy} takes them. */
+  List<Range> piecesOf(Range range) {
+    List<Range> pieces = new ArrayList<>();
+    for (long offset = range.offset(); offset < range.end(); ) {
+      Range piece = replica.store().piece(replica.store().pieceAt(offset));
+      pieces.add(piece);
+      offset = piece.end();
+    }
+    return pieces;
+  }
+
+  /** Copies pieces to members of the set. Each member then has them, or is lost. */
+  void copyAll(Map<SecondaryLink, List<Range>> pieces, Runnable then) {
+    Countdown left = new Countdown(then);
+    pieces.forEach(
+        (member, its) -> {
+          for (Range piece : its) {
+            Runnable ended = left.add();
+            copy(member, piece, Mode.ALWAYS, (result, sent) -> ended.run());
+          }
+        });
+    left.start();
+  }
+
+  void copy(SecondaryLink member, Range piece, Mode mode, Ending then) {
+    if (member.isClosed() || !replica.rules().has(SafetyRule.COPIES_HOLD_THEIR_RANGE)) {
+      new Transfer(member, piece, mode, then).begin();
+      return;
+    }
+    ranges.take(
+        piece,
+        hold -> {
+          Ending release =
+              (result, sent) -> {
+                ranges.release(hold);
+                then.ended(result, sent);
+              };
+          new Transfer(member, piece, mode, release).begin();
+        });
+  }
+
+  /** One piece on its way. */
+  private final class Transfer {
+    private final SecondaryLink member;
+    private final Range piece;
+    private final Mode mode;
+    private final Ending then;
+
+    Transfer(SecondaryLink member, Range piece, Mode mode, Ending then) {
+      this.member = member;
+      this.piece = piece;
+      this.mode = mode;
+      this.then = then;
+    }
+
+    void begin() {
+      if (mode == Mode.UNLESS_EQUAL && !member.isClosed()) {
+        member.ask(
+            new Message.AskHistoryDigest(replica.partition(), member.link, piece),
+            SecondaryLink.PATIENCE_WITH_WRITES,
+            this::compare);
+      } else {
+        read(null);
+      }
+    }
+
+    private void compare(Answer answer) {
+      if (!(answer instanceof Answer.Digested other)) {
+        read(null);
+        return;
+      }
+      replica
+          .store()
+          .digestHistory(
+              piece,
+              own -> {
+                if (other.digest().equals(own)
+                    || !replica.rules().has(SafetyRule.JOINS_SKIP_ONLY_EQUAL_PIECES)) {
+                  then.ended(Result.EQUAL, null);
+                } else {
+                  read(null);
+                }
+              });
+    }
+
+    private void read(@Nullable Content after) {
+      if (member.isClosed()) {
+        then.ended(Result.FAILED, null);
+      } else {
+        replica.store().readToCopy(piece, after, this::hasRead);
+      }
+    }
+
+    private void hasRead(@Nullable Content content) {
+      if (content == null && member.isCounted && !member.isLost) {
+        // This copy has failed, and the other one has all that was acknowledged.
+        leading.stepDown();
+        then.ended(Result.FAILED, null);
+      } else if (content == null || member.isClosed()) {
+        member.hasFailed = true;
+        fail();
+      } else if (member.isCounted && !content.isLastPart()) {
+        // Between two parts its snapshots may be wrong, and a member of the set may take over.
+        fail();
+      } else if (mode == Mode.IF_EMPTY && !content.isEmpty() && content.isLastPart()) {
+        // A piece of several parts is sent to its end, since its first part has pinned its layers.
+        then.ended(Result.NOT_SENT, null);
+      } else {
+        member.ask(
+            writes.copy(member, piece, content),
+            SecondaryLink.PATIENCE_WITH_WRITES,
+            answer -> answered(content, answer));
+      }
+    }
+
+    private void answered(Content content, Answer answer) {
+      if (answer == Answer.Plain.DONE && !content.isLastPart()) {
+        read(content);
+      } else if (answer == Answer.Plain.DONE) {
+        then.ended(Result.EQUAL, content);
+      } else if (answer == Answer.Plain.FULL && member.isCatchingUp()) {
+        then.ended(Result.NO_SPACE, null);
+      } else {
+        fail();
+      }
+    }
+
+    private void fail() {
+      leading.lost(member);
+      then.ended(Result.FAILED, null);
+    }
+  }
+}

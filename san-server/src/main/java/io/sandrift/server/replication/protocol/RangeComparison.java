@@ -1,0 +1,166 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Compares a range in all copies of the set by their checksums, while the primary holds it, and
+ * repairs the pieces that differ. The primary's copy counts, since hosts have been reading it,
+ * unless two secondaries agree against it. Used once.
+ */
+final class RangeComparison {
+  private final Replica replica;
+  private final PrimaryRole leading;
+  private final PieceCopier copier;
+  private final Range range;
+  private final Consumer<Answer> reply;
+  private final List<SecondaryLink> members = new ArrayList<>();
+  private final Map<ServerId, Digest> digests = new HashMap<>();
+
+  /**
+   * @param reply gets {@link Answer.Compared} once the repairs were tried, or REFUSED if some copy
+   *     can't be compared now
+   */
+  RangeComparison(
+      Replica replica,
+      PrimaryRole leading,
+      PieceCopier copier,
+      Range range,
+      Consumer<Answer> reply) {
+    this.replica = replica;
+    this.leading = leading;
+    this.copier = copier;
+    this.range = range;
+    this.reply = reply;
+  }
+
+  void begin(RangeLocks ranges, ReplicatedWrites writes) {
+    ranges.take(
+        range,
+        hold -> {
+          Runnable end =
+              () -> {
+                ranges.release(hold);
+                judge();
+              };
+          if (writes.isTakingBack(range)) {
+            end.run();
+          } else {
+            gather(end);
+          }
+        });
+  }
+
+  private void gather(Runnable then) {
+    leading.membership().members().stream()
+        .filter(member -> member.isCounted)
+        .forEach(members::add);
+    Countdown left = new Countdown(then);
+    if (areAllWhole()) {
+      List<Long> views = replica.store().views();
+      for (SecondaryLink member : members) {
+        Runnable answered = left.add();
+        member.ask(
+            new Message.AskChecksumDigest(replica.partition(), member.link, range, views),
+            SecondaryLink.PATIENCE_WITH_WRITES,
+            answer -> {
+              if (answer instanceof Answer.Digested found) {
+                digests.put(member.server, found.digest());
+              }
+              answered.run();
+            });
+      }
+      Runnable read = left.add();
+      replica
+          .store()
+          .digestChecksums(
+              range,
+              views,
+              own -> {
+                if (own != null) {
+                  digests.put(replica.self(), own);
+                }
+                read.run();
+              });
+    }
+    left.start();
+  }
+
+  private boolean areAllWhole() {
+    return !leading.isOver()
+        && members.stream()
+            .allMatch(
+                member ->
+                    member.step == SecondaryLink.Step.COMPLETE
+                        && !member.isLost
+                        && !member.isClosed()
+                        && replica.around().knowsDigests(member.server));
+  }
+
+  private void judge() {
+    Digest own = digests.get(replica.self());
+    if (own == null
+        || !areAllWhole()
+        || digests.size() <= members.size()
+        || digests.values().stream()
+            .anyMatch(other -> other.words().size() != own.words().size())) {
+      reply.accept(Answer.Plain.REFUSED);
+      return;
+    }
+    List<Difference> differences = new ArrayList<>();
+    Map<SecondaryLink, List<Range>> repairs = new LinkedHashMap<>();
+    long pieceBytes = range.length() / own.words().size();
+    for (int i = 0; i < own.words().size(); i++) {
+      Range piece = new Range(range.offset() + i * pieceBytes, pieceBytes);
+      List<SecondaryLink> differing = differingAt(i, own.words().get(i));
+      if (isOutvotedAt(i, differing)) {
+        differences.add(new Difference(replica.self(), piece));
+        continue;
+      }
+      for (SecondaryLink member : differing) {
+        differences.add(new Difference(member.server, piece));
+        repairs.computeIfAbsent(member, first -> new ArrayList<>()).addAll(copier.piecesOf(piece));
+      }
+    }
+    repair(differences, repairs);
+  }
+
+  private List<SecondaryLink> differingAt(int piece, long own) {
+    return members.stream()
+        .filter(
+            member ->
+                own != Digest.DAMAGED
+                    && word(member, piece) != Digest.DAMAGED
+                    && word(member, piece) != own)
+        .toList();
+  }
+
+  private boolean isOutvotedAt(int piece, List<SecondaryLink> differing) {
+    return differing.size() > 1
+        && differing.size() == members.size()
+        && differing.stream().map(member -> word(member, piece)).distinct().count() == 1;
+  }
+
+  private long word(SecondaryLink member, int piece) {
+    return Objects.requireNonNull(digests.get(member.server)).words().get(piece);
+  }
+
+  /** The marks have a join repair whichever copy leaves the set meanwhile. */
+  private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
+    differences.forEach(difference -> replica.store().mark(difference.range()));
+    Answer compared = new Answer.Compared(differences);
+    if (differences.stream().anyMatch(difference -> difference.server().equals(replica.self()))) {
+      leading.stepDown();
+      reply.accept(compared);
+    } else {
+      repairs.replaceAll((member, pieces) -> pieces.stream().distinct().toList());
+      copier.copyAll(repairs, () -> reply.accept(compared));
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.placement.Topology;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The next copy of every partition of one volume that lacks some.
+ *
+ * @param wishes of the partitions that this server leads
+ * @param candidates the servers that may take them, the best first
+ * @param bytes theirs, and an estimate for other primaries' that have nowhere else to go
+ */
+record MissingCopies(
+    VolumeId volume, List<ReplicaBuilder.Wish> wishes, Set<ServerId> candidates, long bytes) {
+
+  /** The volume with the fewest copies first, and then the one that is whole soonest. */
+  static final Comparator<MissingCopies> BY_NEED =
+      Comparator.<MissingCopies>comparingInt(
+              each -> each.wishes.stream().mapToInt(ReplicaBuilder.Wish::copies).min().orElse(0))
+          .thenComparingLong(MissingCopies::bytes);
+
+  /**
+   * @param wishes at least one
+   */
+  static MissingCopies of(
+      ServerId self,
+      WatchedLineage volume,
+      List<ReplicaBuilder.Wish> wishes,
+      ReconcileInputs cluster) {
+    Set<ServerId> candidates = new LinkedHashSet<>();
+    wishes.forEach(wish -> candidates.addAll(wish.step().candidates()));
+    long own = wishes.stream().mapToLong(wish -> wish.transfer().bytes()).sum();
+    long ledElsewhere =
+        volume.map().entries().stream()
+            .filter(
+                entry ->
+                    !entry.primary().equals(self) && lacksACopy(entry, volume.wanted(), cluster))
+            .filter(entry -> dependsOn(candidates, entry, cluster.servers()))
+            .count();
+    return new MissingCopies(
+        volume.volume().id(), wishes, candidates, own + ledElsewhere * (own / wishes.size()));
+  }
+
+  private static boolean lacksACopy(PartitionEntry entry, int wanted, ReconcileInputs cluster) {
+    Topology servers = cluster.servers();
+    return servers.isPresent(entry.primary())
+        && entry.replicas().stream()
+                .filter(
+                    id ->
+                        servers.isPresent(id)
+                            || !(cluster.overdue().contains(id) || servers.removed().contains(id)))
+                .count()
+            < wanted;
+  }
+
+  private static boolean dependsOn(
+      Set<ServerId> candidates, PartitionEntry entry, Topology servers) {
+    List<ServerId> possible =
+        servers.present().keySet().stream()
+            .filter(id -> servers.isAvailable(id) && !entry.replicas().contains(id))
+            .toList();
+    return !possible.isEmpty() && candidates.containsAll(possible);
+  }
+}

@@ -1,0 +1,44 @@
+package io.sandrift.server.replication.reconcile;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/**
+ * Shares the servers' room among the volumes that lack copies. A volume is as safe as its weakest
+ * partition, so copies of only some would take the room of others and gain nothing. Used for one
+ * round, by one thread.
+ */
+final class RoomBudget {
+  private final ToLongFunction<ServerId> roomAt;
+  private final Map<ServerId, Long> left = new HashMap<>();
+
+  /**
+   * @param roomAt asked once for each server that is needed; may block
+   */
+  RoomBudget(ToLongFunction<ServerId> roomAt) {
+    this.roomAt = roomAt;
+  }
+
+  /** Sets room aside at the candidates, in their order; false if they haven't enough together. */
+  boolean reserve(long bytes, Collection<ServerId> candidates) {
+    Map<ServerId, Long> taken = new HashMap<>();
+    long missing = bytes;
+    for (ServerId server : candidates) {
+      if (missing > 0) {
+        long part =
+            Math.min(
+                missing,
+                left.computeIfAbsent(server, first -> Math.max(0, roomAt.applyAsLong(first))));
+        taken.put(server, part);
+        missing -= part;
+      }
+    }
+    if (missing == 0) {
+      taken.forEach((server, part) -> left.merge(server, -part, Long::sum));
+    }
+    return missing == 0;
+  }
+}

@@ -1,0 +1,224 @@
+package io.sandrift.server.replication.repair;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.HostedLineages;
+import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.protocol.Answer;
+import io.sandrift.server.replication.protocol.Difference;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.Branch;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of a scrub that compares copies. For each unit that this server stores, it has the
+ * primary compare the checksums of all copies in sync, and repair what differs. Since every server
+ * does so, a unit that only one copy has is found too. Its methods are safe for all threads.
+ */
+public final class CopyComparer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CopyComparer.class);
+
+  /** For a partition to be led, with all its members linked. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private static final Duration RETRY = Duration.ofMillis(200);
+
+  /** Closed volumes stay open for a while, so after this many the next ones are opened slowly. */
+  private static final int OPENED_AT_ONCE = 200;
+
+  private static final Duration BETWEEN_OPENINGS = Duration.ofSeconds(1);
+
+  private final ServerId self;
+  private final ExtentStore store;
+  private final HostedLineages volumes;
+  private final Replication replication;
+  private final VolumeCatalog catalog;
+  private final Worker worker = new Worker("copy-comparer");
+  private final AtomicLong asked = new AtomicLong();
+  private final AtomicLong foundBytes = new AtomicLong();
+
+  /** The value of {@link #asked} when the last complete pass began. */
+  private volatile long served;
+
+  private volatile ComparisonReport report = ComparisonReport.NONE;
+
+  public CopyComparer(
+      ServerId self,
+      ExtentStore store,
+      HostedLineages volumes,
+      Replication replication,
+      VolumeCatalog catalog) {
+    this.self = self;
+    this.store = store;
+    this.volumes = volumes;
+    this.replication = replication;
+    this.catalog = catalog;
+  }
+
+  /** Has all copies compared, after the pass that is under way. */
+  public void begin() {
+    asked.incrementAndGet();
+    worker.execute(this::run);
+  }
+
+  public boolean isRunning() {
+    return served != asked.get();
+  }
+
+  /** Of the last pass; of the one under way once that has found a difference. */
+  public ComparisonReport report() {
+    return report;
+  }
+
+  /** How much was found to differ since the start. */
+  public long foundBytes() {
+    return foundBytes.get();
+  }
+
+  @Override
+  public void close() {
+    worker.close();
+  }
+
+  private void run() {
+    long wanted = asked.get();
+    try {
+      if (served != wanted) {
+        new Pass().run();
+      }
+    } finally {
+      served = wanted;
+    }
+  }
+
+  private final class Pass {
+    private final ViewNames names = new ViewNames(catalog);
+    private ComparisonReport found = ComparisonReport.NONE;
+    private int opened;
+
+    /** After a wait in vain, waits are short until a comparison succeeds. */
+    private boolean isPatient = true;
+
+    void run() {
+      for (VolumeId id : store.volumes()) {
+        int[] shared = store.allocatedBytes(id) == 0 ? new int[0] : sharedPartitions(id);
+        for (int partition : shared) {
+          if (!worker.isClosed()
+              && !compare(id, partition)
+              && volumes.mapOf(id).filter(map -> isShared(map, partition)).isPresent()) {
+            found = found.withSkipped();
+          }
+        }
+      }
+      report = found;
+    }
+
+    private int[] sharedPartitions(VolumeId id) {
+      return volumes.mapOf(id).stream()
+          .flatMapToInt(
+              map -> IntStream.range(0, map.size()).filter(partition -> isShared(map, partition)))
+          .toArray();
+    }
+
+    private boolean isShared(PartitionMap map, int partition) {
+      List<ServerId> inSync = map.entry(partition).inSync();
+      return inSync.size() > 1 && inSync.contains(self);
+    }
+
+    /** Returns whether all of the partition was compared. */
+    private boolean compare(VolumeId id, int partition) {
+      HostedLineage volume = open(id);
+      return volume != null
+          && volume
+              .extents()
+              .unitsOf(volume.layout(), partition)
+              .allMatch(unit -> compare(volume, unit));
+    }
+
+    private boolean compare(HostedLineage volume, long unit) {
+      VolumeId id = volume.volume().id();
+      List<Difference> differences = differences(id, unit);
+      if (differences == null || differences.isEmpty()) {
+        return differences != null;
+      }
+      List<Difference> left = Objects.requireNonNullElse(differences(id, unit), differences);
+      Lineage lineage = volume.owned().lineageGate().lineage();
+      List<String> volumeNames =
+          names.of(lineage, lineage.branches().stream().map(Branch::number).toList());
+      StripeLayout layout = volume.layout();
+      for (Difference difference : differences) {
+        long offset = unit * layout.unitBytes() + layout.offsetInUnit(difference.range().offset());
+        note(
+            new ComparisonReport.Differing(
+                difference.server(),
+                volumeNames,
+                offset,
+                difference.range().length(),
+                !left.contains(difference)));
+      }
+      return true;
+    }
+
+    private void note(ComparisonReport.Differing range) {
+      List<ComparisonReport.Differing> before = found.ranges();
+      found = found.with(range);
+      report = found;
+      foundBytes.addAndGet(range.length());
+      if (found.ranges().size() > before.size()) {
+        LOG.error(
+            "The copy of {} at {} differed from byte {} on, and {}",
+            Words.listed(range.names()),
+            range.server(),
+            range.offset(),
+            range.isRepaired() ? "was repaired" : "can't be repaired now");
+      }
+    }
+
+    /** Null if the unit can't be compared. Rests as long as it has worked. */
+    private @Nullable List<Difference> differences(VolumeId id, long unit) {
+      long end = System.nanoTime() + (isPatient ? PATIENCE : RETRY).toNanos();
+      while (!worker.isClosed()) {
+        long began = System.nanoTime();
+        Answer answer =
+            replication
+                .compare(id, unit)
+                .completeOnTimeout(Answer.Plain.LOST, PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        if (answer instanceof Answer.Compared compared) {
+          isPatient = true;
+          LockSupport.parkNanos(Math.min(RETRY.toNanos(), System.nanoTime() - began));
+          return compared.differences();
+        }
+        if (System.nanoTime() - end >= 0 || open(id) == null) {
+          break;
+        }
+        LockSupport.parkNanos(RETRY.toNanos());
+      }
+      isPatient = false;
+      return null;
+    }
+
+    private @Nullable HostedLineage open(VolumeId id) {
+      if (volumes.hosted(id).isEmpty() && ++opened > OPENED_AT_ONCE) {
+        LockSupport.parkNanos(BETWEEN_OPENINGS.toNanos());
+      }
+      return volumes.open(id).exceptionally(failure -> null).join();
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.file.DiskSpace;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.slot.SlotPool;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Counts what a store uses, and decides what fits: within its capacity, and on its disk. A slot in
+ * use counts whole, less what hosts have trimmed of it. Safe for all threads.
+ */
+final class StoreSpace {
+  /** Well below the second after which a disk counts as hung. */
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private final FileLayer layer;
+  private final Path directory;
+  private final StoreOptions options;
+  private final DiskSpace disk;
+  private final List<SlotPool> pools = new CopyOnWriteArrayList<>();
+  private final AtomicLong slotBytes = new AtomicLong();
+
+  /** What was still to be reclaimed when a wait last ran out. Nobody waits for that again. */
+  private volatile long stalledBytes;
+
+  StoreSpace(FileLayer layer, Path directory, StoreOptions options) {
+    this.layer = layer;
+    this.directory = directory;
+    this.options = options;
+    this.disk = new DiskSpace(layer, directory, options.reserveBytes(), System.nanoTime());
+  }
+
+  DiskSpace disk() {
+    return disk;
+  }
+
+  void add(SlotPool pool) {
+    pools.add(pool);
+  }
+
+  void countAllocated(long bytes) {
+    slotBytes.addAndGet(bytes);
+  }
+
+  StoreUsage usage() throws IOException {
+    long used = usedBytes();
+    long reclaiming = reclaimingBytes();
+    long capacity = options.capacityBytes();
+    if (capacity == 0) {
+      capacity =
+          used + reclaiming + Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
+    }
+    return new StoreUsage(capacity, used, reclaiming);
+  }
+
+  boolean hasHalfTheReserve() {
+    return disk.hasHalfTheReserve(System.nanoTime());
+  }
+
+  /** Whether there is no space for another slot of a pool. */
+  boolean isFull(SlotPool pool) {
+    return !isBelowCapacity(pool.slotBytes()) || !disk.hasRoom(System.nanoTime());
+  }
+
+  /** A slot that reads as zeros, or -1 when the store or the disk is full. */
+  long takeSlot(SlotPool pool, long now) {
+    boolean isDiskFull = !disk.hasRoom(now);
+    if (!isBelowCapacity(pool.slotBytes()) || (isDiskFull && pool.hasHoles())) {
+      return -1;
+    }
+    // Where there are no holes, a clean slot still has the blocks that it had.
+    return pool.take(!isDiskFull);
+  }
+
+  /** Whether a part of a slot may be written: in a full store, what takes no more space. */
+  boolean mayWrite(SlotPool pool, long slot, int offset, int length, long now) throws IOException {
+    if (!isBelowCapacity(length + BlockChecksum.BLOCK_BYTES)) {
+      int refilled = pool.trimmedBytes(slot, offset, length);
+      if (refilled > 0 && !isBelowCapacity(refilled)) {
+        return false;
+      }
+    }
+    return disk.hasRoom(now)
+        || pool.isSolid(slot, offset, length)
+        || (!pool.hasHoles() && disk.hasHalfTheReserve(now));
+  }
+
+  /** Whether space was freed that can't be used yet, and soon will. */
+  boolean isBeingFreed() {
+    long reclaiming = reclaimingBytes();
+    return reclaiming > 0 && reclaiming != stalledBytes;
+  }
+
+  /** Waits a moment for that space, so that a write may follow a trim at once. */
+  void awaitFreed(SlotPool pool) {
+    long end = System.nanoTime() + LONGEST_WAIT_NANOS;
+    do {
+      LockSupport.parkNanos(LOOK_NANOS);
+      if (System.nanoTime() - end > 0) {
+        stalledBytes = reclaimingBytes();
+        return;
+      }
+    } while (isBeingFreed() && isFull(pool));
+  }
+
+  private long usedBytes() {
+    long used = slotBytes.get();
+    for (SlotPool pool : pools) {
+      used -= pool.trimmedBytes();
+    }
+    return Math.max(0, used);
+  }
+
+  private long reclaimingBytes() {
+    return pools.stream().mapToLong(SlotPool::freedBytes).sum();
+  }
+
+  /** Freed slots count only where they don't become holes: there the files would grow past them. */
+  private boolean isBelowCapacity(int moreBytes) {
+    if (options.capacityBytes() == 0) {
+      return true;
+    }
+    long used = usedBytes();
+    for (SlotPool pool : pools) {
+      used += pool.hasHoles() ? 0 : pool.freedBytes();
+    }
+    return used + moreBytes <= options.capacityBytes();
+  }
+}

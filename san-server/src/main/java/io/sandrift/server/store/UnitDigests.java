@@ -1,0 +1,106 @@
+package io.sandrift.server.store;
+
+import io.sandrift.server.store.checksum.BlockChecksum;
+import io.sandrift.server.store.layer.BlockMasks;
+import io.sandrift.server.store.layer.LayerKey;
+import io.sandrift.server.store.layer.ResolvedUnit;
+import io.sandrift.server.store.layer.UnitLayers;
+import io.sandrift.volume.lineage.View;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Digests one unit for a comparison with another store. Used by one thread, which holds its lock.
+ */
+final class UnitDigests {
+  private static final int BLOCKS_PER_PIECE = BlockMasks.PIECE_BYTES / BlockMasks.BYTES;
+
+  /** A block of the unit, in one of its slots. */
+  private record Place(int slot, int offset) {}
+
+  private final UnitRecords records;
+  private final long unit;
+  private final MessageDigest sha = sha256();
+
+  UnitDigests(UnitRecords records, long unit) {
+    this.records = records;
+    this.unit = unit;
+  }
+
+  /** Reads the data. Returns null if the history has several parts. */
+  @Nullable List<Long> ofHistory(int piece) throws IOException, RocksDBException {
+    PieceHistory history = new HistoryReader(records, unit, piece).readPart(LayerKey.BASE);
+    try {
+      if (history.next() != null) {
+        return null;
+      }
+      sha.update(history.bytes().nioBuffer());
+      ByteBuffer hash = ByteBuffer.wrap(sha.digest());
+      return List.of(hash.getLong(), hash.getLong(), hash.getLong(), hash.getLong());
+    } finally {
+      history.bytes().release();
+    }
+  }
+
+  /**
+   * One word for each piece, or 0 if it has a damaged block. It goes by views and not by layers,
+   * since each store merges layers in its own time. Reads only blocks that have no checksum.
+   *
+   * @return null if a view isn't known
+   */
+  @Nullable List<Long> ofChecksums(List<Long> numbers, LongFunction<@Nullable View> views)
+      throws IOException, RocksDBException {
+    UnitLayers layers = records.layers(unit);
+    List<ResolvedUnit> maps = new ArrayList<>();
+    for (long number : numbers) {
+      View view = views.apply(number);
+      if (view == null) {
+        return null;
+      }
+      maps.add(ResolvedUnit.of(layers, view));
+    }
+    List<Long> words = new ArrayList<>();
+    for (int piece = 0; piece < records.pieces(); piece++) {
+      words.add(ofPiece(piece, maps));
+    }
+    return words;
+  }
+
+  private long ofPiece(int piece, List<ResolvedUnit> maps) throws IOException {
+    Map<Place, Long> known = new HashMap<>();
+    ByteBuffer sums = ByteBuffer.allocate(maps.size() * BLOCKS_PER_PIECE * Integer.BYTES);
+    for (ResolvedUnit map : maps) {
+      for (int block = 0; block < BLOCKS_PER_PIECE; block++) {
+        int offset = piece * BlockMasks.PIECE_BYTES + block * BlockMasks.BYTES;
+        Place place = new Place(map.slotAt(offset), offset);
+        Long sum = known.get(place);
+        if (sum == null) {
+          sum = records.slots().checksum(records.home(unit), place.slot(), offset);
+          known.put(place, sum);
+        }
+        if (BlockChecksum.isDamaged(sum)) {
+          return 0;
+        }
+        sums.putInt(sum.intValue());
+      }
+    }
+    return ByteBuffer.wrap(sha.digest(sums.array())).getLong() | 1;
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.sandrift.server.replication.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.io.IOException;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Where every write needs space, piece marks aren't mapped, and still none is lost. */
+@Tag("S11")
+class CopyOnWriteLedgerTest {
+  private static final VolumeId VOLUME = VolumeId.random();
+
+  private final ForgetfulFiles files = new ForgetfulFiles();
+  private Ledger ledger;
+
+  @BeforeEach
+  void markAPiece() throws IOException {
+    files.isCopyOnWrite = true;
+    open();
+    Durably.mark(partition(), 300);
+  }
+
+  @AfterEach
+  void close() {
+    ledger.close();
+  }
+
+  @Test
+  void aKillLeavesTheWholeRegionMarked() throws IOException {
+    ledger.close();
+    open();
+    assertThat(partition().marks().stream().toArray())
+        .isEqualTo(IntStream.range(256, 512).toArray());
+  }
+
+  @Test
+  void aStopLeavesOnlyThePiece() throws IOException {
+    ledger.closeAfterStore();
+    open();
+    assertThat(partition().marks().stream()).containsExactly(300);
+  }
+
+  @Test
+  void whatAStopHasSavedDoesNotHideLaterMarks() throws IOException {
+    ledger.closeAfterStore();
+    open();
+    Durably.mark(partition(), 301);
+    ledger.close();
+    open();
+    assertThat(partition().marks().stream()).contains(300, 301);
+  }
+
+  private void open() throws IOException {
+    ledger = Ledger.open(files, new Ledger.Store("store", Set.of(VOLUME), () -> true), "boot");
+  }
+
+  private PartitionLedger partition() {
+    return ledger.volume(VOLUME, 1).partition(0);
+  }
+}

@@ -1,0 +1,138 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * One partition of many pieces in the simulation's world, led by {@link #a}, without any checks.
+ */
+final class Copies {
+  static final int PIECES = 64;
+  private static final PartitionId PARTITION = new PartitionId(new VolumeId(new UUID(1, 2)), 0);
+
+  final World world = new World(0, true);
+  final SimulatedServer a;
+  final SimulatedServer b;
+
+  /** How many writes with data were sent to {@link #b}. */
+  int sentToB;
+
+  /** While this many have been sent, further ones vanish. */
+  int mostToB = Integer.MAX_VALUE;
+
+  Copies(int servers) {
+    this(servers, SafetyRule.Book.ALL);
+  }
+
+  Copies(int servers, SafetyRule.Book rules) {
+    world.trouble = 0;
+    for (int i = 0; i < servers; i++) {
+      world.servers().add(new SimulatedServer(world, "server-" + i, 1.2 - 0.1 * i, true, rules));
+    }
+    a = world.servers().get(0);
+    b = world.servers().get(1);
+    world.create(
+        PARTITION,
+        PartitionEntry.first(world.servers().stream().map(server -> server.id).toList()));
+    world.servers().forEach(server -> server.create(PARTITION, PIECES));
+    world.swallows = this::swallows;
+    a.start();
+    await(() -> a.leading(PARTITION) != null);
+    world.servers().forEach(SimulatedServer::start);
+    awaitAllInSync();
+  }
+
+  private boolean swallows(SimulatedServer to, Message message) {
+    if (to != b || !(message instanceof Message.Write write) || write.content().isEmpty()) {
+      return false;
+    }
+    if (sentToB == mostToB) {
+      return true;
+    }
+    sentToB++;
+    return false;
+  }
+
+  PartitionEntry entry() {
+    return world.entry(PARTITION);
+  }
+
+  SimulatedCopy disk(SimulatedServer server) {
+    return server.copy(PARTITION);
+  }
+
+  PrimaryRole primary() {
+    return world.server(entry().primary()).leading(PARTITION);
+  }
+
+  List<Integer> values(SimulatedServer server) {
+    return IntStream.range(0, PIECES).mapToObj(disk(server)::value).toList();
+  }
+
+  void pass(long seconds) {
+    long until = world.now() + seconds * World.SECOND;
+    while (world.step(until)) {
+      // Time passes.
+    }
+  }
+
+  void await(BooleanSupplier condition) {
+    long deadline = world.now() + 30 * World.SECOND;
+    while (!condition.getAsBoolean()) {
+      assertThat(world.step(deadline)).as("in time, at %s", entry()).isTrue();
+    }
+  }
+
+  void awaitAllInSync() {
+    pass(1);
+    await(() -> entry().inSync().size() == entry().replicas().size());
+    pass(1);
+  }
+
+  void killB() {
+    b.kill();
+    await(() -> !entry().inSync().contains(b.id));
+    pass(1);
+  }
+
+  /** Gives pieces a value, from one up to another. 0 trims them. */
+  void fill(int from, int to, int value) {
+    for (int piece = from; piece < to; piece++) {
+      assertThat(write(piece, value, 1)).isEqualTo(RequestOutcome.DONE);
+    }
+  }
+
+  RequestOutcome write(int piece, int value, int minInSync) {
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    primary()
+        .write(
+            entry().epoch(),
+            SimulatedCopy.range(piece, 1),
+            new SimulatedCopy.Values(new int[] {value}),
+            minInSync,
+            outcome::complete);
+    await(outcome::isDone);
+    return outcome.join();
+  }
+
+  Answer compare(SimulatedServer asker) {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    asker.replicas().replica(PARTITION).compare(SimulatedCopy.range(0, PIECES), answer::complete);
+    await(answer::isDone);
+    return answer.join();
+  }
+
+  Optional<String> difference() {
+    return values(a).equals(values(b))
+        ? Optional.empty()
+        : Optional.of("the copies are " + values(a) + " and " + values(b));
+  }
+}

@@ -1,0 +1,116 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A full disk refuses the writes that need space, and nothing else. */
+@Tag("S11")
+class FullCopyTest {
+  private final Copies copies = new Copies(2);
+  private final SimulatedServer a = copies.a;
+  private final SimulatedServer b = copies.b;
+
+  @Test
+  void aFullCopyReturnsAfterTheHostHasTrimmed() {
+    overfillB();
+    copies.fill(32, 48, 0);
+    copies.awaitAllInSync();
+    assertThat(copies.values(b)).isEqualTo(copies.values(a));
+  }
+
+  @Test
+  void aCopyFreesWhatWasTrimmedInItsAbsenceBeforeItTakesData() {
+    copies.disk(b).capacity = 16;
+    copies.fill(32, 48, 1);
+    copies.killB();
+    copies.fill(32, 48, 0);
+    copies.fill(0, 16, 2);
+    copies.sentToB = 0;
+    b.start();
+    copies.awaitAllInSync();
+    assertThat(copies.values(b)).isEqualTo(copies.values(a));
+    assertThat(copies.sentToB)
+        .as("pieces sent, refused ones included")
+        .isLessThanOrEqualTo(16 + ReplicaJoin.AT_ONCE);
+  }
+
+  @Test
+  void aFullCopyFreesPiecesOfUnitsThatWereTrimmedInPart() {
+    copies.disk(b).capacity = 16;
+    copies.fill(48, 64, 1);
+    copies.killB();
+    IntStream.range(24, 32).forEach(unit -> copies.fill(2 * unit, 2 * unit + 1, 0));
+    copies.fill(0, 8, 2);
+    b.start();
+    copies.pass(10);
+    assertThat(copies.entry().inSync()).contains(b.id);
+  }
+
+  @Test
+  void aJoinWithoutSpaceStandsAndSaysWhy() {
+    overfillB();
+    copies.sentToB = 0;
+    copies.fill(8, 24, 3);
+    copies.pass(20);
+    assertThat(copies.primary().withoutSpace()).containsExactly(b.id);
+    assertThat(copies.sentToB).as("attempts in 20 s").isBetween(1, 13);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aWriteFindsNoSpaceRatherThanGoBelowMinInSync(int full) {
+    copies.fill(0, 1, 1);
+    copies.disk(copies.world.servers().get(full)).capacity = 1;
+    PartitionEntry before = copies.entry();
+
+    assertThat(copies.write(5, 2, 2)).isEqualTo(RequestOutcome.NO_SPACE);
+    assertThat(copies.values(b)).isEqualTo(copies.values(a));
+    assertThat(copies.write(0, 3, 2)).as("an overwrite").isEqualTo(RequestOutcome.DONE);
+    assertThat(copies.write(0, 0, 2)).as("a trim").isEqualTo(RequestOutcome.DONE);
+    assertThat(copies.write(5, 2, 2)).as("a write after it").isEqualTo(RequestOutcome.DONE);
+    assertThat(copies.entry()).isEqualTo(before);
+  }
+
+  @Test
+  void aWriteThatFitsNowhereCostsNoCopy() {
+    copies.disk(a).capacity = 0;
+    copies.disk(b).capacity = 0;
+    assertThat(copies.write(0, 1, 1)).isEqualTo(RequestOutcome.NO_SPACE);
+    assertThat(copies.entry().inSync()).hasSize(2);
+  }
+
+  private void overfillB() {
+    copies.disk(b).capacity = 16;
+    copies.fill(32, 48, 1);
+    copies.fill(0, 8, 2);
+    copies.pass(10);
+    assertThat(copies.entry().inSync()).containsExactly(a.id);
+  }
+
+  /** For {@link SafetyRuleTest}. */
+  static Optional<String> aWriteIsRefusedByAFullPrimary(SafetyRule.Book rules) {
+    Copies copies = new Copies(2, rules);
+    copies.disk(copies.a).capacity = 0;
+    copies.write(0, 1, 2);
+    return copies.difference();
+  }
+
+  /** For {@link SafetyRuleTest}. */
+  static Optional<String> aWriteComesWhileAJoinStands(SafetyRule.Book rules) {
+    Copies copies = new Copies(2, rules);
+    copies.disk(copies.b).capacity = 0;
+    copies.fill(0, 1, 1);
+    copies.pass(10);
+    copies.fill(9, 10, 2);
+    copies.disk(copies.b).capacity = Copies.PIECES;
+    copies.awaitAllInSync();
+    return copies.difference();
+  }
+}

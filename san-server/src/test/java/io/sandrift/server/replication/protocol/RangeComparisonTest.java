@@ -1,0 +1,84 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("S11")
+class RangeComparisonTest {
+  private static final Answer EQUAL = new Answer.Compared(List.of());
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aSecondaryThatDiffersIsNamedAndRepairedWithinTheSet(int asker) {
+    Copies copies = filled(2);
+    PartitionEntry before = copies.entry();
+    copies.disk(copies.b).falsify(3, 9);
+    copies.disk(copies.b).falsify(40, 9);
+
+    assertThat(copies.compare(copies.world.servers().get(asker)))
+        .isEqualTo(
+            new Answer.Compared(
+                List.of(
+                    new Difference(copies.b.id, SimulatedCopy.range(3, 1)),
+                    new Difference(copies.b.id, SimulatedCopy.range(40, 1)))));
+    assertThat(copies.values(copies.b)).isEqualTo(copies.values(copies.a)).doesNotContain(9);
+    assertThat(copies.entry()).isEqualTo(before);
+  }
+
+  @Test
+  void twoSecondariesOutvoteThePrimary() {
+    Copies copies = filled(3);
+    copies.disk(copies.a).falsify(3, 9);
+
+    assertThat(copies.compare(copies.b))
+        .isEqualTo(
+            new Answer.Compared(List.of(new Difference(copies.a.id, SimulatedCopy.range(3, 1)))));
+    copies.awaitAllInSync();
+    assertThat(copies.world.servers()).allMatch(server -> copies.disk(server).value(3) == 1);
+  }
+
+  @Test
+  void rotAtThePrimaryIsNotCopiedOverGoodData() {
+    Copies copies = filled(2);
+    copies.disk(copies.a).falsify(3, 9);
+    copies.disk(copies.a).rotten.set(3);
+
+    assertThat(copies.compare(copies.a)).isEqualTo(EQUAL);
+    assertThat(copies.disk(copies.b).value(3)).isOne();
+  }
+
+  @Test
+  void aCopyThatCannotBeReadIsNotSaidToBeEqual() {
+    Copies copies = filled(2);
+    copies.disk(copies.b).failsReads = true;
+
+    assertThat(copies.compare(copies.a)).isEqualTo(Answer.Plain.REFUSED);
+  }
+
+  @Test
+  void aRepairThatFindsNoSpaceIsLeftToTheNextJoin() {
+    Copies copies = filled(2);
+    copies.disk(copies.b).falsify(3, 9);
+    copies.disk(copies.b).isFull = true;
+    copies.compare(copies.a);
+    copies.await(() -> copies.entry().inSync().size() == 1);
+    copies.disk(copies.b).isFull = false;
+    copies.awaitAllInSync();
+
+    assertThat(copies.difference()).isEmpty();
+  }
+
+  /** With all marks cleared. */
+  private static Copies filled(int servers) {
+    Copies copies = new Copies(servers);
+    copies.fill(0, 8, 1);
+    copies.pass(10);
+    return copies;
+  }
+}

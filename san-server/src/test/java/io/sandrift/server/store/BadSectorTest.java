@@ -1,0 +1,156 @@
+package io.sandrift.server.store;
+
+import static io.sandrift.server.store.Disk.filled;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.file.FileLayer;
+import io.sandrift.server.store.file.VolatileFiles;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.lineage.View;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A copy goes past a sector that the disk can't read, and not past a disk that has failed. */
+@Tag("S11")
+class BadSectorTest {
+  private static final int UNIT = 1 << 20;
+  private static final int BLOCK = 4096;
+
+  @TempDir Path directory;
+  private final VolatileFiles files = new VolatileFiles();
+  private ExtentStore store;
+  private LineageStore source;
+  private LineageStore copy;
+
+  /** Whether the block at a position of the first extent file can't be read. */
+  private volatile LongPredicate isBad = position -> false;
+
+  private volatile boolean takesWrites = true;
+
+  @BeforeEach
+  void write() throws Exception {
+    store = ExtentStore.open(directory, StoreOptions.DEFAULT, withBadSectors());
+    source = store.replica(VolumeId.random(), UNIT);
+    copy = store.replica(VolumeId.random(), UNIT);
+    new Disk(source).write(0, 0, filled(4 * BLOCK, 1));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void theCopyGetsABadSectorAsDamageAndAllElse() throws Exception {
+    isBad = position -> position == BLOCK;
+
+    assertThat(copyFirstPiece()).isTrue();
+    assertThat(store.damage().ranges(copy.id(), 0, Map.of(0L, View.PLAIN)))
+        .containsExactly(new DamagedRange(0, BLOCK, BLOCK, List.of(0L)));
+    assertThat(new Disk(copy).read(0, 2 * BLOCK, 2 * BLOCK)).isEqualTo(filled(2 * BLOCK, 1));
+  }
+
+  @Test
+  void aReturningCopyKeepsWhatTheSourceCannotRead() throws Exception {
+    copyFirstPiece();
+    isBad = position -> position == BLOCK;
+
+    assertThat(copyFirstPiece()).isTrue();
+    assertThat(new Disk(copy).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 1));
+  }
+
+  @Test
+  void theSourceServesTheSectorIfItCanBeReadAgain() throws Exception {
+    isBad = position -> position == BLOCK;
+    copyFirstPiece();
+    isBad = position -> false;
+
+    assertThat(new Disk(source).read(0, BLOCK, BLOCK)).isEqualTo(filled(BLOCK, 1));
+  }
+
+  @Test
+  void nothingIsCopiedFromADiskThatReadsNothing() {
+    isBad = position -> true;
+
+    assertThat(copyFirstPiece()).isFalse();
+  }
+
+  @Test
+  void nothingIsCopiedFromADiskOfWhichOnlyTheCacheAnswers() {
+    isBad = position -> position == BLOCK;
+    takesWrites = false;
+
+    assertThat(copyFirstPiece()).isFalse();
+    takesWrites = true;
+  }
+
+  private boolean copyFirstPiece() {
+    CompletableFuture<PieceHistory> history = new CompletableFuture<>();
+    source.readHistory(0, 0, PieceHistory.Cursor.FIRST, history::complete);
+    if (history.join() == null) {
+      return false;
+    }
+    CompletableFuture<IoStatus> restored = new CompletableFuture<>();
+    copy.restoreHistory(0, 0, history.join(), restored::complete);
+    assertThat(restored.join()).isEqualTo(IoStatus.OK);
+    history.join().bytes().release();
+    return true;
+  }
+
+  private FileLayer withBadSectors() {
+    return proxy(
+        FileLayer.class,
+        (self, method, arguments) -> {
+          Object result = call(files, method, arguments);
+          return result instanceof FileLayer.ExtentFile file
+              ? withBadSectors(file, arguments[0].toString().endsWith("extents-1024k-0"))
+              : result;
+        });
+  }
+
+  private FileLayer.ExtentFile withBadSectors(FileLayer.ExtentFile file, boolean isFirst) {
+    return proxy(
+        FileLayer.ExtentFile.class,
+        (self, method, arguments) -> {
+          if (method.getName().equals("writeDurably") && !takesWrites) {
+            throw new IOException("Input/output error");
+          }
+          if (isFirst && method.getName().startsWith("read")) {
+            long from = (long) arguments[1];
+            for (long at = from; at < from + ((ByteBuffer) arguments[0]).remaining(); at += BLOCK) {
+              if (isBad.test(at)) {
+                throw new IOException("Input/output error");
+              }
+            }
+          }
+          return call(file, method, arguments);
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+}
