@@ -28,6 +28,7 @@ import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.repair.BlockRepairer;
+import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -69,6 +70,7 @@ record VolumeStage(
     Snapshots snapshots,
     RewindGuard rewind,
     BlockRepairer mender,
+    CopyComparer comparer,
     Qos qos,
     LostLogins lost) {
 
@@ -247,6 +249,7 @@ record VolumeStage(
         snapshots,
         rewind,
         mender,
+        parts.add(new CopyComparer(ground.self(), ground.store(), online, replication, catalog)),
         qos,
         lost);
   }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -239,7 +240,12 @@ final class ReplicaLifecycle {
     }
     ReplicaRecord record = ledger.record();
     return new ReplicaStatus(
-        number, leading != null, record.member(), record.isUnsure(), Map.copyOf(bytes));
+        number,
+        leading != null,
+        record.member(),
+        record.isUnsure(),
+        Map.copyOf(bytes),
+        leading == null ? Set.of() : leading.withoutSpace());
   }
 
   /**

@@ -69,6 +69,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
+  private volatile Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
   private volatile Function<VolumeId, CompletableFuture<?>> opener =
       id -> CompletableFuture.completedFuture(null);
   private boolean wasWell = true;
@@ -334,6 +335,27 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     } else {
       replica.mend(range, view, then);
     }
+  }
+
+  /** Has a unit compared in all copies, and repaired; see {@link Replica#compare}. */
+  public CompletableFuture<Answer> compare(VolumeId id, long unit) {
+    LineageReplicas volume = volumes.get(id);
+    List<ReplicaLifecycle> all = volume == null ? List.of() : volume.custodies();
+    ReplicatedPartition kept =
+        all.isEmpty() ? null : all.get((int) (unit % all.size())).partition();
+    return kept == null
+        ? CompletableFuture.completedFuture(Answer.Plain.REFUSED)
+        : kept.compare(unit);
+  }
+
+  @Override
+  public void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {
+    withoutRoom = servers;
+  }
+
+  @Override
+  public Set<ServerId> withoutRoom(VolumeId id) {
+    return withoutRoom.getOrDefault(id, Set.of());
   }
 
   @Override

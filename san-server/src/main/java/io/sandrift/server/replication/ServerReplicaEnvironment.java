@@ -66,6 +66,11 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   }
 
   @Override
+  public boolean knowsDigests(ServerId server) {
+    return messages.versionOf(server) >= MessageCodec.DIGESTS_SINCE;
+  }
+
+  @Override
   public void afterBatch(Runnable then) {
     loop.here().execute(then);
   }

@@ -3,7 +3,6 @@ package io.sandrift.server.store;
 import io.sandrift.server.store.checksum.CheckedFile;
 import io.sandrift.server.store.checksum.CheckedFiles;
 import io.sandrift.server.store.file.DirectoryLock;
-import io.sandrift.server.store.file.DiskSpace;
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.FileSystemProbe;
 import io.sandrift.server.store.file.RunRecord;
@@ -33,7 +32,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -75,13 +73,13 @@ public final class ExtentStore implements AutoCloseable {
   private final IoDispatcher gate = new IoDispatcher();
   private final DiskTimes times = new DiskTimes();
   private final DiskFailureDetector failures = new DiskFailureDetector();
-  private final DiskSpace space;
+  private final StoreSpace space;
   private final StoreLayers layers;
   private final CheckedFiles checkedFiles;
   private final StoreDamage damage = new StoreDamage(this);
   private final MarkClearer clearer;
   private final Scrubber scrubber;
-  private final AtomicLong allocatedBytes = new AtomicLong();
+
   private final LongAdder unflushedBytes = new LongAdder();
 
   /** Held while a volume is written to the index, so that a disk that hangs blocks no reports. */
@@ -122,14 +120,14 @@ public final class ExtentStore implements AutoCloseable {
     this.writeback = new Writeback(options.flushTarget(), syncer::failed);
     this.writebackThread = new Thread(writeback, "store-writeback");
     writebackThread.setDaemon(true);
-    this.space = new DiskSpace(layer, directory, options.reserveBytes(), System.nanoTime());
+    this.space = new StoreSpace(layer, directory, options);
     this.clearer = new MarkClearer(this::families, syncer, this::tendVolumes);
     this.checkedFiles =
         new CheckedFiles(
             layer,
             hasLostPower,
             index::areSumsKept,
-            space::hadRoom,
+            space.disk()::hadRoom,
             () -> {
               clearer.wakeNow();
               damage.mayHaveGrown();
@@ -243,16 +241,7 @@ public final class ExtentStore implements AutoCloseable {
   }
 
   public synchronized StoreUsage usage() throws IOException {
-    long allocated = allocatedBytes.get();
-    long reclaiming = reclaimer.waitingBytes();
-    long capacity = options.capacityBytes();
-    if (capacity == 0) {
-      capacity =
-          allocated
-              + reclaiming
-              + Math.max(0, layer.usableBytes(directory) - options.reserveBytes());
-    }
-    return new StoreUsage(capacity, allocated, reclaiming);
+    return space.usage();
   }
 
   /** As {@link #usage}, but with no more capacity than the disk has, whatever was set. */
@@ -288,7 +277,7 @@ public final class ExtentStore implements AutoCloseable {
    * only what takes space is refused.
    */
   public boolean hasRoom() {
-    return space.hasRoom(System.nanoTime());
+    return space.disk().hasRoom(System.nanoTime());
   }
 
   /** Flush counts and unflushed bytes, for the load monitor. */
@@ -384,8 +373,8 @@ public final class ExtentStore implements AutoCloseable {
     return layers;
   }
 
-  boolean hasHalfTheReserve() {
-    return space.hasHalfTheReserve(System.nanoTime());
+  StoreSpace space() {
+    return space;
   }
 
   Writeback writeback() {
@@ -408,31 +397,10 @@ public final class ExtentStore implements AutoCloseable {
     return ioThreads;
   }
 
-  /** A slot that reads as zeros, or -1 when the store or the disk is full. */
-  long takeSlot(SlotPool slots, long now) {
-    boolean isFull = !space.hasRoom(now);
-    if (!isBelowCapacity(slots.slotBytes()) || (isFull && slots.hasHoles())) {
-      return -1;
-    }
-    // Where there are no holes, a clean slot still has the blocks that it had.
-    return slots.take(!isFull);
-  }
-
-  /** Whether a part of a slot may be written: on a full disk, what takes no more of it. */
-  boolean mayWrite(SlotPool slots, long slot, int offset, int length, long now) throws IOException {
-    return space.hasRoom(now)
-        || slots.isSolid(slot, offset, length)
-        || (!slots.hasHoles() && space.hasHalfTheReserve(now));
-  }
-
   /** To be called when the index has no entry for the slot any more, or never had. */
   void giveBack(SlotPool slots, long slot) {
     slots.free(slot);
     reclaimer.wake();
-  }
-
-  void countAllocated(long bytes) {
-    allocatedBytes.addAndGet(bytes);
   }
 
   LongAdder unflushedBytes() {
@@ -464,14 +432,6 @@ public final class ExtentStore implements AutoCloseable {
     return hasWork;
   }
 
-  private boolean isBelowCapacity(int moreBytes) {
-    if (options.capacityBytes() == 0) {
-      return true;
-    }
-    long used = allocatedBytes.get() + reclaimer.waitingBytes();
-    return used + moreBytes <= options.capacityBytes();
-  }
-
   // ---- Opening and closing.
 
   synchronized SlotPool family(int slotBytes) {
@@ -480,6 +440,7 @@ public final class ExtentStore implements AutoCloseable {
         bytes -> {
           SlotPool family = new SlotPool(checkedFiles, writeback, directory, bytes);
           reclaimer.add(family);
+          space.add(family);
           return family;
         });
   }

@@ -90,6 +90,8 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
   List<ServerId> joining() {
     return entry.replicas().stream()
         .filter(server -> isUsable(server) && !entry.inSync().contains(server) && isLed())
+        .filter(
+            server -> !reports.getOrDefault(entry.primary(), Report.NOTHING).findsNoRoomAt(server))
         .toList();
   }
 

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -297,6 +298,14 @@ public final class Redundancy {
   /** The servers for which the unreachable partitions wait. */
   public Set<ServerId> awaited() {
     return servers(unreachable(), PartitionCopies::absentMembers);
+  }
+
+  /** The servers at which missing copies aren't made, for lack of room. */
+  Set<ServerId> withoutRoom() {
+    return reports.values().stream()
+        .flatMap(report -> report.withoutRoom().stream())
+        .map(ServerId::new)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Whether enough servers answer for all the copies that it should have. */

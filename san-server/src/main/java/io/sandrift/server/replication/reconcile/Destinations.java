@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ final class Destinations {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
   private static final long RENEWAL_NANOS = JoinAdmission.LAPSE_NANOS / 5;
   private static final long ROOM_KNOWN_NANOS = Duration.ofSeconds(5).toNanos();
+
   private static final long BUSY_NANOS = Duration.ofMillis(300).toNanos();
 
   /**
@@ -56,6 +58,26 @@ final class Destinations {
   boolean lacksRoom(ServerId server, long bytes) {
     Heard last = heard.get(server);
     return last != null && last.hasAnswered() && !mayHaveRoom(server, bytes);
+  }
+
+  /**
+   * What a server has free; 0 if it doesn't say. Asks it and waits, unless it has told lately.
+   *
+   * @param underWay as for {@link #ask}
+   */
+  long roomAt(ServerId server, Map<ServerId, List<Transfer>> underWay) {
+    Heard last = heard.get(server);
+    if (last == null || age(last) >= last.validNanos()) {
+      Map<ServerId, List<Transfer>> noWishes = Map.of(server, List.of());
+      ask(underWay, noWishes);
+    }
+    return Objects.requireNonNull(heard.get(server)).roomBytes();
+  }
+
+  /** Whether it has lately left a question unanswered. */
+  boolean isSilent(ServerId server) {
+    Heard last = heard.get(server);
+    return last != null && !last.hasAnswered();
   }
 
   /** Whether it has lately said that it uses its reserve. */

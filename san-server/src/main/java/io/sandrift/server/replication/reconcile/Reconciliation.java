@@ -15,12 +15,15 @@ import io.sandrift.volume.placement.Shares;
 import io.sandrift.volume.placement.Situation;
 import io.sandrift.volume.placement.Topology;
 import io.sandrift.volume.repartition.Move;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,7 +43,10 @@ final class Reconciliation {
     final Set<LedPartition> watched = new HashSet<>();
     final List<ReplicaBuilder.Wish> wishes = new ArrayList<>();
     final Map<Move, MoveStatus> statuses = new HashMap<>();
-    int withoutRoom;
+
+    /** By volume, the servers that would get its missing copies if they had room. */
+    final Map<VolumeId, Set<ServerId>> withoutRoom = new HashMap<>();
+
     boolean hasActed;
 
     Round(long now) {
@@ -112,6 +118,8 @@ final class Reconciliation {
     Round round = new Round(now);
     known.values().forEach(volume -> lookAt(volume, round));
     orders.tell(round.statuses);
+    dropWhatCannotFit(round);
+    control.noteWithoutRoom(round.withoutRoom);
     warnOfRoom(round);
     isAtRest =
         round.watched.isEmpty()
@@ -239,12 +247,39 @@ final class Reconciliation {
           new ReplicaBuilder.Wish(volume.volume(), partition, led, build, transfer, copies);
       round.wishes.add(wish);
       hasNoRoom = builds.destination(wish).isEmpty();
-      round.withoutRoom += builds.fitsNowhere(wish) && build.cause().isUrgent() ? 1 : 0;
+      if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {
+        noteWithoutRoom(volume.volume().id(), build.candidates(), round);
+      }
     }
     for (Move move : moves) {
       if (move.isPending(entry)) {
         round.statuses.put(move, MoveStatus.of(move, led, volume.wanted(), servers, hasNoRoom));
       }
+    }
+  }
+
+  private void dropWhatCannotFit(Round round) {
+    List<MissingCopies> missing = new ArrayList<>();
+    round.wishes.stream()
+        .filter(wish -> wish.step().cause().isUrgent())
+        .collect(Collectors.groupingBy(wish -> wish.volume().id()))
+        .forEach(
+            (id, wishes) ->
+                missing.add(
+                    MissingCopies.of(
+                        self, Objects.requireNonNull(known.get(id)), wishes, outlook)));
+    Set<VolumeId> refused = new HashSet<>();
+    for (MissingCopies volume : builds.withoutRoom(missing)) {
+      refused.add(volume.volume());
+      noteWithoutRoom(volume.volume(), volume.candidates(), round);
+    }
+    round.wishes.removeIf(
+        wish -> wish.step().cause().isUrgent() && refused.contains(wish.volume().id()));
+  }
+
+  private void noteWithoutRoom(VolumeId volume, Collection<ServerId> candidates, Round round) {
+    if (builds.haveAnswered(candidates)) {
+      round.withoutRoom.computeIfAbsent(volume, first -> new HashSet<>()).addAll(candidates);
     }
   }
 
@@ -296,14 +331,13 @@ final class Reconciliation {
   }
 
   private void warnOfRoom(Round round) {
-    if (round.wishes.isEmpty()) {
+    if (round.wishes.isEmpty() && round.withoutRoom.isEmpty()) {
       hasWarnedOfRoom = false;
-    } else if (round.withoutRoom > 0 && !hasWarnedOfRoom) {
+    } else if (!round.withoutRoom.isEmpty() && !hasWarnedOfRoom) {
       hasWarnedOfRoom = true;
       LOG.warn(
-          "{} partitions lack a replica, and no server that may take it has room; add a server,"
-              + " or delete something",
-          round.withoutRoom);
+          "{} can't get all copies, and no server that may take them has room; add a server, or delete something",
+          Words.counted(round.withoutRoom.size(), "volume"));
     }
   }
 }

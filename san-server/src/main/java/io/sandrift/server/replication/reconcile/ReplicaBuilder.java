@@ -10,6 +10,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.PlacementStep;
 import io.sandrift.volume.placement.Topology;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -72,6 +73,22 @@ final class ReplicaBuilder {
   boolean fitsNowhere(Wish wish) {
     return wish.step().candidates().stream()
         .allMatch(server -> destinations.lacksRoom(server, wish.transfer().bytes()));
+  }
+
+  boolean haveAnswered(Collection<ServerId> candidates) {
+    return candidates.stream().noneMatch(destinations::isSilent);
+  }
+
+  /** The volumes whose missing copies don't fit. Waits for the other servers. */
+  List<MissingCopies> withoutRoom(List<MissingCopies> volumes) {
+    RoomBudget budget = new RoomBudget(server -> destinations.roomAt(server, transfers(underWay)));
+    List<MissingCopies> refused = new ArrayList<>();
+    for (MissingCopies volume : volumes.stream().sorted(MissingCopies.BY_NEED).toList()) {
+      if (!budget.reserve(volume.bytes(), volume.candidates())) {
+        refused.add(volume);
+      }
+    }
+    return refused;
   }
 
   /** Whether a server that takes replicas in has begun to use its reserve. */

@@ -8,15 +8,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The operating system's files. */
 public final class SystemFiles implements FileLayer {
-
-  /** Those that write everything to new places, so that no write is without need of space. */
-  private static final Set<String> NEVER_IN_PLACE = Set.of("btrfs", "zfs", "bcachefs", "nilfs2");
 
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
@@ -27,7 +23,7 @@ public final class SystemFiles implements FileLayer {
         FileChannel.open(
             path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     try {
-      boolean isInPlace = !NEVER_IN_PLACE.contains(fileSystemOf(path));
+      boolean isInPlace = !CopyOnWrite.isUsedBy(fileSystemOf(path));
       return new SystemFile(path, channel, LinuxFile.open(path), isInPlace);
     } catch (IOException | RuntimeException e) {
       channel.close();

@@ -49,6 +49,8 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   final Set<ServerId> silent = new HashSet<>();
   final Map<Integer, Map<ServerId, Long>> toCopy = new HashMap<>();
   final MoveOrders orders = new MoveOrders(() -> this.isHeldBack, () -> {});
+  long roomBytes = 1L << 30;
+  Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
   boolean isUpgraded = true;
   boolean isMending;
   boolean isHeldBack;
@@ -137,6 +139,11 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   }
 
   @Override
+  public void noteWithoutRoom(Map<VolumeId, Set<ServerId>> servers) {
+    withoutRoom = servers;
+  }
+
+  @Override
   public void paceBy(JoinPace pace) {}
 
   @Override
@@ -196,7 +203,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     if (silent.contains(to)) {
       return CompletableFuture.failedFuture(new TimeoutException());
     }
-    long room = full.contains(to) ? 0 : 1L << 30;
+    long room = full.contains(to) ? 0 : roomBytes;
     return CompletableFuture.completedFuture(
         admissions
             .computeIfAbsent(to, id -> new JoinAdmission())

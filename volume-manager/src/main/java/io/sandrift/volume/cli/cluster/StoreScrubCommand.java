@@ -33,11 +33,12 @@ import picocli.CommandLine.Parameters;
     name = "scrub",
     description = {
       "Check all stored blocks against their checksums, and mend them from other copies.",
+      "Compare the copies of replicated volumes, and repair those that differ.",
       "Volumes stay in use. The scrub goes on if this command is ended."
     },
     exitCodeList = {
       ExitCode.OK_LINE,
-      "1:damaged blocks remain, or a server refused or didn't answer",
+      "1:damage or differences remain, copies couldn't be compared, or a server refused or didn't answer",
       ExitCode.USAGE_LINE,
       "3:there is no such server",
       ExitCode.UNREACHABLE_LINE,
@@ -85,10 +86,11 @@ final class StoreScrubCommand implements Runnable {
     JsonNode first = onlyShows ? look(client) : begin(client);
     JsonNode scrub = onlyShows || isImpatient ? first : awaitEnd(client, first);
     admin.print(scrub, () -> servers(scrub));
-    TextTable damage = damage(scrub);
-    if (damage.size() > 0 && admin.format() == OutputFormat.table) {
-      admin.out().println();
-      damage.print(admin.out());
+    for (TextTable details : List.of(damage(scrub), differences(scrub))) {
+      if (details.size() > 0 && admin.format() == OutputFormat.table) {
+        admin.out().println();
+        details.print(admin.out());
+      }
     }
     requireAllAnswers(first, scrub);
     if (!isImpatient
@@ -97,6 +99,26 @@ final class StoreScrubCommand implements Runnable {
           ExitCode.FAILURE,
           "no other copy has mended these blocks; check the disk, and write them anew or restore them from a backup");
     }
+    if (!isImpatient) {
+      requireEqualCopies(scrub);
+    }
+  }
+
+  private void requireEqualCopies(JsonNode scrub) {
+    if (sum(scrub, "unrepairedBytes") > 0) {
+      throw new CommandFailure(
+          ExitCode.FAILURE,
+          "some copies still differ; see 'sandrift cluster status', then scrub again");
+    }
+    if (sum(scrub, "skippedPartitions") > 0 && !onlyShows) {
+      throw new CommandFailure(
+          ExitCode.FAILURE,
+          "some copies couldn't be compared; scrub again when all their servers answer and run this version");
+    }
+  }
+
+  private static long sum(JsonNode scrub, String field) {
+    return scrub.findValues(field).stream().mapToLong(JsonNode::asLong).sum();
   }
 
   private JsonNode begin(AdminClient client) {
@@ -151,7 +173,8 @@ final class StoreScrubCommand implements Runnable {
 
   private static TextTable servers(JsonNode scrub) {
     TextTable table =
-        TextTable.headed("SERVER", "STATE", "SIZE", "FOUND", "STILL DAMAGED", "LAST COMPLETE");
+        TextTable.headed(
+            "SERVER", "STATE", "SIZE", "FOUND", "STILL DAMAGED", "LAST COMPLETE", "DIFFERED");
     for (JsonNode server : scrub.path("servers")) {
       table.row(
           server.path("server").asText(),
@@ -159,7 +182,8 @@ final class StoreScrubCommand implements Runnable {
           new ByteSize(server.path("totalBytes").asLong()).toString(),
           server.path("foundBlocks").asText(),
           server.path("damagedBlocks").asText(),
-          server.path("lastEnded").asText("never"));
+          server.path("lastEnded").asText("never"),
+          new ByteSize(server.at("/comparison/differingBytes").asLong()).toString());
     }
     return table;
   }
@@ -176,6 +200,23 @@ final class StoreScrubCommand implements Runnable {
             range.path("length").asText(),
             Words.listed(names));
       }
+    }
+    return table;
+  }
+
+  private static TextTable differences(JsonNode scrub) {
+    TextTable table = TextTable.headed("COPY AT", "OFFSET", "LENGTH", "REPAIRED", "DIFFERED IN");
+    Set<JsonNode> ranges = new LinkedHashSet<>();
+    scrub.path("servers").forEach(server -> server.at("/comparison/ranges").forEach(ranges::add));
+    for (JsonNode range : ranges) {
+      List<String> names = new ArrayList<>();
+      range.path("names").forEach(name -> names.add(name.asText()));
+      table.row(
+          range.path("copyAt").asText(),
+          range.path("offset").asText(),
+          range.path("length").asText(),
+          range.path("repaired").asBoolean() ? "yes" : "no",
+          Words.listed(names));
     }
     return table;
   }
