@@ -131,7 +131,7 @@ public final class Distribution
     this.intakes =
         new Intakes(surroundings, allocator, zookeeper, rpc, thread, waiting, designations, clock);
     this.served = new ServedSessions(surroundings.self());
-    this.whereabouts = new SessionLocator(rpc, served::contains, clock);
+    this.whereabouts = new SessionLocator(rpc, thread, clock);
     this.links = new ClientLinks(surroundings, thread, limits, clock);
     ServerSelector selection =
         new ServerSelector(surroundings, allocator, rpc, thread, limits, clock);
@@ -169,6 +169,9 @@ public final class Distribution
     rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> moving(news)));
     rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrived(news)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> left(which.session()));
+    rpc.serve(
+        DistributionMessages.CLAIM,
+        (from, login) -> now(() -> new DistributionMessages.Done(whereabouts.claim(login), "")));
     rpc.serve(DistributionMessages.MOVE, (from, order) -> moves.carryOut(order));
     rpc.serve(
         DistributionMessages.LOG_IN_AGAIN,
@@ -532,7 +535,7 @@ public final class Distribution
   private DistributionMessages.Done arrived(DistributionMessages.Arrived news) {
     String session = news.who().session();
     ServerId server = new ServerId(news.server());
-    DistributionMessages.Moving move = whereabouts.arrived(session, server);
+    DistributionMessages.Moving move = whereabouts.arrived(news.who(), server);
     if (move != null) {
       remember(move, server);
     }

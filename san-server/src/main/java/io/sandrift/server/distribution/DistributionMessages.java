@@ -30,6 +30,12 @@ final class DistributionMessages {
   /** Asks whether a session has left its server, or does so now ({@link Which}; {@link Done}). */
   static final Topic<Which, Done> LEFT = Topic.json("distribution.left", Which.class, Done.class);
 
+  /**
+   * Asks a move's destination to give the session's id to one login ({@link Who}, with that id and
+   * the login's ISID); {@link Done} says whether it has.
+   */
+  static final Topic<Who, Done> CLAIM = Topic.json("distribution.claim", Who.class, Done.class);
+
   /** Asks the server that serves a session to move it ({@link Order}); {@link Moved} at the end. */
   static final Topic<Order, Moved> MOVE = Topic.json("distribution.move", Order.class, Moved.class);
 

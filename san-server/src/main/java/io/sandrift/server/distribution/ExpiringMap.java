@@ -37,6 +37,14 @@ final class ExpiringMap<V> {
     groups.computeIfAbsent(group, any -> new LinkedHashMap<>()).put(key, entry);
   }
 
+  /** Changes a value, and keeps its group and its expiry. */
+  void replace(String key, V value) {
+    Entry<V> entry = entries.get(key);
+    if (entry != null) {
+      put(key, entry.group(), value, entry.expires());
+    }
+  }
+
   @Nullable V get(String key) {
     Entry<V> entry = entries.get(key);
     return entry != null && isValid(entry) ? entry.value() : null;

@@ -43,10 +43,6 @@ final class ServedSessions {
     return served != null && served.session() == session && sessions.remove(served.id(), served);
   }
 
-  boolean contains(String id) {
-    return sessions.containsKey(id);
-  }
-
   @Nullable Served find(String id) {
     return sessions.get(id);
   }

@@ -1,37 +1,51 @@
 package io.sandrift.server.distribution;
 
+import io.sandrift.iscsi.pdu.Isid;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.peer.PeerRpc;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This server's view of session locations, expected sessions and moves in progress. Confined to
  * distribution's thread.
+ *
+ * <p>It also gives each login its session's id. That is a hash of the login's names and ISID. But
+ * some initiators draw a new ISID at each login, and a session keeps its id when it moves. So the
+ * destination of a move hands the id to one login, and to no other.
  */
 final class SessionLocator {
 
-  private static final Duration LEFT_LIMIT = Duration.ofSeconds(1);
+  /**
+   * A place that is kept here.
+   *
+   * @param isUnclaimed whether it is for a moving session that hasn't logged in again yet
+   */
+  private record Place(DistributionMessages.Reservation reservation, boolean isUnclaimed) {
+
+    DistributionMessages.Who who() {
+      return reservation.who();
+    }
+  }
+
+  private record Location(ServerId server, String isid) {}
 
   private final PeerRpc rpc;
-  private final Predicate<String> isServedHere;
+  private final Executor thread;
   private final Clock clock;
-
-  private final ExpiringMap<DistributionMessages.Reservation> reservations;
+  private final ExpiringMap<Place> reservations;
   private final ExpiringMap<DistributionMessages.Moving> onTheWay;
-  private final Map<String, ServerId> servers = BoundedMaps.map();
+  private final Map<String, Location> locations = BoundedMaps.map();
 
-  /**
-   * @param isServedHere of a session's id
-   */
-  SessionLocator(PeerRpc rpc, Predicate<String> isServedHere, Clock clock) {
+  SessionLocator(PeerRpc rpc, Executor thread, Clock clock) {
     this.rpc = rpc;
-    this.isServedHere = isServedHere;
+    this.thread = thread;
     this.clock = clock;
     this.reservations = new ExpiringMap<>(clock);
     this.onTheWay = new ExpiringMap<>(clock);
@@ -39,7 +53,35 @@ final class SessionLocator {
 
   /** Keeps a place here. */
   void expect(DistributionMessages.Reservation reservation, Instant expires) {
-    reservations.put(reservation.who().session(), client(reservation.who()), reservation, expires);
+    boolean isMove = reservation.decision().kind() == Assignment.Kind.MOVE;
+    reservations.put(
+        reservation.who().session(),
+        client(reservation.who()),
+        new Place(reservation, isMove),
+        expires);
+  }
+
+  /**
+   * Gives the place that is kept here for a session to a login, unless another login has it.
+   *
+   * @param login with the session's id
+   */
+  boolean claim(DistributionMessages.Who login) {
+    Place place = reservations.get(login.session());
+    if (place == null || !place.isUnclaimed()) {
+      return place != null && place.who().isid().equals(login.isid());
+    }
+    DistributionMessages.Reservation held = place.reservation();
+    DistributionMessages.Who who =
+        new DistributionMessages.Who(
+            login.session(), login.initiator(), login.isid(), login.target(), held.who().trace());
+    reservations.replace(
+        login.session(),
+        new Place(
+            new DistributionMessages.Reservation(
+                who, held.validMillis(), held.pressure(), held.masterEpoch(), held.decision()),
+            false));
+    return true;
   }
 
   boolean isExpected(String session) {
@@ -48,8 +90,8 @@ final class SessionLocator {
 
   /** Takes the place that was kept, and says by which decision; null when there was none. */
   @Nullable Assignment take(String session) {
-    DistributionMessages.Reservation held = reservations.remove(session);
-    return held == null ? null : held.decision();
+    Place held = reservations.remove(session);
+    return held == null ? null : held.reservation().decision();
   }
 
   /** A session is about to move. */
@@ -63,7 +105,7 @@ final class SessionLocator {
 
   /** The same client, with the trace of the decision or the move that leads it here. */
   DistributionMessages.Who traced(DistributionMessages.Who who) {
-    DistributionMessages.Reservation held = reservations.get(who.session());
+    Place held = reservations.get(who.session());
     DistributionMessages.Moving move = onTheWay.get(who.session());
     DistributionMessages.Who led = who;
     if (held != null) {
@@ -87,45 +129,63 @@ final class SessionLocator {
   }
 
   /** A session is at a server; gives the move that has ended by it, or null. */
-  DistributionMessages.@Nullable Moving arrived(String session, ServerId at) {
-    servers.put(session, at);
-    return onTheWay.remove(session);
+  DistributionMessages.@Nullable Moving arrived(DistributionMessages.Who who, ServerId at) {
+    locations.remove(who.session());
+    locations.put(who.session(), new Location(at, who.isid()));
+    return onTheWay.remove(who.session());
   }
 
   /** A session isn't there any more. */
   void left(String session, ServerId server) {
-    servers.remove(session, server);
+    locations.computeIfPresent(
+        session, (id, known) -> known.server().equals(server) ? null : known);
   }
 
   /**
-   * Some initiators draw a new ISID at each login. One that has just left its server on request,
-   * and comes with an ISID that nobody knows, goes on with the session that left.
+   * The same login with the id of its session, which no login with another ISID gets. A login with
+   * an unknown ISID continues a session that has just left its server on request, if there is one.
    */
   CompletableFuture<DistributionMessages.Who> recognise(DistributionMessages.Who who) {
-    String id = who.session();
-    if (reservations.contains(id) || onTheWay.contains(id) || servers.containsKey(id)) {
+    if (who.isid().equals(isidOf(who.session()))) {
+      claim(who);
       return CompletableFuture.completedFuture(who);
     }
-    return reservations
-        .inGroup(client(who))
-        .map(DistributionMessages.Reservation::who)
-        .filter(reserved -> !isServedHere.test(reserved.session()))
-        .findFirst()
-        .map(reserved -> CompletableFuture.completedFuture(renamed(who, reserved)))
-        .or(() -> onTheWay.inGroup(client(who)).findFirst().map(move -> renamedIfLeft(who, move)))
-        .orElseGet(() -> CompletableFuture.completedFuture(who));
+    Optional<DistributionMessages.Who> expected =
+        reservations
+            .inGroup(client(who))
+            .filter(place -> place.who().isid().equals(who.isid()))
+            .findFirst()
+            .map(place -> renamed(who, place.who().session()));
+    if (expected.isPresent()) {
+      claim(expected.get());
+      return CompletableFuture.completedFuture(expected.get());
+    }
+    return new MoveClaim(rpc, thread, who)
+        .among(onTheWay.inGroup(client(who)).toList())
+        .thenApply(id -> renamed(who, id.orElseGet(() -> unusedId(who))));
   }
 
-  private CompletableFuture<DistributionMessages.Who> renamedIfLeft(
-      DistributionMessages.Who who, DistributionMessages.Moving move) {
-    return rpc.ask(
-            new ServerId(move.from()),
-            DistributionMessages.LEFT,
-            new DistributionMessages.Which(move.who().session(), 1),
-            LEFT_LIMIT)
-        .thenApply(left -> left.ok() ? renamed(who, move.who()) : who)
-        // A source that doesn't answer serves nobody.
-        .exceptionally(failure -> renamed(who, move.who()));
+  /** The ISID of the login that has this id, as far as this server knows. */
+  private @Nullable String isidOf(String session) {
+    Place place = reservations.get(session);
+    if (place != null) {
+      return place.who().isid();
+    }
+    DistributionMessages.Moving move = onTheWay.get(session);
+    if (move != null) {
+      return move.who().isid();
+    }
+    Location location = locations.get(session);
+    return location == null ? null : location.isid();
+  }
+
+  /** A login's own id is in use if a twin took it over while its session was moving. */
+  private String unusedId(DistributionMessages.Who who) {
+    String id = who.session();
+    for (String isid = isidOf(id); isid != null && !isid.equals(who.isid()); isid = isidOf(id)) {
+      id = SessionIdentity.idOf(id, new Isid(0), who.isid());
+    }
+    return id;
   }
 
   /** What stays the same when an initiator draws a new ISID. */
@@ -133,9 +193,8 @@ final class SessionLocator {
     return who.initiator() + " " + who.target();
   }
 
-  private static DistributionMessages.Who renamed(
-      DistributionMessages.Who who, DistributionMessages.Who earlier) {
+  static DistributionMessages.Who renamed(DistributionMessages.Who who, String session) {
     return new DistributionMessages.Who(
-        earlier.session(), who.initiator(), who.isid(), who.target(), who.trace());
+        session, who.initiator(), who.isid(), who.target(), who.trace());
   }
 }

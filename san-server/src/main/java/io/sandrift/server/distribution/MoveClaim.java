@@ -1,0 +1,96 @@
+package io.sandrift.server.distribution;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Finds the moving session that one login continues. It asks the sources of all candidates whether
+ * their session has left, and claims those that have, one at a time, until a destination agrees.
+ * Confined to distribution's thread.
+ */
+final class MoveClaim {
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+
+  private final PeerRpc rpc;
+  private final Executor thread;
+  private final DistributionMessages.Who login;
+  private final CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
+  private final Queue<DistributionMessages.Moving> departed = new ArrayDeque<>();
+  private int unanswered;
+  private boolean isClaiming;
+
+  MoveClaim(PeerRpc rpc, Executor thread, DistributionMessages.Who login) {
+    this.rpc = rpc;
+    this.thread = thread;
+    this.login = login;
+  }
+
+  /** Completes on distribution's thread with the id that the login has won; never fails. */
+  CompletableFuture<Optional<String>> among(List<DistributionMessages.Moving> moves) {
+    unanswered = moves.size();
+    for (DistributionMessages.Moving move : moves) {
+      ask(
+              move.from(),
+              DistributionMessages.LEFT,
+              new DistributionMessages.Which(move.who().session(), 1))
+          .whenCompleteAsync(
+              (left, failure) -> {
+                unanswered--;
+                // A source that doesn't answer serves nobody.
+                if (failure != null || left.ok()) {
+                  departed.add(move);
+                }
+                claimNext();
+              },
+              thread);
+    }
+    claimNext();
+    return outcome;
+  }
+
+  private void claimNext() {
+    if (isClaiming || outcome.isDone()) {
+      return;
+    }
+    DistributionMessages.Moving move = departed.poll();
+    if (move == null) {
+      if (unanswered == 0) {
+        outcome.complete(Optional.empty());
+      }
+      return;
+    }
+    String id = move.who().session();
+    isClaiming = true;
+    ask(move.to(), DistributionMessages.CLAIM, SessionLocator.renamed(login, id))
+        .whenCompleteAsync(
+            (claimed, failure) -> {
+              isClaiming = false;
+              if (failure == null ? claimed.ok() : isOlderVersion(failure)) {
+                outcome.complete(Optional.of(id));
+              }
+              claimNext();
+            },
+            thread);
+  }
+
+  /** Such a destination recognises the login by itself once it is sent there. */
+  private static boolean isOlderVersion(Throwable failure) {
+    return failure instanceof PeerException refusal
+        && refusal.reason() == PeerException.Reason.UNKNOWN_TOPIC;
+  }
+
+  private <Q> CompletableFuture<DistributionMessages.Done> ask(
+      String server, Topic<Q, DistributionMessages.Done> topic, Q question) {
+    return rpc.ask(new ServerId(server), topic, question, ANSWER_LIMIT);
+  }
+}
