@@ -1,10 +1,12 @@
 package io.sandrift.acceptance;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.sandrift.iscsi.codec.PduDecoder;
 import io.sandrift.iscsi.codec.PduEncoder;
+import io.sandrift.iscsi.pdu.DataIn;
 import io.sandrift.iscsi.pdu.Isid;
 import io.sandrift.iscsi.pdu.LoginRequest;
 import io.sandrift.iscsi.pdu.LoginResponse;
@@ -75,6 +77,35 @@ final class RawLogin implements AutoCloseable {
     return login;
   }
 
+  /** Logs in to a target that asks for no proof. */
+  static RawLogin to(String portal, String target, String initiator, long isid) throws Exception {
+    RawLogin login = new RawLogin(isid);
+    for (String at = portal; ; ) {
+      login.connect(at);
+      LoginResponse response =
+          login.exchange(
+              true,
+              "InitiatorName=%s\0SessionType=Normal\0TargetName=%s\0AuthMethod=None\0"
+                  .formatted(initiator, target));
+      TextPairs text = TextPairs.parse(response.data(), TextLimits.DEFAULT);
+      response.release();
+      if (response.status() == LoginStatus.SUCCESS) {
+        return login;
+      }
+      if (!response.status().isRedirection()) {
+        login.close();
+        throw new IOException("the login ended with " + response.status());
+      }
+      TargetAddress to = TargetAddress.parse(String.valueOf(text.get("TargetAddress")));
+      at = to.host() + ":" + to.port();
+    }
+  }
+
+  /** HOST:PORT of the server that has taken it. */
+  String portal() {
+    return socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
+  }
+
   /** Begins a discovery session with a proof. */
   static RawLogin discovery(String portal, String initiator, ChapCredentials user)
       throws Exception {
@@ -126,6 +157,39 @@ final class RawLogin implements AutoCloseable {
           return sense.isReadable()
               ? "%04x".formatted(sense.getShort(sense.readerIndex() + 14))
               : "%02x".formatted(response.status());
+        }
+      } finally {
+        pdu.release();
+      }
+    }
+  }
+
+  /** Sends a command that reads at most 8 KiB; returns no bytes if it fails. */
+  byte[] read(String cdb, int length) throws IOException {
+    send(
+        new ScsiCommand(
+            true,
+            true,
+            true,
+            false,
+            ScsiCommand.Attribute.SIMPLE,
+            0,
+            2,
+            length,
+            0,
+            1,
+            0,
+            HexFormat.ofDelimiter(" ").parseHex(cdb),
+            Unpooled.EMPTY_BUFFER));
+    byte[] data = {};
+    while (true) {
+      Pdu pdu = receive();
+      try {
+        if (pdu instanceof DataIn) {
+          data = ByteBufUtil.getBytes(pdu.data());
+        }
+        if (pdu instanceof ScsiResponse || (pdu instanceof DataIn in && in.hasStatus())) {
+          return data;
         }
       } finally {
         pdu.release();

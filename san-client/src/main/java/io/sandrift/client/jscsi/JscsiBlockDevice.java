@@ -32,6 +32,9 @@ public final class JscsiBlockDevice implements BlockDevice {
   /** The most that one call moves: jSCSI allocates it whole. */
   private static final int CALL_BYTES = 256 * 1024;
 
+  /** A target may ping a session that was idle for longer, and jSCSI fails on a ping. */
+  private static final long IDLE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final DeviceInfo info;
   private final TargetAddress portal;
   private final InitiatorOptions options;
@@ -39,6 +42,7 @@ public final class JscsiBlockDevice implements BlockDevice {
       Executors.newSingleThreadExecutor(JscsiBlockDevice::daemon);
   private ExecutorService calls = Executors.newSingleThreadExecutor(JscsiBlockDevice::daemon);
   private org.jscsi.initiator.@Nullable Initiator engine;
+  private long usedAtNanos;
 
   private JscsiBlockDevice(DeviceInfo info, TargetAddress portal, InitiatorOptions options) {
     this.info = info;
@@ -213,6 +217,10 @@ public final class JscsiBlockDevice implements BlockDevice {
   /** jSCSI, logged in. On the calls' thread. */
   private org.jscsi.initiator.Initiator engine() throws Exception {
     org.jscsi.initiator.Initiator open = engine;
+    if (open != null && System.nanoTime() - usedAtNanos > IDLE_LIMIT_NANOS) {
+      open.closeSession(JscsiConfiguration.TARGET_ID);
+      open = null;
+    }
     if (open == null) {
       open =
           new org.jscsi.initiator.Initiator(
@@ -224,6 +232,7 @@ public final class JscsiBlockDevice implements BlockDevice {
       open.createSession(JscsiConfiguration.TARGET_ID);
       engine = open;
     }
+    usedAtNanos = System.nanoTime();
     return open;
   }
 

@@ -2,6 +2,7 @@ package io.sandrift.server.block;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.volume.lineage.View;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -22,6 +23,9 @@ public class BlockRequest {
 
   /** The most units that one ALLOCATION asks about. */
   public static final int MAX_ALLOCATION_UNITS = 4096;
+
+  /** See {@link #deadlineNanos}. */
+  public static final long NO_DEADLINE = Long.MIN_VALUE;
 
   /** What is asked for. */
   public enum Operation {
@@ -95,6 +99,8 @@ public class BlockRequest {
   private boolean isReplicated;
   private long epoch;
   private long viewNumber;
+  private long deadlineNanos = NO_DEADLINE;
+  private boolean isLate;
   private View view = View.PLAIN;
   private @Nullable NexusGate nexus;
   private @Nullable RetryToken ticket;
@@ -104,7 +110,7 @@ public class BlockRequest {
   /**
    * The end listeners, notified in reverse order of registration; the original caller comes last.
    */
-  private EndListener[] way = new EndListener[6];
+  private EndListener[] way = new EndListener[7];
 
   private int listeners;
 
@@ -184,6 +190,29 @@ public class BlockRequest {
   /** Set before each attempt. */
   public final void setEpoch(long epoch) {
     this.epoch = epoch;
+  }
+
+  /**
+   * The time, by this server's {@link BootClock}, from which a change must not begin, since its
+   * host may have given it up. {@link #NO_DEADLINE} for all other requests, and for those of older
+   * servers.
+   */
+  public final long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Set before each attempt. */
+  public final void setDeadlineNanos(long deadlineNanos) {
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Whether this server's {@link DeadlineGate} has refused the attempt. Not sent to peers. */
+  final boolean isLate() {
+    return isLate;
+  }
+
+  final void setLate(boolean late) {
+    isLate = late;
   }
 
   /** The branch or the point of the lineage that its nexus has logged in to. */

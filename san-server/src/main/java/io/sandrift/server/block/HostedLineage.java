@@ -3,6 +3,7 @@ package io.sandrift.server.block;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,5 +28,13 @@ public interface HostedLineage {
 
   default StripeLayout layout() {
     return new StripeLayout(volume().fixed().stripeUnitBytes(), volume().fixed().partitions());
+  }
+
+  /**
+   * The epochs, by nexus, of the logins at this server whose connections are closed, but whose
+   * writes may still be on their way to a primary.
+   */
+  default Map<String, Long> closedLogins() {
+    return Map.of();
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.block;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +53,7 @@ public final class LineageGates {
     this.behindNexuses = partitions;
     this.newest = map;
     this.lineage = new SnapshotGate(map.volume(), request -> behindNexuses.submit(request));
-    this.nexuses = new NexusGates(lineage);
+    this.nexuses = new NexusGates(new DeadlineGate(layout, BootClock.SYSTEM, lineage));
     follow(map);
   }
 
@@ -159,6 +161,23 @@ public final class LineageGates {
    */
   public CompletableFuture<Void> admitOnly(ValidLogins valid) {
     return nexuses.admitOnly(valid);
+  }
+
+  /**
+   * Lets the gates forget nexuses that have left, by reading the valid logins now and then.
+   *
+   * @param fresh reads them, no older than the call; doesn't block, and has a deadline
+   */
+  public void readLoginsBy(Supplier<CompletableFuture<ValidLogins>> fresh) {
+    nexuses.readLoginsBy(fresh);
+  }
+
+  /**
+   * Whether only a new reading of the logins can tell if this one is valid. It begins one then, and
+   * the login should be offered again soon.
+   */
+  public boolean isUndecided(String nexus, long epoch) {
+    return nexuses.isUndecided(nexus, epoch);
   }
 
   /** Lets a nexus in; see {@link NexusGates#open}. */

@@ -4,22 +4,27 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An owner's memory of one volume's nexuses: the gate of each that is open, and of each the highest
  * epoch that was ever let in. Safe for all threads.
  *
- * <p>Highest epochs are kept for the last {@link #REMEMBERED} nexuses that left. Beyond that, the
- * floor rises to the epoch that is forgotten: a nexus of a lower one that comes only now is
- * refused, since it can't be told from one that has been fenced. Its initiator logs in anew, which
- * is all that it costs.
+ * <p>The epoch of a nexus that has left is kept until a reading of the {@link ValidLogins} refuses
+ * its older logins too. A reading is asked for whenever {@link #READ_AFTER} of them have gathered.
+ *
+ * <p>If no reading comes, only the last {@link #REMEMBERED} are kept, and a floor rises to the
+ * epochs that are forgotten. A nexus below the floor can't be told from one that was fenced, so it
+ * is refused until the next reading.
  */
 final class NexusGates {
 
   static final int REMEMBERED = 4096;
+  static final int READ_AFTER = 1024;
 
   private final Stage next;
   private final Map<String, NexusGate> open = new HashMap<>();
@@ -27,6 +32,8 @@ final class NexusGates {
   private long floor;
   private boolean isRetired;
   private @Nullable ValidLogins logins;
+  private @Nullable Supplier<CompletableFuture<ValidLogins>> source;
+  private boolean isReading;
 
   /**
    * @param next where the gates lead to
@@ -85,6 +92,22 @@ final class NexusGates {
     }
   }
 
+  /** See {@link LineageGates#readLoginsBy}. */
+  synchronized void readLoginsBy(Supplier<CompletableFuture<ValidLogins>> fresh) {
+    source = fresh;
+  }
+
+  /** See {@link LineageGates#isUndecided}. */
+  boolean isUndecided(String nexus, long epoch) {
+    synchronized (this) {
+      if (source == null || epoch >= floor || open.containsKey(nexus) || left.containsKey(nexus)) {
+        return false;
+      }
+    }
+    readLogins();
+    return true;
+  }
+
   /** The nexus has left; what it has under way goes on to its end. */
   void close(NexusGate gate) {
     gate.shut(false, () -> forget(gate));
@@ -133,11 +156,52 @@ final class NexusGates {
     }
   }
 
-  private synchronized void forget(NexusGate gate) {
-    if (!open.remove(gate.nexus(), gate)) {
-      return;
+  private void forget(NexusGate gate) {
+    synchronized (this) {
+      if (!open.remove(gate.nexus(), gate)) {
+        return;
+      }
+      left.put(gate.nexus(), gate.epoch());
+      bound();
+      if (left.size() < READ_AFTER) {
+        return;
+      }
     }
-    left.put(gate.nexus(), gate.epoch());
-    bound();
+    readLogins();
+  }
+
+  /** Begins a reading, unless one is under way. */
+  private void readLogins() {
+    Supplier<CompletableFuture<ValidLogins>> fresh;
+    long floorBefore;
+    synchronized (this) {
+      if (source == null || isReading) {
+        return;
+      }
+      isReading = true;
+      fresh = source;
+      floorBefore = floor;
+    }
+    fresh
+        .get()
+        .thenAccept(
+            valid -> {
+              admitOnly(valid);
+              dropCovered(floorBefore);
+            })
+        .whenComplete((read, failure) -> endReading());
+  }
+
+  /** What was forgotten before the reading began had logged in before it, too. */
+  private synchronized void dropCovered(long floorBefore) {
+    ValidLogins valid = Objects.requireNonNull(logins);
+    left.entrySet().removeIf(last -> !valid.allows(last.getKey(), last.getValue() - 1));
+    if (floor == floorBefore) {
+      floor = 0;
+    }
+  }
+
+  private synchronized void endReading() {
+    isReading = false;
   }
 }

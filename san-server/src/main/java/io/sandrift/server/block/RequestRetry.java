@@ -1,5 +1,6 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.task.BootClock;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 
@@ -12,7 +13,8 @@ import io.sandrift.volume.partition.PartitionMap;
  *   FENCED                the nexus is over; its listener is told
  * </pre>
  *
- * <p>That goes on for as long as the route has patience.
+ * <p>That goes on for as long as the route has patience. Each attempt at a change needs the host's
+ * {@link WriteLease}, and waits for its renewal if necessary.
  */
 class RequestRetry implements EndListener {
 
@@ -21,6 +23,11 @@ class RequestRetry implements EndListener {
 
   /** Where a takeover is waited for, which takes less than two seconds. */
   private static final long LONGEST_PAUSE_WITH_REPLICAS_MILLIS = 80;
+
+  /** A lease with less time left is renewed first. */
+  private static final long LEAST_LEASE_NANOS = 2 * DeadlineGate.STEP_NANOS;
+
+  private static final long LONGEST_PAUSE_FOR_LEASE_MILLIS = 32;
 
   private final Route route;
   private final BlockRequest request;
@@ -31,6 +38,10 @@ class RequestRetry implements EndListener {
   private long begunNanos;
 
   private int failures;
+  private long pauseForLeaseMillis = 1;
+
+  /** The deadline of the last attempt that was cut off: until then, it may still land. */
+  private long mayLandUntilNanos = BlockRequest.NO_DEADLINE;
 
   RequestRetry(Route route, BlockRequest request) {
     this.route = route;
@@ -41,8 +52,29 @@ class RequestRetry implements EndListener {
   final void begin() {
     if (route.isClosed()) {
       request.end(route.isFenced() ? IoStatus.FENCED : IoStatus.UNAVAILABLE);
-    } else {
+    } else if (!request.operation().isChange() || takeDeadline()) {
       ask(map);
+    } else {
+      awaitLease();
+    }
+  }
+
+  /** Returns false if the lease has run out, or is about to. */
+  private boolean takeDeadline() {
+    long expiry = route.lease().expiryNanos();
+    request.setDeadlineNanos(expiry);
+    request.setLate(false);
+    return expiry == BlockRequest.NO_DEADLINE
+        || expiry - BootClock.SYSTEM.getAsLong() > LEAST_LEASE_NANOS;
+  }
+
+  private void awaitLease() {
+    startClock();
+    route.lease().renew();
+    long pause = pauseForLeaseMillis;
+    pauseForLeaseMillis = Math.min(2 * pause, LONGEST_PAUSE_FOR_LEASE_MILLIS);
+    if (route.isOutOfPatience(begunNanos) || !route.later(this::beginByNewestMap, pause)) {
+      end(IoStatus.UNAVAILABLE);
     }
   }
 
@@ -90,6 +122,10 @@ class RequestRetry implements EndListener {
     if (status == IoStatus.FENCED) {
       route.fenced();
     }
+    if (status == IoStatus.CUT_OFF && request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
+      mayLandUntilNanos = request.deadlineNanos();
+      route.cutOff(mayLandUntilNanos);
+    }
     RetryToken ticket = request.ticket();
     if (status == IoStatus.CUT_OFF && ticket != null && !ticket.isInDoubt()) {
       request.setTicket(new RetryToken(ticket.number(), request.epoch()));
@@ -106,9 +142,27 @@ class RequestRetry implements EndListener {
     return ticket != null && ticket.isInDoubt();
   }
 
-  /** UNAVAILABLE says that nothing was done, which a request in doubt can't promise. */
+  /**
+   * A host that is told of a failure may write again by another path, so it isn't told while an
+   * attempt may still land. UNAVAILABLE says that nothing was done, which a request in doubt can't
+   * promise.
+   */
   private void end(IoStatus status) {
+    if (mayStillLand(status)
+        && route.later(() -> end(status), LONGEST_PAUSE_WITH_REPLICAS_MILLIS)) {
+      return;
+    }
     request.end(status == IoStatus.UNAVAILABLE && isInDoubt() ? IoStatus.IN_DOUBT : status);
+  }
+
+  /** Any other status is a primary's answer, and that primary has fenced the earlier attempts. */
+  private boolean mayStillLand(IoStatus status) {
+    return mayLandUntilNanos != BlockRequest.NO_DEADLINE
+        && (status == IoStatus.UNAVAILABLE
+            || status == IoStatus.CUT_OFF
+            || status == IoStatus.IN_DOUBT)
+        && !route.isClosed()
+        && mayLandUntilNanos - BootClock.SYSTEM.getAsLong() > 0;
   }
 
   /** Whether another attempt may end otherwise. */
@@ -116,7 +170,7 @@ class RequestRetry implements EndListener {
     return switch (status) {
       case MOVED -> true;
       case CUT_OFF -> request.operation().isRepeatable() || request.ticket() != null;
-      case UNAVAILABLE -> !wasHere;
+      case UNAVAILABLE -> !wasHere || request.isLate();
       default -> false;
     };
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.block;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class Route implements Stage, AutoCloseable {
   private final PrimaryLocator owners;
   private final ScheduledExecutorService loop;
   private final Duration patience;
+  private final WriteLease lease;
   private final Runnable onFenced;
   private final AtomicLong tickets = new AtomicLong();
   private final LongAdder localOperations = new LongAdder();
@@ -50,6 +52,7 @@ public final class Route implements Stage, AutoCloseable {
 
   private volatile boolean isClosed;
   private volatile boolean isFenced;
+  private volatile long lastCutOffDeadline = BlockRequest.NO_DEADLINE;
 
   /**
    * @param viewNumber the branch or the point that the nexus has logged in to
@@ -57,6 +60,7 @@ public final class Route implements Stage, AutoCloseable {
    * @param owners the ways to the others
    * @param loop the nexus's thread, on which the others are asked
    * @param patience how long after its begin a request is still tried again
+   * @param lease gives each change its deadline
    * @param onFenced told once, on any thread, when the nexus has been fenced
    */
   public Route(
@@ -68,6 +72,7 @@ public final class Route implements Stage, AutoCloseable {
       PrimaryLocator owners,
       ScheduledExecutorService loop,
       Duration patience,
+      WriteLease lease,
       Runnable onFenced) {
     this.layout = layout;
     this.maps = maps;
@@ -77,6 +82,7 @@ public final class Route implements Stage, AutoCloseable {
     this.owners = owners;
     this.loop = loop;
     this.patience = patience;
+    this.lease = lease;
     this.onFenced = onFenced;
   }
 
@@ -143,6 +149,19 @@ public final class Route implements Stage, AutoCloseable {
     return all;
   }
 
+  /** Whether it is closed, or its host's connection is. Nothing more is begun then. */
+  public boolean isClosed() {
+    return isClosed || lease.hasEnded();
+  }
+
+  /** For how long a write that has ended here may still reach a primary; mostly zero. */
+  public Duration unsettledFor() {
+    long deadline = lastCutOffDeadline;
+    return deadline == BlockRequest.NO_DEADLINE
+        ? Duration.ZERO
+        : Duration.ofNanos(Math.max(0, deadline - BootClock.SYSTEM.getAsLong()));
+  }
+
   // ---- What attempts use.
 
   StripeLayout layout() {
@@ -163,8 +182,15 @@ public final class Route implements Stage, AutoCloseable {
     maps.expectChange();
   }
 
-  boolean isClosed() {
-    return isClosed;
+  WriteLease lease() {
+    return lease;
+  }
+
+  /** A change with this deadline was under way when its connection to the primary was lost. */
+  synchronized void cutOff(long deadlineNanos) {
+    if (lastCutOffDeadline == BlockRequest.NO_DEADLINE || deadlineNanos - lastCutOffDeadline > 0) {
+      lastCutOffDeadline = deadlineNanos;
+    }
   }
 
   boolean isFenced() {

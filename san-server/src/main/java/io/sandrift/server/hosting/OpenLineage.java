@@ -8,6 +8,7 @@ import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.NexusGate;
 import io.sandrift.server.block.Route;
+import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.NexusLogin;
@@ -21,7 +22,10 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -50,8 +54,14 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    * One login's way to the bytes of its view.
    *
    * @param release ends it; run once its I/O has ended
+   * @param settled completes after that, when none of its writes can reach a primary any more
    */
-  record Way(Route route, long viewNumber, Runnable release) {}
+  record Way(Route route, NexusLogin login, Runnable release, CompletableFuture<Void> settled) {
+
+    long viewNumber() {
+      return login.viewNumber();
+    }
+  }
 
   private final ServerId self;
   private final StripeLayout layout;
@@ -64,6 +74,10 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   private final NexusEpochs epochs;
   private final Duration patience;
   private volatile Volume volume;
+
+  /** The logins at this server, until nothing that they wrote can reach a primary any more. */
+  private final Map<NexusLogin, Route> logins = new ConcurrentHashMap<>();
+
   private final AtomicLong keptUntilNanos = new AtomicLong(System.nanoTime());
 
   OpenLineage(
@@ -90,8 +104,10 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     this.patience = patience;
   }
 
-  /** Follows the map from now on. */
+  /** Follows the map and the logins from now on. */
   void start() {
+    owned.readLoginsBy(
+        () -> epochs.logins(volume).orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
     follower.start();
   }
 
@@ -169,14 +185,35 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return owned.hasNexuses() || keptUntilNanos.get() - System.nanoTime() > 0;
   }
 
+  @Override
+  public Map<String, Long> closedLogins() {
+    Map<String, Long> closed = new HashMap<>();
+    logins.forEach(
+        (login, route) -> {
+          if (route.isClosed()) {
+            closed.merge(login.nexus(), login.epoch(), Math::max);
+          }
+        });
+    return closed;
+  }
+
   /**
-   * Opens this server's own way to a target. Blocks on ZooKeeper, but not on other servers: they
-   * may be waiting for this one.
+   * Opens this server's own way to a target, for reads and flushes. Blocks on ZooKeeper, but not on
+   * other servers: they may be waiting for this one.
    */
   Way openOwn(NexusScope scope, long viewNumber, EventLoop loop) {
-    Way way = await(begin(scope.ownWay(self), () -> viewNumber, Trace.NONE, loop, () -> {}));
-    way.route().open();
-    return way;
+    return await(openFirst(scope.ownWay(self), viewNumber, WriteLease.NONE, loop));
+  }
+
+  /** Logs in a nexus that has no earlier login to fence, and so doesn't wait for other servers. */
+  CompletableFuture<Way> openFirst(
+      String nexus, long viewNumber, WriteLease lease, EventLoop loop) {
+    return begin(nexus, () -> viewNumber, lease, Trace.NONE, loop, () -> {})
+        .thenApply(
+            way -> {
+              way.route().open();
+              return way;
+            });
   }
 
   /**
@@ -185,9 +222,14 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
    * @param viewNumber asked once the nexus has its epoch
    */
   CompletableFuture<Way> open(
-      String nexus, LongSupplier viewNumber, Trace trace, EventLoop loop, Runnable onFenced) {
+      String nexus,
+      LongSupplier viewNumber,
+      WriteLease lease,
+      Trace trace,
+      EventLoop loop,
+      Runnable onFenced) {
     // An owner that doesn't answer is fenced before the first request to it.
-    return begin(nexus, viewNumber, trace, loop, onFenced)
+    return begin(nexus, viewNumber, lease, trace, loop, onFenced)
         .thenCompose(
             way ->
                 way.route()
@@ -197,7 +239,12 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   private CompletableFuture<Way> begin(
-      String nexus, LongSupplier viewNumber, Trace trace, EventLoop loop, Runnable onFenced) {
+      String nexus,
+      LongSupplier viewNumber,
+      WriteLease lease,
+      Trace trace,
+      EventLoop loop,
+      Runnable onFenced) {
     return epochs
         .take(volume, nexus)
         .orTimeout(EPOCH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
@@ -207,6 +254,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
                 way(
                     new NexusLogin(nexus, gate.epoch(), viewNumber.getAsLong(), trace),
                     gate,
+                    lease,
                     loop,
                     onFenced));
   }
@@ -228,7 +276,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return opened;
   }
 
-  private Way way(NexusLogin login, NexusGate gate, EventLoop loop, Runnable onFenced) {
+  private Way way(
+      NexusLogin login, NexusGate gate, WriteLease lease, EventLoop loop, Runnable onFenced) {
     Route routed =
         new Route(
             layout,
@@ -239,15 +288,30 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
             server -> new PeerPrimary(links, loop, server, volume, login, epochs),
             loop,
             patience,
+            lease,
             onFenced);
+    logins.put(login, routed);
+    // The login stays on record until then, so that the host's next one finds it.
+    CompletableFuture<Void> settled = new CompletableFuture<>();
+    settled.thenRun(
+        () -> {
+          logins.remove(login);
+          epochs.release(volume, login.nexus(), login.epoch());
+        });
     return new Way(
         routed,
-        login.viewNumber(),
+        login,
         () -> {
           routed.close();
           owned.close(gate);
-          epochs.release(volume, login.nexus(), login.epoch());
-        });
+          Duration unsettled = routed.unsettledFor();
+          if (unsettled.isZero()) {
+            settled.complete(null);
+          } else {
+            settled.completeOnTimeout(null, unsettled.toNanos(), TimeUnit.NANOSECONDS);
+          }
+        },
+        settled);
   }
 
   @Override

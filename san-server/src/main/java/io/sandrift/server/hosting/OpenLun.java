@@ -4,12 +4,14 @@ import io.netty.channel.EventLoop;
 import io.sandrift.server.block.LossNotice;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +29,7 @@ final class OpenLun implements AutoCloseable {
    * @param device its way to the disk's bytes
    * @param release ends its way; run once its I/O has ended
    */
-  record NexusDevice(StripedDevice device, Runnable release) {}
+  record NexusDevice(StripedDevice device, OpenLineage.Way way, Runnable release) {}
 
   private record Login(OpenLineage.Way way, Runnable onFenced) {}
 
@@ -37,7 +39,7 @@ final class OpenLun implements AutoCloseable {
   private final Map<String, Login> logins = new ConcurrentHashMap<>();
   private final PublishedLun online;
 
-  /** This server's own way, which EXTENDED COPY takes. */
+  /** This server's own way: for the flush of a snapshot, and for copies from this disk. */
   private volatile OpenLineage.Way own;
 
   /** The logins that have begun and aren't released. Guarded by this, like the fields below. */
@@ -134,10 +136,10 @@ final class OpenLun implements AutoCloseable {
 
   /** Logs a nexus in; see {@code NexusOpener}. */
   CompletableFuture<NexusDevice> open(
-      String nexus, Trace trace, EventLoop itsLoop, Runnable onFenced) {
+      String nexus, WriteLease lease, Trace trace, EventLoop itsLoop, Runnable onFenced) {
     countUsers(1);
     return lineage
-        .open(disk().nexuses().name(nexus), this::newestView, trace, itsLoop, onFenced)
+        .open(disk().nexuses().name(nexus), this::newestView, lease, trace, itsLoop, onFenced)
         .whenComplete(
             (way, failure) -> {
               if (failure != null) {
@@ -145,6 +147,37 @@ final class OpenLun implements AutoCloseable {
               }
             })
         .thenApply(way -> enter(nexus, new Login(way, onFenced)));
+  }
+
+  /**
+   * Logs in for one EXTENDED COPY to this disk. That isn't a session, but keeps the disk open.
+   *
+   * @param viewNumber of {@link #ownViewNumber} when the copy began
+   */
+  CompletableFuture<NexusDevice> openForCopy(long viewNumber, WriteLease lease, EventLoop itsLoop) {
+    countUsers(1);
+    return lineage
+        .openFirst(disk().nexuses().name("copy/" + UUID.randomUUID()), viewNumber, lease, itsLoop)
+        .whenComplete(
+            (way, failure) -> {
+              if (failure != null) {
+                countUsers(-1);
+              }
+            })
+        .thenApply(
+            way ->
+                new NexusDevice(
+                    unrouted.by(way.route()),
+                    way,
+                    () -> {
+                      way.release().run();
+                      countUsers(-1);
+                    }));
+  }
+
+  /** The view that {@link #device} shows. */
+  long ownViewNumber() {
+    return own.viewNumber();
   }
 
   private NexusDevice enter(String nexus, Login login) {
@@ -155,6 +188,7 @@ final class OpenLun implements AutoCloseable {
     notice.start();
     return new NexusDevice(
         unrouted.by(notice),
+        login.way(),
         () -> {
           logins.remove(nexus, login);
           login.way().release().run();

@@ -5,6 +5,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
+import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.lun.ClusterUnits;
 import io.sandrift.server.iscsi.NexusOpener;
@@ -78,6 +79,7 @@ public final class VolumeTargets implements LunPresenter {
   private final ClusterUnits units;
   private final LostLogins lost;
   private final AbandonedLogins abandoned;
+  private final CopyLogins copies;
   private final Supplier<List<String>> portals;
   private final Map<String, Presented> presented = new ConcurrentHashMap<>();
   private final Map<VolumeId, Unit> openUnits = new ConcurrentHashMap<>();
@@ -96,6 +98,7 @@ public final class VolumeTargets implements LunPresenter {
       ClusterUnits units,
       LostLogins lost,
       AbandonedLogins abandoned,
+      CopyLogins copies,
       Supplier<List<String>> portals,
       Executor work) {
     this.server = server;
@@ -104,6 +107,7 @@ public final class VolumeTargets implements LunPresenter {
     this.units = units;
     this.lost = lost;
     this.abandoned = abandoned;
+    this.copies = copies;
     this.portals = portals;
     this.work = work;
   }
@@ -137,12 +141,12 @@ public final class VolumeTargets implements LunPresenter {
     presented.put(online.disk().targetName(), target);
     publish(
         online.disk(),
-        (nexus, trace, loop, onFenced) ->
+        (nexus, host, trace, loop, onFenced) ->
             use(target)
                 .thenCompose(
                     unit ->
                         opening(unit.open(), unit.disk())
-                            .open(nexus, trace, loop, onFenced)
+                            .open(nexus, host, trace, loop, onFenced)
                             .thenCombine(unit.known(), (opened, known) -> opened)));
   }
 
@@ -183,7 +187,6 @@ public final class VolumeTargets implements LunPresenter {
             opened.device(),
             disk.volume().fixed().blockBytes(),
             units.open(disk.id(), disk.unitName(), lost.fence(opened.lineage(), disk.nexuses())),
-            new CopyDisks(),
             work);
     openUnits.put(disk.id(), new Unit(opened, device, units.whenKnown(disk.id(), UNIT_LIMIT)));
   }
@@ -200,18 +203,29 @@ public final class VolumeTargets implements LunPresenter {
   }
 
   private NexusOpener opening(OpenLun opened, DiskDeviceServer disk) {
-    return (nexus, trace, loop, onFenced) -> {
+    return (nexus, host, trace, loop, onFenced) -> {
       String inLineage = opened.disk().nexuses().name(nexus.name());
-      return lost.wasLost(opened.volume().lineage(), inLineage)
+      VolumeId lineage = opened.volume().lineage();
+      CompletableFuture<Boolean> wasLost = lost.wasLost(lineage, inLineage);
+      CompletableFuture<Void> fenced = abandoned.endBefore(opened.lineage(), inLineage);
+      CompletableFuture<OpenLun.NexusDevice> opening =
+          opened.open(nexus.name(), new SessionLease(host.lease()), trace, loop, onFenced);
+      return afterBoth(
+              CompletableFuture.allOf(fenced, opening)
+                  .thenCompose(both -> copies.endOrphans(lineage)),
+              opening,
+              loop)
           .thenCombine(
-              afterBoth(
-                  abandoned.endBefore(opened.lineage(), inLineage),
-                  opened.open(nexus.name(), trace, loop, onFenced),
-                  loop),
-              (wasLost, its) ->
-                  new OpenedNexus(
-                      disk.by(its.device(), attentions(opened, wasLost), its.release()),
-                      its.release()));
+              wasLost,
+              (its, isAfterLoss) -> {
+                CopyDisks others =
+                    new CopyDisks(
+                        new CopyingHost(
+                            host, CopyLogins.Login.of(lineage, its.way().login()), loop, copies));
+                return new OpenedNexus(
+                    disk.by(its.device(), others, attentions(opened, isAfterLoss), its.release()),
+                    its.release());
+              });
     };
   }
 
@@ -294,7 +308,15 @@ public final class VolumeTargets implements LunPresenter {
     return online(target).map(disk -> disk.volume().lineage());
   }
 
-  private Optional<PublishedLun> online(String target) {
+  /** The disks of a volume and of its published snapshots. */
+  List<LunSpec> disksOf(VolumeId volume) {
+    return presented.values().stream()
+        .map(target -> target.online().disk())
+        .filter(disk -> disk.volume().id().equals(volume))
+        .toList();
+  }
+
+  Optional<PublishedLun> online(String target) {
     return Optional.ofNullable(presented.get(target)).map(Presented::online);
   }
 
@@ -322,8 +344,14 @@ public final class VolumeTargets implements LunPresenter {
     return operations;
   }
 
-  /** The other disks that EXTENDED COPY may name. */
+  /** The other disks that a host's EXTENDED COPY may name: those that it could log in to. */
   private final class CopyDisks implements DiskDirectory {
+
+    private final CopyingHost host;
+
+    CopyDisks(CopyingHost host) {
+      this.host = host;
+    }
 
     @Override
     public Optional<CopyDisk> find(int type, byte[] designator) {
@@ -331,17 +359,18 @@ public final class VolumeTargets implements LunPresenter {
           .filter(
               unit ->
                   unit.disk().isDesignatedBy(type, designator)
+                      && host.mayUse(unit.open().disk())
                       && unit.known().isDone()
                       && unit.open().use())
-          .<CopyDisk>map(Unit::disk)
+          .map(unit -> host.disk(unit.open(), unit.disk()))
           .findAny();
     }
 
     @Override
     public boolean beginOpening(int type, byte[] designator) {
       for (Presented target : presented.values()) {
-        if (DeviceIdentification.designates(
-            target.online().disk().id().value(), type, designator)) {
+        if (DeviceIdentification.designates(target.online().disk().id().value(), type, designator)
+            && host.mayUse(target.online().disk())) {
           target.open();
           return true;
         }

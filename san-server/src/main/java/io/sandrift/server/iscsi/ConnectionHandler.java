@@ -13,20 +13,24 @@ import io.sandrift.iscsi.codec.PduFault;
 import io.sandrift.iscsi.pdu.InitiatorPdu;
 import io.sandrift.iscsi.pdu.LoginRequest;
 import io.sandrift.iscsi.pdu.LoginStatus;
+import io.sandrift.iscsi.pdu.NopOut;
 import io.sandrift.iscsi.pdu.TargetPdu;
 import io.sandrift.iscsi.text.SessionParameters;
 import io.sandrift.iscsi.text.TargetAddress;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.server.iscsi.login.LoginOutcome;
 import io.sandrift.server.iscsi.login.LoginPhase;
 import io.sandrift.server.iscsi.login.LoginStep;
 import io.sandrift.server.iscsi.login.TargetLookup;
 import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.iscsi.session.HostLease;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +71,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private Phase phase = Phase.LOGIN;
   private @Nullable Session session;
 
+  /** Null until the nexus is opened, and in a discovery session. */
+  private @Nullable HostLease lease;
+
+  private boolean isReading;
+
   /** Its slot among the unfinished logins. */
   private final ConnectionSlots.Guest place;
 
@@ -102,6 +111,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (phase == Phase.FULL_FEATURE && session != null) {
       session.beginTurn();
+      tellLease(message);
       if (message instanceof InitiatorPdu pdu) {
         session.receive(pdu);
       } else if (message instanceof PduFault fault) {
@@ -114,8 +124,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
+  private void tellLease(Object message) {
+    if (lease == null) {
+      return;
+    }
+    if (!isReading) {
+      isReading = true;
+      lease.heard();
+    }
+    if (message instanceof NopOut nop) {
+      lease.answered(nop.targetTransferTag());
+    }
+  }
+
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
+    isReading = false;
     if (session != null && phase == Phase.FULL_FEATURE) {
       session.endTurn();
     }
@@ -131,6 +155,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     phase = Phase.CLOSED;
+    if (lease != null) {
+      lease.end();
+    }
     if (aliveTimer != null) {
       aliveTimer.cancel(false);
     }
@@ -372,6 +399,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       LoginStep.Completed completed,
       SessionIdentity identity,
       Target target) {
+    lease =
+        new HostLease(
+            new HostConnection(ctx.channel(), () -> Objects.requireNonNull(session)),
+            target.multipath(),
+            ctx.executor(),
+            BootClock.SYSTEM);
+    Host host = new Host(lease, environment.rights(identity));
     server
         .loginQueue()
         .submit(
@@ -382,6 +416,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                     .opening()
                     .open(
                         identity.nexusId(),
+                        host,
                         environment.trace(),
                         ctx.channel().eventLoop(),
                         () -> fenced(ctx)))
@@ -466,6 +501,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       limitDiscovery(ctx, created);
     } else {
       server.distribution().began(created);
+      // Only now: a change of the access list finds the session listed, or is seen here.
+      if (target != null && !environment.admits(target, identity.initiatorName())) {
+        created.drop("the volume's access list has changed during the login");
+      }
       line()
           .log(
               "session {}: {} at {} logged in to {}",

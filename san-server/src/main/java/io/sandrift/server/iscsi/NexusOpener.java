@@ -20,11 +20,11 @@ public interface NexusOpener {
    * @return completes on any thread; fails when it can't be had now, saying why
    */
   CompletableFuture<OpenedNexus> open(
-      NexusId nexus, Trace trace, EventLoop loop, Runnable onFenced);
+      NexusId nexus, Host host, Trace trace, EventLoop loop, Runnable onFenced);
 
   /** For a device that is all here: there is nothing to fence. */
   static NexusOpener of(DeviceServer device) {
-    return (nexus, trace, loop, onFenced) ->
+    return (nexus, host, trace, loop, onFenced) ->
         CompletableFuture.completedFuture(new OpenedNexus(device, () -> {}));
   }
 }

@@ -7,11 +7,13 @@ import io.sandrift.server.iscsi.login.LoginEnvironment;
 import io.sandrift.server.iscsi.login.LoginQuery;
 import io.sandrift.server.iscsi.login.TargetLookup;
 import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ final class PortalEnvironment implements LoginEnvironment {
   private volatile @Nullable String sessionId;
   private @Nullable InetAddress client;
   private @Nullable LoginQuery asked;
+  private volatile Authentication required = Authentication.NOT_REQUIRED;
   private volatile Trace trace = Trace.NONE;
 
   /**
@@ -128,6 +131,30 @@ final class PortalEnvironment implements LoginEnvironment {
     return client;
   }
 
+  boolean admits(Target target, String initiator) {
+    return guard.admits(target, initiator, client());
+  }
+
+  /** See {@link Host#rights}; to be called once the login has proven what it had to. */
+  Predicate<String> rights(SessionIdentity identity) {
+    String initiator = identity.initiatorName();
+    String user = identity.user();
+    InetAddress address = client();
+    Authentication passed = required;
+    return name -> {
+      Target other = directory.find(name);
+      if (other == null
+          || directory.refusal(other) != null
+          || !guard.admits(other, initiator, address)) {
+        return false;
+      }
+      Authentication needed = guard.authentication(other, initiator);
+      return needed instanceof Authentication.Chap chap
+          ? chap.isProvenBy(passed, user, initiator)
+          : needed != null;
+    };
+  }
+
   /** Reports a refused login, with the names received so far. */
   void tellRefusal(RefusalListener listener, String reason) {
     listener.refused(
@@ -168,6 +195,9 @@ final class PortalEnvironment implements LoginEnvironment {
   private TargetLookup found(LoginQuery query, Target target) {
     @Nullable Authentication authentication =
         guard.authentication(target, query.initiatorName().value());
+    if (authentication != null) {
+      required = authentication;
+    }
     return authentication == null
         ? TargetLookup.unavailable("what initiators must prove can't be read; the log says why")
         : new TargetLookup.Found(target.portalGroup(portalGroup), target.alias(), authentication);

@@ -10,8 +10,10 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +29,7 @@ public final class MemoryLineage implements HostedLineage, HostedLineages {
   private final LineageGates owned;
   private volatile NexusGate gate;
   private final Volume volume;
+  private final Map<String, Long> closedLogins = new ConcurrentHashMap<>();
   private volatile PartitionMap map;
 
   public MemoryLineage(
@@ -73,6 +76,12 @@ public final class MemoryLineage implements HostedLineage, HostedLineages {
   @Override
   public Volume volume() {
     return volume;
+  }
+
+  /** The test may change it. */
+  @Override
+  public Map<String, Long> closedLogins() {
+    return closedLogins;
   }
 
   @Override

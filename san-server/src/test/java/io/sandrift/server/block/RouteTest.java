@@ -1,12 +1,14 @@
 package io.sandrift.server.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -46,6 +48,7 @@ class RouteTest {
   private final FakeMaps maps = new FakeMaps();
   private final Map<ServerId, FakeOwner> owners = new ConcurrentHashMap<>();
   private final AtomicInteger fenced = new AtomicInteger();
+  private WriteLease lease = WriteLease.NONE;
 
   @AfterEach
   void stop() {
@@ -119,6 +122,7 @@ class RouteTest {
               this::owner,
               own,
               PATIENT,
+              WriteLease.NONE,
               () -> {});
       boolean wasDone =
           own.submit(
@@ -380,6 +384,57 @@ class RouteTest {
     assertThat(owner(HERE).opened).isZero();
   }
 
+  @Test
+  void aWriteWaitsUntilItsHostHasRenewedTheLease() throws Exception {
+    FakeLease host = new FakeLease();
+    CompletableFuture<IoStatus> ended = beginWrite(host, PATIENT);
+    await().until(() -> host.renewals.get() > 2);
+    assertThat(owner(B).requests).isEmpty();
+
+    host.expireIn(Duration.ofHours(1));
+
+    assertThat(get(ended)).isEqualTo(IoStatus.OK);
+    assertThat(owner(B).requests.get(0).deadlineNanos()).isEqualTo(host.expiryNanos());
+  }
+
+  @Test
+  void aWriteWhoseHostHasLeftIsNeverSent() throws Exception {
+    FakeLease host = new FakeLease();
+    CompletableFuture<IoStatus> ended = beginWrite(host, PATIENT);
+
+    host.hasEnded = true;
+
+    assertThat(get(ended)).isEqualTo(IoStatus.UNAVAILABLE);
+    assertThat(owner(B).requests).isEmpty();
+  }
+
+  @Test
+  void aWriteThatWasCutOffFailsOnlyAfterItsDeadline() throws Exception {
+    FakeLease host = new FakeLease();
+    owner(B).always = IoStatus.CUT_OFF;
+    while (owner(B).requests.isEmpty()) {
+      host.expireIn(Duration.ofSeconds(1));
+      assertThat(get(beginWrite(host, Duration.ZERO))).isEqualTo(IoStatus.UNAVAILABLE);
+    }
+
+    assertThat(BootClock.SYSTEM.getAsLong() - host.expiryNanos()).isNotNegative();
+  }
+
+  @Test
+  void aWriteThatIsLateAtThisServerIsSentAgain() throws Exception {
+    owner(HERE).before = request -> request.setLate(true);
+    owner(HERE).answer(IoStatus.UNAVAILABLE);
+
+    assertThat(write(routed(PATIENT), 0)).isEqualTo(IoStatus.OK);
+  }
+
+  private CompletableFuture<IoStatus> beginWrite(WriteLease host, Duration patience) {
+    lease = host;
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    routed(patience).submit(Requests.write(1, 0, Unpooled.buffer(1), 0, 1, ended::complete));
+    return ended;
+  }
+
   private static IoStatus flush(Route routed) throws Exception {
     CompletableFuture<IoStatus> ended = new CompletableFuture<>();
     routed.submit(Requests.flush(ended::complete));
@@ -407,6 +462,7 @@ class RouteTest {
         this::owner,
         loop,
         patience,
+        lease,
         fenced::incrementAndGet);
   }
 

@@ -62,7 +62,7 @@ class ReservationTest {
             "v",
             "default",
             new Authentication.NotRequired(),
-            (nexus, trace, loop, onFenced) -> new CompletableFuture<>()));
+            (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>()));
   }
 
   @AfterEach

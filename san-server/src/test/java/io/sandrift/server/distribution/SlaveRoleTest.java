@@ -34,7 +34,7 @@ class SlaveRoleTest {
           "v",
           "gold",
           new Authentication.NotRequired(),
-          (nexus, trace, loop, onFenced) -> new CompletableFuture<>());
+          (nexus, host, trace, loop, onFenced) -> new CompletableFuture<>());
   private static final DistributionLimits LIMITS =
       new DistributionLimits(
           Duration.ofSeconds(1),

@@ -8,6 +8,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.Lanes;
@@ -123,7 +124,7 @@ public final class StorageServer implements AutoCloseable {
   }
 
   public StripedDevice logIn(String nexus) {
-    return disk.open(nexus, Trace.NONE, io.next(), () -> {}).join().device();
+    return disk.open(nexus, WriteLease.NONE, Trace.NONE, io.next(), () -> {}).join().device();
   }
 
   /** This server's own copy, past all gates. */

@@ -15,7 +15,6 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,13 +40,8 @@ final class TestTarget implements AutoCloseable {
     StripedDevice device =
         new StripedDevice(layout, 64L << 20, store.replica(new VolumeId(id), layout.unitBytes()));
     DiskDeviceServer disk =
-        new DiskDeviceServer(
-            DiskIdentity.of(id, NAME),
-            device,
-            512,
-            new LoneUnit().shared(),
-            (type, name) -> Optional.empty(),
-            work);
+        new DiskDeviceServer(DiskIdentity.of(id, NAME), device, 512, new LoneUnit().shared(), work);
+
     PresentedTargets targets = new PresentedTargets();
     targets.publish(
         new Target(NAME, "test", "standard", Authentication.NOT_REQUIRED, NexusOpener.of(disk)));

@@ -10,7 +10,6 @@ import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 import java.time.Duration;
-import java.util.List;
 
 /** {@code /v1/sessions/{id}/disconnect}: ends a session, at whichever server has it. */
 public final class DisconnectResource implements AdminResource {
@@ -18,9 +17,11 @@ public final class DisconnectResource implements AdminResource {
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
   private final Distribution distribution;
+  private final SessionEnding ending;
 
-  public DisconnectResource(Distribution distribution) {
+  public DisconnectResource(Distribution distribution, SessionEnding ending) {
     this.distribution = distribution;
+    this.ending = ending;
   }
 
   @Override
@@ -40,8 +41,7 @@ public final class DisconnectResource implements AdminResource {
                             + Exchange.shortened(id)
                             + "'; 'sandrift session list' shows the ids"));
     String reason = "disconnected by " + exchange.caller().name();
-    if (DistributionCalls.within(distribution.end(List.of(session), reason), QUESTION_LIMIT)
-        .isEmpty()) {
+    if (!ending.end(session, reason)) {
       throw new Problem(
           409,
           "not-disconnected",

@@ -12,6 +12,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.DistributionCalls;
+import io.sandrift.server.admin.sessions.SessionEnding;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
@@ -39,16 +40,19 @@ public final class AccessResource implements AdminResource, VolumeAccess {
   private final AccessLists lists;
   private final ZooKeeperStatus coordination;
   private final Distribution distribution;
+  private final SessionEnding ending;
 
   public AccessResource(
       VolumeCatalog catalog,
       AccessLists lists,
       ZooKeeperStatus coordination,
-      Distribution distribution) {
+      Distribution distribution,
+      SessionEnding ending) {
     this.catalog = Objects.requireNonNull(catalog);
     this.lists = Objects.requireNonNull(lists);
     this.coordination = Objects.requireNonNull(coordination);
     this.distribution = Objects.requireNonNull(distribution);
+    this.ending = Objects.requireNonNull(ending);
   }
 
   @Override
@@ -211,6 +215,9 @@ public final class AccessResource implements AdminResource, VolumeAccess {
   private void answer(
       Exchange exchange, Volume volume, boolean disconnects, Supplier<AccessList> change) {
     AccessList list = apply(exchange, volume, change);
+    if (disconnects) {
+      ending.spreadAccessLists();
+    }
     SessionSurvey survey =
         DistributionCalls.within(
             distribution.lists().survey(SessionQuery.ofVolume(volume.name().value())),
@@ -222,9 +229,11 @@ public final class AccessResource implements AdminResource, VolumeAccess {
     ObjectNode view = view(volume, list);
     if (disconnects) {
       List<SessionInfo> ended =
-          DistributionCalls.within(
-              distribution.end(remaining, "the volume's access list keeps the initiator out"),
-              QUESTION_LIMIT);
+          ending.end(
+              volume,
+              remaining,
+              survey.silent(),
+              "the volume's access list keeps the initiator out");
       remaining.removeAll(ended);
       view.set("disconnected", sessions(ended));
     }

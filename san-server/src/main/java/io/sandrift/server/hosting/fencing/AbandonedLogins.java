@@ -9,11 +9,11 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.partition.PartitionEntry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * QEMU draws a new ISID at each login, so its login fences nothing of the session that it has
- * abandoned. A write that waits at a paused or cut-off server would land when that returns, over
- * newer ones. So before a new nexus begins, the volume's logins at silent servers are revoked and
- * shut out. Whoever still used one logs in again.
+ * abandoned. Deadlines stop that session's writes within seconds, but QEMU reconnects at once after
+ * a reset. So before a new nexus begins, two kinds of logins are revoked and shut out: those at
+ * silent servers, and those whose connections are closed while their writes may still land. Whoever
+ * still used one logs in again.
  *
  * <p>That reads every login of the volume. Where there are many, they are read only if the
  * cluster's members have changed, a server is silent, or the last reading is a minute old;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class AbandonedLogins {
 
   private static final Topic<byte[], byte[]> TOPIC = Topic.binary("logins.shut-out");
+  private static final Topic<byte[], byte[]> REVOKE_CLOSED = Topic.binary("logins.revoke-closed");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(7);
 
@@ -88,13 +90,54 @@ public final class AbandonedLogins {
                 .map(lost::shutOutRevoked)
                 .orElse(completedFuture(null))
                 .thenApply(shut -> new byte[0]));
+    peers.serve(
+        REVOKE_CLOSED,
+        (from, lineage) ->
+            volumes
+                .apply(VolumeId.parse(new String(lineage, StandardCharsets.UTF_8)))
+                .map(this::revokeClosed)
+                .orElse(completedFuture(false))
+                .thenApply(wasAny -> new byte[wasAny ? 1 : 0]));
+  }
+
+  /** Has a server shut out a lineage's revoked logins, and wait for what they have under way. */
+  static CompletableFuture<byte[]> shutOutAt(PeerRpc peers, ServerId server, VolumeId lineage) {
+    return peers.ask(server, TOPIC, bytes(lineage), ANSWER_LIMIT);
+  }
+
+  /** Has servers revoke their closed logins; completes with whether there were any. Never fails. */
+  static CompletableFuture<Boolean> revokeClosedAt(
+      PeerRpc peers, Collection<ServerId> servers, VolumeId lineage) {
+    return servers.stream()
+        .map(
+            server ->
+                peers
+                    .ask(server, REVOKE_CLOSED, bytes(lineage), ANSWER_LIMIT)
+                    .handle((answer, failure) -> failure == null && answer.length > 0))
+        .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+  }
+
+  private static byte[] bytes(VolumeId lineage) {
+    return lineage.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  private CompletableFuture<Boolean> revokeClosed(HostedLineage volume) {
+    Map<String, Long> closed = volume.closedLogins();
+    VolumeId lineage = volume.volume().id();
+    return CompletableFuture.allOf(
+            closed.entrySet().stream()
+                .map(
+                    login ->
+                        LoginZnodes.revoke(
+                            zookeeper,
+                            NexusEpochZnodes.path(lineage, login.getKey()),
+                            login.getValue()))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(revoked -> !closed.isEmpty());
   }
 
   /** To be called just before the nexus's epoch is taken; fails without ZooKeeper. */
   public CompletableFuture<Void> endBefore(HostedLineage volume, String nexus) {
-    if (volume.map().entries().stream().noneMatch(PartitionEntry::isReplicated)) {
-      return completedFuture(null);
-    }
     VolumeId lineage = volume.volume().id();
     CompletableFuture<CuratorEvent> own =
         LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage, nexus));
@@ -142,7 +185,7 @@ public final class AbandonedLogins {
         .thenCompose(
             holds -> {
               if (holds) {
-                return completedFuture(null);
+                return shutOut(volume, areLost);
               }
               crowd.reading = null;
               return readAndEnd(volume, scope, areLost)
@@ -186,7 +229,7 @@ public final class AbandonedLogins {
                     logins.stream()
                         .map(login -> revokeIfSilent(login, areLost))
                         .toArray(CompletableFuture<?>[]::new)))
-        .thenCompose(revoked -> shutOut(volume, places(areLost, true)));
+        .thenCompose(revoked -> shutOut(volume, areLost));
   }
 
   private CompletableFuture<Boolean> isLost(
@@ -223,15 +266,24 @@ public final class AbandonedLogins {
                     : completedFuture(null));
   }
 
+  /** Has the living servers revoke their closed logins, and shuts out all that were revoked. */
+  private CompletableFuture<Void> shutOut(
+      HostedLineage volume, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
+    List<ServerId> living = places(areLost, false).stream().map(LoginRecord::server).toList();
+    List<LoginRecord> ended = places(areLost, true);
+    return revokeClosedAt(peers, living, volume.volume().id())
+        .thenCompose(
+            wasAny ->
+                wasAny || !ended.isEmpty()
+                    ? shutOutEverywhere(volume, ended)
+                    : completedFuture(null));
+  }
+
   /** An unresponsive server loses leadership, and its successor reads the logins. */
-  private CompletableFuture<Void> shutOut(HostedLineage volume, List<LoginRecord> ended) {
-    if (ended.isEmpty()) {
-      return completedFuture(null);
-    }
-    byte[] lineage = volume.volume().id().toString().getBytes(StandardCharsets.UTF_8);
+  private CompletableFuture<Void> shutOutEverywhere(HostedLineage volume, List<LoginRecord> ended) {
     List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
     for (ServerId server : volume.map().servers()) {
-      CompletableFuture<byte[]> answer = peers.ask(server, TOPIC, lineage, ANSWER_LIMIT);
+      CompletableFuture<byte[]> answer = shutOutAt(peers, server, volume.volume().id());
       boolean wasSilentJustNow = ended.contains(new LoginRecord(server, false));
       if (!wasSilentJustNow) {
         awaited.add(answer);

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.fencing;
 
 import io.sandrift.server.block.ValidLogins;
+import io.sandrift.volume.catalog.CatalogException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -97,6 +98,33 @@ public record LoginZnodes(Map<String, Long> epochs, long lastListChange) impleme
       marked.completeExceptionally(e);
     }
     return marked;
+  }
+
+  /** Ends the login of that epoch as a logout would. Fails unless it is certain to have ended. */
+  static CompletableFuture<Void> revoke(CuratorFramework zookeeper, String path, long epoch) {
+    return readBatch(zookeeper, List.of(path))
+        .thenCompose(
+            found ->
+                deleteAll(
+                    zookeeper,
+                    found.stream().filter(login -> login.getStat().getMzxid() == epoch).toList()))
+        .thenCompose(
+            isGone ->
+                isGone
+                    ? CompletableFuture.completedFuture(null)
+                    : requireEnded(zookeeper, path, epoch));
+  }
+
+  /** After a failed deletion: another has ended the login, or ZooKeeper refuses. */
+  private static CompletableFuture<Void> requireEnded(
+      CuratorFramework zookeeper, String path, long epoch) {
+    return readBatch(zookeeper, List.of(path))
+        .thenAccept(
+            found -> {
+              if (found.stream().anyMatch(login -> login.getStat().getMzxid() == epoch)) {
+                throw new CatalogException("ZooKeeper doesn't delete " + path);
+              }
+            });
   }
 
   /** Deletes a znode unless it has changed; never fails. */

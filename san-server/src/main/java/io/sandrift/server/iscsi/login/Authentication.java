@@ -64,6 +64,19 @@ public sealed interface Authentication {
       return found.isEmpty() ? initiators.subList(0, 1) : found;
     }
 
+    /**
+     * Whether an initiator that has passed another target's authentication has thereby proven what
+     * this one asks. The same user name isn't enough: the secret must be the same, too.
+     *
+     * @param user the CHAP name that it has proven there; null for none
+     */
+    public boolean isProvenBy(Authentication passed, @Nullable String user, String initiator) {
+      return user != null
+          && passed instanceof Chap proven
+          && isFor(user, initiator)
+          && initiators.containsAll(proven.named(user));
+    }
+
     /** Whether this initiator may use the name. */
     boolean isFor(String name, String initiator) {
       List<InitiatorPattern> patterns = tied.get(name);

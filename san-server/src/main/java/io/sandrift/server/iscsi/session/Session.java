@@ -355,17 +355,26 @@ public final class Session {
       }
     } else if (silence > limits.nopInterval().toNanos()) {
       isPingUnderWay = true;
+      ping();
+    }
+  }
+
+  /** Sends a NOP-In that the initiator must answer, and returns its target transfer tag. */
+  public int ping() {
+    int tag = nextTargetTransferTag();
+    if (state != State.CLOSED) {
       updateWindow();
       transmitter.send(
           new NopIn(
               0,
               BasicHeader.RESERVED_TAG,
-              nextTargetTransferTag(),
+              tag,
               statSn,
               window.expCmdSn(),
               window.maxCmdSn(),
               Unpooled.EMPTY_BUFFER));
     }
+    return tag;
   }
 
   /** Ends the session; what is under way is aborted. May be called twice. */

@@ -9,14 +9,15 @@ import java.util.List;
  * Answers an OPEN, an IO, a PING, or a CALL that was carried out.
  *
  * <pre>
- *   1  status      8  handle      32  offset of the mismatch
+ *   1  status      8  handle      16  clock      32  offset of the mismatch
  * </pre>
  *
  * @param handle of the nexus that was opened; else 0
  * @param mismatchOffset where a COMPARE AND WRITE found other bytes; else 0
+ * @param clock a reading for {@link PeerClock}, since version 3
  * @param data the bytes read, or the call's answer; the receiver releases them
  */
-record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, ByteBuf data)
+record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, int clock, ByteBuf data)
     implements PeerFrame {
 
   /** By their number on the wire. */
@@ -33,6 +34,10 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, Byte
           IoStatus.SPLIT,
           IoStatus.IN_DOUBT);
 
+  AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, ByteBuf data) {
+    this(id, status, handle, mismatchOffset, PeerClock.NONE, data);
+  }
+
   static AnswerFrame of(int id, IoStatus status) {
     return new AnswerFrame(id, status, 0, 0, Unpooled.EMPTY_BUFFER);
   }
@@ -47,6 +52,7 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, Byte
         status(header, at),
         header.getInt(at + 8),
         header.getInt(at + 32),
+        header.getInt(at + 16),
         data);
   }
 
@@ -69,6 +75,7 @@ record AnswerFrame(int id, IoStatus status, int handle, int mismatchOffset, Byte
     header
         .setByte(at + 1, STATUSES.indexOf(status))
         .setInt(at + 8, handle)
+        .setInt(at + 16, clock)
         .setInt(at + 32, mismatchOffset);
   }
 

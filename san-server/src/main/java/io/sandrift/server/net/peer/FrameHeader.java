@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *    0  kind            1  the frame's own, 1 byte      2  zero, 2 bytes
- *    4  id              8  the frame's own, 4 bytes    12  zero, 4 bytes
+ *    4  id              8  the frame's own, 4 bytes    12  zero, or the deadline of an IO
  *   16  the frame's own, 24 bytes                      40  length of the data
  *   44  CRC32C of the data                             48  CRC32C of bytes 0 to 47
  * </pre>
@@ -56,7 +56,9 @@ final class FrameHeader {
     if (digest(crc, in, index, CRC) != in.getInt(index + CRC)) {
       throw new MalformedFrameException("a header doesn't match its digest");
     }
-    if (in.getShort(index + 2) != 0 || in.getInt(index + 12) != 0) {
+    boolean hasDeadline =
+        version >= PeerClock.SINCE && in.getUnsignedByte(index) == FrameKind.IO.wireValue();
+    if (in.getShort(index + 2) != 0 || (!hasDeadline && in.getInt(index + 12) != 0)) {
       throw new MalformedFrameException("a header has something where zeros belong");
     }
     return FrameKind.of(in.getUnsignedByte(index), version);

@@ -57,6 +57,10 @@ final class FrameSender {
     version = agreed;
   }
 
+  int version() {
+    return version;
+  }
+
   /**
    * Sends a frame, and takes the reference to its data.
    *

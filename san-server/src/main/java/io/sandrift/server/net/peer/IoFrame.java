@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *    1  operation      8  handle      16  epoch, 8 bytes      24  unit, 8 bytes
- *   32  offset        36  length
+ *   32  offset        36  length      12  deadline
  * </pre>
  *
  * @param handle of the open nexus that asks
+ * @param deadline by the receiver's clock, see {@link PeerClock}; since version 3
  * @param data the bytes to write or compare; the receiver releases them
  */
 record IoFrame(
@@ -28,7 +29,8 @@ record IoFrame(
     int offset,
     int length,
     ByteBuf data,
-    @Nullable RetryToken ticket)
+    @Nullable RetryToken ticket,
+    int deadline)
     implements PeerFrame {
 
   /**
@@ -61,7 +63,7 @@ record IoFrame(
       int offset,
       int length,
       ByteBuf data) {
-    this(id, handle, operation, epoch, unit, offset, length, data, null);
+    this(id, handle, operation, epoch, unit, offset, length, data, null, PeerClock.NONE);
   }
 
   static IoFrame read(ByteBuf header, int at, ByteBuf data) {
@@ -84,7 +86,8 @@ record IoFrame(
             header.getInt(at + 32),
             header.getInt(at + 36),
             data,
-            ticket);
+            ticket,
+            header.getInt(at + 12));
     if (!io.isPossible()) {
       throw new MalformedFrameException("an impossible request: " + io);
     }
@@ -121,6 +124,7 @@ record IoFrame(
     header
         .setByte(at + 1, ticket == null ? OPERATIONS.indexOf(operation) : WITH_TICKET)
         .setInt(at + 8, handle)
+        .setInt(at + 12, deadline)
         .setLong(at + 16, epoch)
         .setLong(at + 24, unit)
         .setInt(at + 32, offset)

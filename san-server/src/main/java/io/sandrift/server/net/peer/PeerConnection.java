@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
@@ -67,6 +68,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final HelloFrame hello;
   private final ScheduledFuture<?> handshakeTimer;
   private final Rounds ticks;
+  private final PeerClock clock = new PeerClock();
   private State state = State.CONNECTING;
   private int version;
   private long lastHeardNanos = System.nanoTime();
@@ -216,7 +218,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             request.offset(),
             request.length(),
             out == 0 ? Unpooled.EMPTY_BUFFER : request.buffer().retainedSlice(request.index(), out),
-            request.ticket()));
+            request.ticket(),
+            clock.translate(request.deadlineNanos())));
   }
 
   /** Sends a call, and takes the reference to the request. */
@@ -287,6 +290,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void answered(AnswerFrame answer) {
+    if (answer.clock() != PeerClock.NONE) {
+      clock.read(answer.clock(), BootClock.SYSTEM.getAsLong());
+    }
     PendingRequest request = underWay.take(answer.id());
     if (request == null) {
       // A PING's.

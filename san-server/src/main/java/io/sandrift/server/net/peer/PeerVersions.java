@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record PeerVersions(int oldest, int newest) {
 
   /** What this server speaks: all that servers of the neighbouring versions do. */
-  public static final PeerVersions OURS = new PeerVersions(1, 2);
+  public static final PeerVersions OURS = new PeerVersions(1, 3);
 
   /** The version of the {@link Handshake}'s own frames. */
   static final int BEFORE_AGREEMENT = 1;

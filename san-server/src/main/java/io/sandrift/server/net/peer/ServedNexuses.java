@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoStatus;
@@ -84,8 +85,10 @@ final class ServedNexuses {
       return;
     }
     LineageGates volume = server.volume(open.volume());
-    if (volume == null || handles.size() >= MAX_HANDLES) {
-      // It starts, or has not heard of the volume yet.
+    if (volume == null
+        || handles.size() >= MAX_HANDLES
+        || volume.isUndecided(open.login().nexus(), open.login().epoch())) {
+      // It starts, has not heard of the volume yet, or has to read its logins first.
       sender.send(AnswerFrame.of(open.id(), IoStatus.UNAVAILABLE));
       return;
     }
@@ -122,7 +125,8 @@ final class ServedNexuses {
               gate.epoch());
       lastHandle++;
       handles.put(lastHandle, new Opened(volume, gate, open.login().viewNumber()));
-      sender.send(new AnswerFrame(open.id(), IoStatus.OK, lastHandle, 0, Unpooled.EMPTY_BUFFER));
+      sender.send(
+          new AnswerFrame(open.id(), IoStatus.OK, lastHandle, 0, clock(), Unpooled.EMPTY_BUFFER));
     }
   }
 
@@ -182,7 +186,17 @@ final class ServedNexuses {
     request.setEpoch(io.epoch());
     request.setViewNumber(opened.viewNumber);
     request.setTicket(io.ticket());
+    if (io.deadline() != PeerClock.NONE) {
+      request.setDeadlineNanos(
+          PeerClock.deadlineNanos(io.deadline(), BootClock.SYSTEM.getAsLong()));
+    }
     opened.gate.submit(request);
+  }
+
+  private int clock() {
+    return sender.version() >= PeerClock.SINCE
+        ? PeerClock.reading(BootClock.SYSTEM.getAsLong())
+        : PeerClock.NONE;
   }
 
   /** The store has answered; on any thread. */
@@ -206,7 +220,14 @@ final class ServedNexuses {
           request.operation() == Operation.ALLOCATION && status == IoStatus.OK
               ? Unpooled.wrappedBuffer(request.allocated().toByteArray())
               : Unpooled.EMPTY_BUFFER;
-      sender.send(new AnswerFrame(id, status, 0, request.mismatchOffset(), data));
+      sender.send(
+          new AnswerFrame(
+              id,
+              status,
+              0,
+              request.mismatchOffset(),
+              request.operation().isChange() ? clock() : PeerClock.NONE,
+              data));
     }
     room.giveBack(size);
     room.look();

@@ -3,6 +3,7 @@ package io.sandrift.server.scsi.copy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
+import io.sandrift.server.scsi.copy.DiskDirectory.Destination;
 import io.sandrift.server.scsi.reservation.Access;
 import io.sandrift.server.scsi.sbc.BlockUnit;
 import io.sandrift.server.scsi.sbc.SteppedWork;
@@ -14,8 +15,11 @@ import io.sandrift.server.scsi.task.ScsiStatus;
 import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.task.SenseKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,10 @@ public final class ExtendedCopy extends SteppedWork {
   /** Their blocks as of the beginning: a copy doesn't go on across a rollback. */
   private final List<BlockUnit> units;
 
+  /** Opened before the first write to them, by their place among the disks. */
+  private final Map<Integer, Destination> destinations = new HashMap<>();
+
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private @Nullable ByteBuf buffer;
   private int segmentsDone;
   private long bytesDone;
@@ -132,7 +140,42 @@ public final class ExtendedCopy extends SteppedWork {
       stepped();
       return;
     }
-    move(units.get(segment.source()), units.get(segment.destination()));
+    Destination destination = destinations.get(segment.destination());
+    if (!isAllowed(segment)) {
+      failed(asked.check(CopyRequest.aborted(AdditionalSense.UNREACHABLE_COPY_TARGET)));
+    } else if (destination == null) {
+      open(segment.destination());
+    } else {
+      move(units.get(segment.source()), destination.unit());
+    }
+  }
+
+  /** Asked for each step: a host may lose its rights during a long copy. */
+  private boolean isAllowed(CopySegment segment) {
+    return disks.get(segment.source()).allows(nexus, Access.READ)
+        && disks.get(segment.destination()).allows(nexus, Access.WRITE);
+  }
+
+  private void open(int disk) {
+    disks
+        .get(disk)
+        .openDestination(nexus, this::abort)
+        .whenComplete(
+            (destination, failure) -> {
+              if (failure == null) {
+                destinations.put(disk, destination);
+                stepped();
+              } else {
+                failed(
+                    asked.check(
+                        CopyRequest.aborted(AdditionalSense.COPY_TARGET_DEVICE_NOT_REACHABLE)));
+              }
+            });
+  }
+
+  private CompletableFuture<Void> abort() {
+    stop();
+    return ended;
   }
 
   /** Works out where a segment begins and ends; what is wrong with it if it can't be copied. */
@@ -140,9 +183,7 @@ public final class ExtendedCopy extends SteppedWork {
     if (segment.source() >= disks.size() || segment.destination() >= disks.size()) {
       return Optional.of(CopyRequest.aborted(AdditionalSense.UNREACHABLE_COPY_TARGET));
     }
-    CopyDisk source = disks.get(segment.source());
-    CopyDisk destination = disks.get(segment.destination());
-    if (!source.allows(nexus, Access.READ) || !destination.allows(nexus, Access.WRITE)) {
+    if (!isAllowed(segment)) {
       return Optional.of(CopyRequest.aborted(AdditionalSense.UNREACHABLE_COPY_TARGET));
     }
     BlockUnit reads = units.get(segment.source());
@@ -255,5 +296,7 @@ public final class ExtendedCopy extends SteppedWork {
     if (buffer != null) {
       buffer.release();
     }
+    destinations.values().forEach(destination -> destination.close().run());
+    ended.complete(null);
   }
 }

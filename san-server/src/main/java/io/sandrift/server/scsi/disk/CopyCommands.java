@@ -58,7 +58,7 @@ final class CopyCommands {
     public void perform(byte[] list, ResponseListener listener) {
       DiskDeviceServer disk = nexus.disk();
       ExtendedCopy.Begun begun =
-          ExtendedCopy.of(nexus.unit(), disk.copyResults(), nexus.id(), disk.directory(), list);
+          ExtendedCopy.of(nexus.unit(), disk.copyResults(), nexus.id(), nexus.directory(), list);
       if (begun instanceof ExtendedCopy.Begun.Copying copying) {
         work = copying.work();
         work.copy(listener);

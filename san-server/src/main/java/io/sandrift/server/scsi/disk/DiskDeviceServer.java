@@ -22,24 +22,31 @@ import io.sandrift.server.scsi.unit.UnitRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
  * A volume as a SCSI disk at LUN 0. Any thread may call; what nexuses share is small and either
  * immutable or guards itself.
  */
-public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyDisk {
+public final class DiskDeviceServer implements DeviceServer {
+
+  private record IncomingCopy(NexusId nexus, NexusListener aborts) {}
 
   private final DiskIdentity identity;
   private final SharedUnit shared;
   private final VitalProductData vitalProductData;
   private final CopyResults copyResults = new CopyResults();
-  private final DiskDirectory directory;
+
   private final Set<DiskNexus> nexuses = ConcurrentHashMap.newKeySet();
+
+  /** The copies that were sent to other disks and write to this one. */
+  private final Queue<IncomingCopy> incomingCopies = new ConcurrentLinkedQueue<>();
+
   private volatile BlockUnit unit;
 
   /**
@@ -47,7 +54,6 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
    *
    * @param blockBytes a logical block's length, 512 or 4096
    * @param shared the state that all servers of the disk share
-   * @param directory finds the other disks of this system, for EXTENDED COPY
    * @param executor does work that would hold up an event loop; bounded, and stopped by the caller
    * @throws IllegalArgumentException when the block length is neither
    */
@@ -56,10 +62,9 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
       StripedDevice device,
       int blockBytes,
       SharedUnit shared,
-      DiskDirectory directory,
       Executor executor) {
     this.identity = identity;
-    this.directory = withItself(directory);
+
     this.shared = shared;
     shared.deliverTo(new Attached());
     BlockLimits limits = new BlockLimits(blockBytes, device.unitBytes());
@@ -76,22 +81,27 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
 
   @Override
   public Nexus attach(NexusId id, NexusListener listener) {
-    return attach(id, listener, unit, () -> {});
+    return attach(id, listener, unit, DiskDirectory.EMPTY, () -> {});
   }
 
   /**
    * This disk for one nexus, whose I/O takes a way of its own.
    *
    * @param device that way to the same bytes
+   * @param others the other disks that its copies may name
    * @param attentions the unit attentions that the nexus begins with
    * @param onClose run when the nexus has ended
    */
-  public DeviceServer by(StripedDevice device, Set<AdditionalSense> attentions, Runnable onClose) {
+  public DeviceServer by(
+      StripedDevice device,
+      DiskDirectory others,
+      Set<AdditionalSense> attentions,
+      Runnable onClose) {
     BlockUnit its = unit.by(device);
     return new DeviceServer() {
       @Override
       public Nexus attach(NexusId id, NexusListener listener) {
-        DiskNexus nexus = DiskDeviceServer.this.attach(id, listener, its, onClose);
+        DiskNexus nexus = DiskDeviceServer.this.attach(id, listener, its, others, onClose);
         attentions.forEach(nexus::establish);
         return nexus;
       }
@@ -110,8 +120,9 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
     }
   }
 
-  private DiskNexus attach(NexusId id, NexusListener listener, BlockUnit its, Runnable onClose) {
-    DiskNexus nexus = new DiskNexus(this, id, listener, its, onClose);
+  private DiskNexus attach(
+      NexusId id, NexusListener listener, BlockUnit its, DiskDirectory others, Runnable onClose) {
+    DiskNexus nexus = new DiskNexus(this, id, listener, its, others, onClose);
     nexuses.add(nexus);
     Set<AdditionalSense> owed = shared.owedTo(id);
     if (!owed.isEmpty()) {
@@ -129,7 +140,26 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
     return done;
   }
 
-  /** Copies from and to this disk that begin from now on take another way to its bytes. */
+  /**
+   * This disk as the destination of a copy that was sent to another one.
+   *
+   * @param device the copy's own way to the bytes
+   * @param aborts told when the tasks of that nexus are aborted here
+   * @param onClose run when the copy has ended
+   */
+  public DiskDirectory.Destination destination(
+      StripedDevice device, NexusId nexus, NexusListener aborts, Runnable onClose) {
+    IncomingCopy copy = new IncomingCopy(nexus, aborts);
+    incomingCopies.add(copy);
+    return new DiskDirectory.Destination(
+        unit.by(device),
+        () -> {
+          incomingCopies.remove(copy);
+          onClose.run();
+        });
+  }
+
+  /** Copies from this disk that begin from now on take another way to its bytes. */
   public void copyBy(StripedDevice device) {
     unit = unit.by(device);
   }
@@ -144,13 +174,12 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
     return DeviceIdentification.designates(identity, type, designator);
   }
 
-  @Override
+  /** Whether reservations let a nexus read, or write, this disk. */
   public boolean allows(NexusId nexus, Access access) {
     return shared.verdict(nexus, access) == SharedUnit.Verdict.ALLOWED;
   }
 
-  /** The block commands, on this disk's device. */
-  @Override
+  /** The block commands by the server's own way, which no login fences: not for writing. */
   public BlockUnit blockUnit() {
     return unit;
   }
@@ -169,10 +198,6 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
 
   CopyResults copyResults() {
     return copyResults;
-  }
-
-  DiskDirectory directory() {
-    return directory;
   }
 
   /** False if it was detached already. */
@@ -206,6 +231,11 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
           ending.add(nexus.abortTasks());
         }
       }
+      for (IncomingCopy copy : incomingCopies) {
+        if (event.abortsTasksOf(copy.nexus())) {
+          ending.add(copy.aborts().abortTasks());
+        }
+      }
       return CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new));
     }
 
@@ -225,21 +255,5 @@ public final class DiskDeviceServer implements DeviceServer, DiskDirectory.CopyD
     public boolean isHere(NexusId id) {
       return nexuses.stream().anyMatch(nexus -> nexus.id().equals(id));
     }
-  }
-
-  private DiskDirectory withItself(DiskDirectory others) {
-    return new DiskDirectory() {
-      @Override
-      public Optional<CopyDisk> find(int type, byte[] designator) {
-        return isDesignatedBy(type, designator)
-            ? Optional.of(DiskDeviceServer.this)
-            : others.find(type, designator);
-      }
-
-      @Override
-      public boolean beginOpening(int type, byte[] designator) {
-        return others.beginOpening(type, designator);
-      }
-    };
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.scsi.disk;
 
 import io.netty.buffer.Unpooled;
+import io.sandrift.server.scsi.copy.DiskDirectory;
 import io.sandrift.server.scsi.reservation.Access;
 import io.sandrift.server.scsi.sbc.BlockUnit;
 import io.sandrift.server.scsi.spc.UnitAttentions;
@@ -45,20 +46,28 @@ final class DiskNexus implements Nexus {
   private final NexusId id;
   private final NexusListener listener;
   private final BlockUnit unit;
+  private final DiskDirectory directory;
   private final Runnable onClose;
   private final UnitAttentions attentions = new UnitAttentions();
   private boolean hasReserved;
 
   /**
    * @param unit the disk's block commands by this nexus's own way to the bytes
+   * @param others the other disks that its copies may name
    * @param onClose run when it has ended
    */
   DiskNexus(
-      DiskDeviceServer disk, NexusId id, NexusListener listener, BlockUnit unit, Runnable onClose) {
+      DiskDeviceServer disk,
+      NexusId id,
+      NexusListener listener,
+      BlockUnit unit,
+      DiskDirectory others,
+      Runnable onClose) {
     this.disk = disk;
     this.id = id;
     this.listener = listener;
     this.unit = unit;
+    this.directory = new NexusDisks(disk, unit, others);
     this.onClose = onClose;
   }
 
@@ -133,6 +142,10 @@ final class DiskNexus implements Nexus {
 
   BlockUnit unit() {
     return unit;
+  }
+
+  DiskDirectory directory() {
+    return directory;
   }
 
   UnitAttentions attentions() {

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
@@ -9,12 +10,16 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.block.MemoryPeers;
 import io.sandrift.server.hosting.lun.LoginFence;
+import io.sandrift.server.net.Trace;
+import io.sandrift.server.net.peer.NexusLogin;
+import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -56,10 +61,14 @@ class LostLoginsTest {
           Collections.nCopies(volume.fixed().partitions(), PartitionEntry.first(List.of(HERE))));
   private final MemoryLineage primary = new MemoryLineage(HERE, volume, map, Optional::empty);
   private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
-  private final LostLogins lost = new LostLogins(HERE, zookeeper, peers.at(HERE));
-  private final LostLogins ofOther = new LostLogins(OTHER, zookeeper, peers.at(OTHER));
+  private final PeerCalls here = peers.at(HERE);
+  private final PeerCalls other = peers.at(OTHER);
+  private final LostLogins lost = new LostLogins(HERE, zookeeper, here);
+  private final LostLogins ofOther = new LostLogins(OTHER, zookeeper, other);
 
-  private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, peers.at(HERE), lost);
+  private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, here, lost);
+
+  private final CopyLogins copies = new CopyLogins(zookeeper, here);
 
   @BeforeAll
   static void start() throws Exception {
@@ -169,6 +178,103 @@ class LostLoginsTest {
     beginNewNexus();
 
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aLoginUnderANewIsidShutsOutASilentServerOfAVolumeWithOneCopy() throws Exception {
+    isOtherAlive = false;
+
+    abandoned.endBefore(primary, "new").get();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aLoginUnderANewIsidShutsOutAClosedLoginOfALivingServer() throws Exception {
+    long epoch = atOther.take(volume, NEXUS).get();
+    primary.login(epoch);
+    MemoryLineage there = new MemoryLineage(OTHER, volume, map, Optional::empty);
+    there.closedLogins().put(NEXUS, epoch);
+    new AbandonedLogins(zookeeper, other, ofOther).start(id -> Optional.of(there));
+
+    abandoned.endBefore(primary, "new").get();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aNewLoginShutsOutTheCopyThatItsPredecessorSentToAnotherVolume() throws Exception {
+    zookeeper
+        .create()
+        .orSetData()
+        .creatingParentsIfNeeded()
+        .forPath(Membership.SERVERS + "/" + HERE);
+    Volume source = anotherVolume();
+    copies.add(tie(source)).get();
+    copies.endOrphans(source.id()).get();
+    assertThat(primary.write(0, 1)).as("while its session lasts").isEqualTo(IoStatus.OK);
+
+    atOther.take(source, "host").get();
+    copies.endOrphans(source.id()).get();
+
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aSessionThatWasReplacedBeginsNoCopy() throws Exception {
+    Volume source = anotherVolume();
+    CopyLogins.Tie tie = tie(source);
+    atOther.take(source, "host").get();
+
+    assertThatThrownBy(() -> copies.add(tie).get()).hasMessageContaining("replaced");
+  }
+
+  @Test
+  void aDisconnectShutsOutItsSession() {
+    Revocations revocations = revocations(HERE);
+
+    revocations.revoke(volume.id(), List.of(NEXUS));
+
+    assertThat(revocations.shutOut(volume.id())).isEmpty();
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
+  }
+
+  @Test
+  void aDisconnectLeavesTheOtherLoginsOfALivingServerAlone() {
+    Revocations revocations = revocations(HERE);
+
+    revocations.revokeUnlisted(volume.id(), Set.of(NexusScope.FIRST), List.of());
+
+    assertThat(revocations.shutOut(volume.id())).isEmpty();
+    assertThat(primary.write(0, 1)).isEqualTo(IoStatus.OK);
+  }
+
+  @Test
+  void aDisconnectNamesThePrimaryThatDoesNotConfirmIt() {
+    isOtherAlive = false;
+
+    assertThat(revocations(OTHER).shutOut(volume.id())).containsExactly(OTHER);
+  }
+
+  private Revocations revocations(ServerId leader) {
+    return new Revocations(zookeeper, here, lost, copies, id -> Set.of(leader), Duration.ZERO);
+  }
+
+  private static Volume anotherVolume() {
+    return new Volume(
+        VolumeId.random(), VolumeSpec.of(new VolumeName("other"), 1 << 20), Instant.EPOCH, 0);
+  }
+
+  /**
+   * Makes the login at the primary that of a copy, which a new session with the source has sent.
+   */
+  private CopyLogins.Tie tie(Volume source) throws Exception {
+    long session = atOther.take(source, "host").get();
+    long copy = atOther.take(volume, NEXUS).get();
+    primary.login(copy);
+    return new CopyLogins.Tie(
+        CopyLogins.Login.of(source.id(), new NexusLogin("host", session, 0, Trace.NONE)),
+        CopyLogins.Login.of(volume.id(), new NexusLogin(NEXUS, copy, 0, Trace.NONE)));
   }
 
   @Test

@@ -251,7 +251,6 @@ final class SimulatedCluster {
               new StripedDevice(new StripeLayout(UNIT_BYTES, 4), 4L << 20, replica),
               512,
               unit,
-              (type, designator) -> Optional.empty(),
               Runnable::run);
       units.start();
     }

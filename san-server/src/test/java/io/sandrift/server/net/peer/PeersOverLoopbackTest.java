@@ -14,6 +14,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.BootClock;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.HoldingReplica;
@@ -28,6 +29,7 @@ import io.sandrift.server.block.RemotePrimary;
 import io.sandrift.server.block.Requests;
 import io.sandrift.server.block.Route;
 import io.sandrift.server.block.ValidLogins;
+import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -155,6 +157,26 @@ class PeersOverLoopbackTest {
     assertThat(allocated(routed)).containsExactly(0, 2);
     assertThat(ended(done -> routed.submit(Requests.flush(done::complete)))).isEqualTo(IoStatus.OK);
     assertThat(memory.flushes()).isOne();
+  }
+
+  @Test
+  void theOwnerRefusesAWriteThatArrivesAfterItsDeadline() throws Exception {
+    PeerPrimary remote = owner(1);
+    assertThat(writeWithin(remote, Duration.ofSeconds(-1))).isEqualTo(IoStatus.UNAVAILABLE);
+    assertThat(memory.allocatedUnits()).isZero();
+    assertThat(writeWithin(remote, Duration.ofMinutes(5))).isEqualTo(IoStatus.OK);
+  }
+
+  private IoStatus writeWithin(PeerPrimary remote, Duration time) throws Exception {
+    loop.submit(remote::open).get().get(60, TimeUnit.SECONDS);
+    return ended(
+        done -> {
+          BlockRequest write =
+              Requests.write(0, 0, Unpooled.wrappedBuffer(new byte[] {1}), 0, 1, done::complete);
+          write.setEpoch(map.entry(0).epoch());
+          write.setDeadlineNanos(BootClock.SYSTEM.getAsLong() + time.toNanos());
+          loop.execute(() -> remote.submit(write));
+        });
   }
 
   @Test
@@ -589,6 +611,7 @@ class PeersOverLoopbackTest {
         server -> remote,
         loop,
         Duration.ofSeconds(100),
+        WriteLease.NONE,
         () -> {});
   }
 

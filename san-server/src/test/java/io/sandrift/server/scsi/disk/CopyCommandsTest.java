@@ -2,12 +2,19 @@ package io.sandrift.server.scsi.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.scsi.copy.DiskDirectory;
+import io.sandrift.server.scsi.reservation.Access;
+import io.sandrift.server.scsi.sbc.BlockUnit;
+import io.sandrift.server.scsi.task.NexusId;
+import io.sandrift.server.scsi.task.NexusListener;
 import io.sandrift.server.scsi.unit.LoneUnit;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,13 +28,46 @@ class CopyCommandsTest {
   private final DiskDirectory directory =
       (type, designator) ->
           Optional.ofNullable(second.get())
-              .map(disk -> disk.server)
-              .filter(server -> server.isDesignatedBy(type, designator))
-              .map(server -> (DiskDirectory.CopyDisk) server);
+              .filter(other -> other.server.isDesignatedBy(type, designator))
+              .map(OtherDisk::new);
+  private boolean isAllowed = true;
+  private boolean canLogIn = true;
+  private int openLogins;
   private final TestDisk disk = new TestDisk(new LoneUnit(), directory);
 
   CopyCommandsTest() {
     second.set(new TestDisk());
+  }
+
+  /** Another disk, as a server presents it to the host that copies. */
+  private final class OtherDisk implements DiskDirectory.CopyDisk {
+
+    private final TestDisk other;
+
+    OtherDisk(TestDisk other) {
+      this.other = other;
+    }
+
+    @Override
+    public BlockUnit blockUnit() {
+      return other.server.blockUnit();
+    }
+
+    @Override
+    public CompletableFuture<DiskDirectory.Destination> openDestination(
+        NexusId nexus, NexusListener aborts) {
+      if (!canLogIn) {
+        return CompletableFuture.failedFuture(new IllegalStateException("the session is revoked"));
+      }
+      openLogins++;
+      return CompletableFuture.completedFuture(
+          other.server.destination(other.device, nexus, aborts, () -> openLogins--));
+    }
+
+    @Override
+    public boolean allows(NexusId nexus, Access access) {
+      return isAllowed && other.server.allows(nexus, access);
+    }
   }
 
   private static byte[] target(TestDisk of) {
@@ -119,6 +159,60 @@ class CopyCommandsTest {
 
     copy(list(1, both(), segment(0, 1, 1, 0, 0)));
 
+    assertThat(second.get().replica.allocatedUnits()).isZero();
+  }
+
+  @Test
+  void aCopyWithinADiskIsFencedWithItsNexus() {
+    disk.initiator.send("2a 00 00 00 00 00 00 00 01 00", random(1));
+    Initiator fenced =
+        new Initiator(
+            disk.server.by(
+                disk.device.by(request -> request.end(IoStatus.FENCED)),
+                directory,
+                Set.of(),
+                () -> {}),
+            "fenced");
+    byte[] list = list(1, new byte[][] {target(disk)}, segment(0, 0, 1, 0, 4000));
+
+    fenced.send(String.format("83 00 00 00 00 00 00 00 00 00 %08x 00 00", list.length), list);
+
+    assertThat(disk.replica.allocatedUnits()).isOne();
+  }
+
+  @Test
+  void aCopyThatCannotLogInAtItsDestinationWritesNothing() {
+    disk.initiator.send("2a 00 00 00 00 00 00 00 01 00", random(1));
+    canLogIn = false;
+    assertThat(copy(list(1, both(), segment(0, 1, 1, 0, 0))))
+        .isEqualTo(COPY_ABORTED + "COPY_TARGET_DEVICE_NOT_REACHABLE");
+    assertThat(second.get().replica.allocatedUnits()).isZero();
+  }
+
+  @Test
+  void aCopyLogsOutWhenItEnds() {
+    disk.initiator.send("2a 00 00 00 00 00 00 00 01 00", random(1));
+    disk.duringEachRead = () -> assertThat(openLogins).isOne();
+    assertThat(copy(list(1, both(), segment(0, 1, 1, 0, 0), segment(0, 1, 1, 0, 9))))
+        .isEqualTo("GOOD");
+    assertThat(openLogins).isZero();
+  }
+
+  @Test
+  void aCopyEndsWhenItsHostLosesItsRights() {
+    disk.initiator.send("2a 00 00 00 00 00 00 10 00 00", random(4096));
+    disk.duringEachRead = () -> isAllowed = false;
+    assertThat(copy(list(1, both(), segment(0, 1, 4096, 0, 0))))
+        .isEqualTo(COPY_ABORTED + "UNREACHABLE_COPY_TARGET");
+    assertThat(second.get().initiator.send("28 00 00 00 0f ff 00 00 01 00").data()).containsOnly(0);
+  }
+
+  @Test
+  void aResetOfTheDestinationAbortsACopyToIt() {
+    disk.initiator.send("2a 00 00 00 00 00 00 00 01 00", random(1));
+    Initiator other = new Initiator(second.get().server, "other");
+    disk.duringEachRead = () -> second.get().server.reset(other.nexus());
+    copy(list(1, both(), segment(0, 1, 1, 0, 0)));
     assertThat(second.get().replica.allocatedUnits()).isZero();
   }
 

@@ -9,6 +9,7 @@ import io.sandrift.server.scsi.unit.LoneUnit;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Optional;
+import java.util.Set;
 
 /** A disk in memory: 512-byte blocks, units of 64 KiB, 4 MiB in all. */
 final class TestDisk {
@@ -45,9 +46,11 @@ final class TestDisk {
             isReadOnly ? device.readOnly() : device,
             BLOCK,
             unit.shared(),
-            directory,
             Runnable::run);
-    this.initiator = new Initiator(server, "one");
+    this.initiator =
+        new Initiator(
+            server.by(isReadOnly ? device.readOnly() : device, directory, Set.of(), () -> {}),
+            "one");
   }
 
   private void submit(BlockRequest request) {

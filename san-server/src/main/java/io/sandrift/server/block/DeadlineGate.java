@@ -1,0 +1,114 @@
+package io.sandrift.server.block;
+
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
+
+/**
+ * The stage that keeps a write from landing over one that its host sent after giving it up. Once a
+ * write's deadline has passed, one of these holds:
+ *
+ * <ul>
+ *   <li>It hasn't come here yet, and is refused when it does.
+ *   <li>It has ended.
+ *   <li>It is still under way, and all writes to its partition are refused until it ends.
+ * </ul>
+ *
+ * <p>A refused write ends with UNAVAILABLE, and is sent again if its host is still there. Safe for
+ * all threads.
+ */
+final class DeadlineGate implements Stage {
+
+  /** Deadlines are rounded down to a multiple of this (0.27 s), so that writes share counters. */
+  static final long STEP_NANOS = 1L << 28;
+
+  private final StripeLayout layout;
+  private final LongSupplier nanoClock;
+  private final Stage next;
+
+  /** For each partition, replaced as a whole. */
+  private final AtomicReferenceArray<List<Batch>> batches;
+
+  DeadlineGate(StripeLayout layout, LongSupplier nanoClock, Stage next) {
+    this.layout = layout;
+    this.nanoClock = nanoClock;
+    this.next = next;
+    this.batches = new AtomicReferenceArray<>(layout.partitions());
+    for (int i = 0; i < layout.partitions(); i++) {
+      batches.setPlain(i, List.of());
+    }
+  }
+
+  @Override
+  public void submit(BlockRequest request) {
+    if (request.deadlineNanos() == BlockRequest.NO_DEADLINE) {
+      next.submit(request);
+      return;
+    }
+    int partition = layout.partitionOf(request.unit());
+    Batch batch = batch(partition, request.deadlineNanos() & -STEP_NANOS);
+    // Count first, then read the clock: this thread may stand still between any two lines.
+    batch.underWay.incrementAndGet();
+    request.onEnd(batch);
+    long now = nanoClock.getAsLong();
+    if (batch.isOverdue(now) || hasOverdue(partition, now)) {
+      request.setLate(true);
+      request.end(IoStatus.UNAVAILABLE);
+    } else {
+      next.submit(request);
+    }
+  }
+
+  private boolean hasOverdue(int partition, long now) {
+    List<Batch> all = batches.get(partition);
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).isOverdue(now)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Batch batch(int partition, long due) {
+    while (true) {
+      List<Batch> known = batches.get(partition);
+      for (int i = known.size() - 1; i >= 0; i--) {
+        if (known.get(i).due == due) {
+          return known.get(i);
+        }
+      }
+      long now = nanoClock.getAsLong();
+      Batch added = new Batch(due);
+      List<Batch> changed = new ArrayList<>(known);
+      changed.removeIf(batch -> now - batch.due >= 0 && batch.underWay.get() == 0);
+      changed.add(added);
+      if (batches.compareAndSet(partition, known, changed)) {
+        return added;
+      }
+    }
+  }
+
+  /** The writes to one partition that have the same deadline. */
+  private static final class Batch implements EndListener {
+
+    private final long due;
+    private final AtomicInteger underWay = new AtomicInteger();
+
+    Batch(long due) {
+      this.due = due;
+    }
+
+    boolean isOverdue(long now) {
+      return now - due >= 0 && underWay.get() > 0;
+    }
+
+    @Override
+    public void ended(BlockRequest request, IoStatus status) {
+      underWay.decrementAndGet();
+      request.end(status);
+    }
+  }
+}

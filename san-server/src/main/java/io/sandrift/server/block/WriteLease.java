@@ -1,0 +1,36 @@
+package io.sandrift.server.block;
+
+import io.sandrift.load.task.BootClock;
+
+/**
+ * The time until which a host can't have given up its writes. Each write takes that time along as
+ * its deadline, which {@link DeadlineGate} enforces. Safe for all threads.
+ */
+public interface WriteLease {
+
+  /** For requests that no host waits for. They have no deadline. */
+  WriteLease NONE =
+      new WriteLease() {
+        @Override
+        public long expiryNanos() {
+          return BlockRequest.NO_DEADLINE;
+        }
+
+        @Override
+        public void renew() {}
+
+        @Override
+        public boolean hasEnded() {
+          return false;
+        }
+      };
+
+  /** By {@link BootClock}. */
+  long expiryNanos();
+
+  /** Asks the host whether it is still there. If it is, the expiry advances soon. */
+  void renew();
+
+  /** Whether the host's connection is closed, so that the lease is never renewed. */
+  boolean hasEnded();
+}

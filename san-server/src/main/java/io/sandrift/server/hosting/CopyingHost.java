@@ -1,0 +1,67 @@
+package io.sandrift.server.hosting;
+
+import io.netty.channel.EventLoop;
+import io.sandrift.server.hosting.OpenLun.NexusDevice;
+import io.sandrift.server.hosting.fencing.CopyLogins;
+import io.sandrift.server.iscsi.Host;
+import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
+import io.sandrift.server.scsi.copy.DiskDirectory.Destination;
+import io.sandrift.server.scsi.disk.DiskDeviceServer;
+import io.sandrift.server.scsi.reservation.Access;
+import io.sandrift.server.scsi.sbc.BlockUnit;
+import io.sandrift.server.scsi.task.NexusId;
+import io.sandrift.server.scsi.task.NexusListener;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A session's host, as the sender of EXTENDED COPY commands that name other disks. Safe for all
+ * threads.
+ *
+ * @param session its login to the disk that it sends them to
+ * @param loop the session's
+ */
+record CopyingHost(Host host, CopyLogins.Login session, EventLoop loop, CopyLogins copies) {
+
+  boolean mayUse(LunSpec disk) {
+    return host.rights().test(disk.targetName());
+  }
+
+  /** Another disk as of now: a copy doesn't go on across a rollback. */
+  CopyDisk disk(OpenLun open, DiskDeviceServer disk) {
+    long viewNumber = open.ownViewNumber();
+    return new CopyDisk() {
+      @Override
+      public BlockUnit blockUnit() {
+        return disk.blockUnit();
+      }
+
+      @Override
+      public CompletableFuture<Destination> openDestination(NexusId nexus, NexusListener aborts) {
+        return open.openForCopy(viewNumber, new SessionLease(host.lease()), loop)
+            .thenCompose(its -> tieToSession(open, its))
+            .thenApply(its -> disk.destination(its.device(), nexus, aborts, its.release()));
+      }
+
+      @Override
+      public boolean allows(NexusId nexus, Access access) {
+        return mayUse(open.disk()) && disk.allows(nexus, access);
+      }
+    };
+  }
+
+  private CompletableFuture<NexusDevice> tieToSession(OpenLun open, NexusDevice its) {
+    CopyLogins.Tie tie =
+        new CopyLogins.Tie(
+            session, CopyLogins.Login.of(open.volume().lineage(), its.way().login()));
+    its.way().settled().thenRun(() -> copies.remove(tie));
+    return copies
+        .add(tie)
+        .whenComplete(
+            (added, failure) -> {
+              if (failure != null) {
+                its.release().run();
+              }
+            })
+        .thenApply(added -> its);
+  }
+}

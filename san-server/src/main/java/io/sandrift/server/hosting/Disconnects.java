@@ -1,0 +1,177 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.fencing.CopyLogins;
+import io.sandrift.server.hosting.fencing.LostLogins;
+import io.sandrift.server.hosting.fencing.NexusScope;
+import io.sandrift.server.hosting.fencing.Revocations;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.scsi.task.NexusId;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * Ends sessions for an administrator. It reports success only when none of their writes can land
+ * any more. Blocks; safe for all threads.
+ */
+public final class Disconnects {
+
+  private static final Topic<byte[], byte[]> CATCH_UP = Topic.binary("access.catch-up");
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(2);
+  private static final byte[] NOTHING = {};
+
+  /** Longer than a takeover. */
+  private static final Duration PRIMARY_PATIENCE = Duration.ofSeconds(6);
+
+  /**
+   * A session, as its server lists it.
+   *
+   * @param isid twelve hexadecimal digits
+   */
+  public record Session(String target, String initiator, String isid, ServerId server) {}
+
+  private final VolumeTargets targets;
+  private final PeerRpc peers;
+  private final Supplier<Set<ServerId>> servers;
+  private final Revocations revocations;
+
+  /**
+   * @param servers those that run now
+   */
+  public Disconnects(
+      VolumeTargets targets,
+      CatalogMirror mirror,
+      CuratorFramework zookeeper,
+      PeerCalls peers,
+      Supplier<Set<ServerId>> servers,
+      LostLogins lost) {
+    this.targets = targets;
+    this.peers = new PeerRpc(peers);
+    this.servers = servers;
+    this.revocations =
+        new Revocations(
+            zookeeper,
+            peers,
+            lost,
+            new CopyLogins(zookeeper, peers),
+            lineage -> primaries(mirror, lineage),
+            PRIMARY_PATIENCE);
+  }
+
+  /**
+   * Answers {@link #spreadAccessLists} from now on.
+   *
+   * @param waiting may block
+   */
+  public void start(AccessLists lists, Executor waiting) {
+    peers.serve(
+        CATCH_UP,
+        (from, request) ->
+            CompletableFuture.runAsync(lists::catchUp, waiting).thenApply(read -> NOTHING));
+  }
+
+  /**
+   * Returns when all servers that answer know the current access lists. A host that is disconnected
+   * afterwards can't log in again at one that is behind.
+   */
+  public void spreadAccessLists() {
+    peers.askAll(servers.get(), CATCH_UP, NOTHING, CATCH_UP_LIMIT).join();
+  }
+
+  /**
+   * Ends one session.
+   *
+   * @param close has its server close the connection; run even if ZooKeeper doesn't answer
+   * @return the servers at which one of its writes may still land
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public SortedSet<ServerId> end(Session session, Runnable close) {
+    List<LunSpec> disks =
+        targets.online(session.target()).map(PublishedLun::disk).stream().toList();
+    try {
+      revoke(disks, List.of(session));
+    } finally {
+      close.run();
+    }
+    return disks.isEmpty() ? new TreeSet<>() : revocations.shutOut(disks.get(0).volume().lineage());
+  }
+
+  /**
+   * Ends the sessions that a volume's access list keeps out. Nobody can tell whose the logins at
+   * silent servers are, so these end too; hosts that are allowed log in again.
+   *
+   * @param silent the servers that haven't listed their sessions
+   * @see #end(Session, Runnable)
+   */
+  public SortedSet<ServerId> end(
+      Volume volume, List<Session> sessions, List<ServerId> silent, Runnable close) {
+    if (sessions.isEmpty() && !revocations.hasLogins(volume.lineage())) {
+      // Nobody takes over a closed volume, so its primary may stay away without harm.
+      return new TreeSet<>();
+    }
+    List<LunSpec> disks = targets.disksOf(volume.id());
+    try {
+      revoke(disks, sessions);
+    } finally {
+      close.run();
+    }
+    Set<NexusScope> scopes = new HashSet<>(disks.stream().map(LunSpec::nexuses).toList());
+    scopes.add(NexusScope.of(volume.lineage(), volume.id()));
+    revocations.revokeUnlisted(volume.lineage(), scopes, silent);
+    return revocations.shutOut(volume.lineage());
+  }
+
+  /** Before their connections are closed: after that, the login on record may be a newer one. */
+  private void revoke(List<LunSpec> disks, List<Session> sessions) {
+    for (LunSpec disk : disks) {
+      List<String> nexuses =
+          sessions.stream()
+              .filter(session -> session.target().equals(disk.targetName()))
+              .flatMap(Disconnects::nexuses)
+              .map(disk.nexuses()::name)
+              .toList();
+      if (!nexuses.isEmpty()) {
+        revocations.revoke(disk.volume().lineage(), nexuses);
+      }
+    }
+  }
+
+  /**
+   * Its nexus has one of these names, depending on whether the volume was multipath at its login.
+   */
+  private static Stream<String> nexuses(Session session) {
+    String port = session.initiator().toLowerCase(Locale.ROOT) + ",i,0x" + session.isid();
+    return Stream.of(PortalGroup.COMMON, PortalGroup.of(session.server()))
+        .map(group -> new NexusId(port, group).name());
+  }
+
+  private static Set<ServerId> primaries(CatalogMirror mirror, VolumeId lineage) {
+    mirror.catchUp();
+    return mirror.map(lineage).stream()
+        .map(PackedMap::unpack)
+        .flatMap(map -> map.entries().stream())
+        .map(PartitionEntry::primary)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,173 @@
+package io.sandrift.server.hosting.fencing;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+
+/**
+ * Revokes logins for an administrator, and makes certain that none of their writes lands
+ * afterwards, whether their own server takes part or not. Blocks; safe for all threads.
+ */
+public final class Revocations {
+
+  private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  private final CuratorFramework zookeeper;
+  private final PeerRpc peers;
+  private final LostLogins lost;
+  private final CopyLogins copies;
+  private final Function<VolumeId, Set<ServerId>> primaries;
+  private final Duration patience;
+
+  /**
+   * @param primaries reads those of a lineage from ZooKeeper
+   * @param patience how long a primary may stay silent before it is given up; enough for a takeover
+   */
+  public Revocations(
+      CuratorFramework zookeeper,
+      PeerCalls peers,
+      LostLogins lost,
+      CopyLogins copies,
+      Function<VolumeId, Set<ServerId>> primaries,
+      Duration patience) {
+    this.zookeeper = zookeeper;
+    this.peers = new PeerRpc(peers);
+    this.lost = lost;
+    this.copies = copies;
+    this.primaries = primaries;
+    this.patience = patience;
+  }
+
+  /**
+   * Revokes the present logins of some nexuses.
+   *
+   * @throws CatalogException if ZooKeeper doesn't answer, as all methods here
+   */
+  public void revoke(VolumeId lineage, Collection<String> nexuses) {
+    Set<String> names = nexuses.stream().map(NexusEpochZnodes::name).collect(Collectors.toSet());
+    awaitAll(
+        logins(lineage, names::contains).stream()
+            .map(
+                login ->
+                    LoginZnodes.revoke(zookeeper, login.getPath(), login.getStat().getMzxid())));
+  }
+
+  /** Whether the lineage has any login, if only that of a server that has one of its disks open. */
+  public boolean hasLogins(VolumeId lineage) {
+    return !logins(lineage, name -> true).isEmpty();
+  }
+
+  /**
+   * Revokes the logins to some disks that no list of sessions shows: those of copies, those whose
+   * connections have just closed, and all at servers that don't answer.
+   *
+   * @param silent servers that are known not to answer; there may be more
+   */
+  public void revokeUnlisted(VolumeId lineage, Set<NexusScope> disks, Collection<ServerId> silent) {
+    Predicate<String> isOfDisk = name -> disks.contains(NexusScope.ofName(name));
+    Map<LoginRecord, CompletableFuture<Boolean>> areLost = new HashMap<>();
+    List<CompletableFuture<Void>> revoked = new ArrayList<>();
+    for (ChildData login : logins(lineage, isOfDisk)) {
+      LoginRecord place = LoginRecord.decode(login.getData());
+      if (!place.isLost() && !NexusEpochZnodes.isOwnWay(login.getPath(), place.server())) {
+        revoked.add(
+            areLost
+                .computeIfAbsent(place, asked -> isLost(asked, silent))
+                .thenCompose(
+                    isLost ->
+                        isLost ? LoginZnodes.markLost(zookeeper, login) : completedFuture(null)));
+      }
+    }
+    awaitAll(revoked.stream());
+    List<ServerId> living =
+        areLost.entrySet().stream()
+            .filter(place -> !place.getValue().join())
+            .map(place -> place.getKey().server())
+            .toList();
+    await(AbandonedLogins.revokeClosedAt(peers, living, lineage));
+    await(copies.revokeCopiesTo(lineage, isOfDisk));
+  }
+
+  /**
+   * Has all primaries shut out a lineage's revoked logins, and the copies that these have sent to
+   * other volumes.
+   *
+   * @return the primaries that haven't confirmed it; if there is none, nothing of them can land
+   */
+  public SortedSet<ServerId> shutOut(VolumeId lineage) {
+    Set<VolumeId> lineages = new HashSet<>(await(copies.revokeOrphans(lineage)));
+    lineages.add(lineage);
+    long end = System.nanoTime() + patience.toNanos();
+    SortedSet<ServerId> missing = askPrimaries(lineages);
+    while (!missing.isEmpty() && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(PAUSE.toNanos());
+      missing = askPrimaries(lineages);
+    }
+    return missing;
+  }
+
+  /** A server that becomes primary later reads the logins first. */
+  private SortedSet<ServerId> askPrimaries(Set<VolumeId> lineages) {
+    SortedSet<ServerId> missing = new ConcurrentSkipListSet<>();
+    List<CompletableFuture<?>> answers = new ArrayList<>();
+    for (VolumeId lineage : lineages) {
+      for (ServerId primary : primaries.apply(lineage)) {
+        answers.add(
+            AbandonedLogins.shutOutAt(peers, primary, lineage)
+                .handle((answer, failure) -> failure != null && missing.add(primary)));
+      }
+    }
+    awaitAll(answers.stream());
+    return missing;
+  }
+
+  private CompletableFuture<Boolean> isLost(LoginRecord place, Collection<ServerId> silent) {
+    return silent.contains(place.server())
+        ? completedFuture(true)
+        : lost.isLost(place).exceptionally(unanswered -> true);
+  }
+
+  private List<ChildData> logins(VolumeId lineage, Predicate<String> isWanted) {
+    String parent = NexusEpochZnodes.path(lineage);
+    return await(
+        LoginZnodes.ask(zookeeper.sync(), parent)
+            .thenCompose(synced -> LoginZnodes.all(zookeeper, parent, isWanted)));
+  }
+
+  private static void awaitAll(Stream<? extends CompletableFuture<?>> work) {
+    await(CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private static <T> T await(CompletableFuture<T> work) {
+    try {
+      return work.orTimeout(ZOOKEEPER_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      throw new CatalogException("ZooKeeper doesn't answer (" + e.getCause() + ")", e);
+    }
+  }
+}

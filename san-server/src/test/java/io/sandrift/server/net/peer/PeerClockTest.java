@@ -1,0 +1,47 @@
+package io.sandrift.server.net.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("S12")
+class PeerClockTest {
+
+  private static final long MILLI = 1_000_000L;
+  private static final long SECOND = 1000 * MILLI;
+  private static final long HOUR = 3600 * SECOND;
+
+  private final PeerClock clock = new PeerClock();
+
+  @Test
+  void aDeadlineIsNeverLaterAtThePeerWhateverItsClockShows() {
+    Random random = new Random(1);
+    for (int i = 0; i < 10_000; i++) {
+      long here = random.nextLong();
+      long lead = random.nextLong();
+      long delay = random.nextLong(SECOND);
+      clock.read(PeerClock.reading(here + lead), here + delay);
+      long deadline = here + 6 * SECOND;
+
+      long there =
+          PeerClock.deadlineNanos(
+              clock.translate(deadline), here + lead + random.nextLong(1000 * HOUR));
+
+      assertThat(deadline + lead - there).isBetween(delay, delay + 70 * MILLI);
+    }
+  }
+
+  @Test
+  void anOldReadingGivesADeadlineThatHasPassed() {
+    clock.read(PeerClock.reading(HOUR), HOUR);
+    long now = 2 * HOUR;
+    assertThat(PeerClock.deadlineNanos(clock.translate(now + SECOND), now)).isLessThan(now);
+  }
+
+  @Test
+  void aPeerThatSendsNoReadingsGetsNoDeadlines() {
+    assertThat(clock.translate(SECOND)).isEqualTo(PeerClock.NONE);
+  }
+}
