@@ -32,6 +32,7 @@ import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
+import io.sandrift.server.admin.sessions.SessionEnding;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.admin.snapshots.Mounts;
 import io.sandrift.server.admin.snapshots.SchedulesResource;
@@ -111,7 +112,9 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     Repartitioner repartitioner = balance.repartitioner();
     Distribution distribution = balance.distribution();
     NodeLoad load = volumes.load();
-    AccessResource access = new AccessResource(catalog, volumes.access(), link, distribution);
+    SessionEnding ending = new SessionEnding(distribution, volumes.disconnects());
+    AccessResource access =
+        new AccessResource(catalog, volumes.access(), link, distribution, ending);
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,
@@ -221,7 +224,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
             new WhyResource(catalog, qos.classes(), watches, cluster::servers, link),
             new SchedulesResource(catalog, volumes.schedules(), link, clock),
             new SessionsResource(distribution, moves, catalog, status),
-            new DisconnectResource(distribution),
+            new DisconnectResource(distribution, ending),
             new VolumeDefaultsResource(admission),
             new ParseResource(),
             new OperationsResource(repartitioner, distribution, removal, moves),

@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.DeletionSweep;
+import io.sandrift.server.hosting.Disconnects;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.ImportGuard;
 import io.sandrift.server.hosting.NewVolumeIds;
@@ -11,6 +12,7 @@ import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
+import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
@@ -72,7 +74,8 @@ record VolumeStage(
     BlockRepairer mender,
     CopyComparer comparer,
     Qos qos,
-    LostLogins lost) {
+    LostLogins lost,
+    Disconnects disconnects) {
 
   static VolumeStage open(
       NodeSettings settings,
@@ -101,6 +104,7 @@ record VolumeStage(
             cluster.units(),
             lost,
             abandoned,
+            new CopyLogins(ground.zookeeper(), cluster.peers().calls()),
             portals::addresses,
             cluster.longWork());
     Qos qos =
@@ -234,6 +238,10 @@ record VolumeStage(
     schedules.start();
     load.measurements()
         .tell(ServerMetrics.SCHEDULES_FAILING, () -> schedules.failing(clock.instant()));
+    Disconnects disconnects =
+        new Disconnects(
+            targets, mirror, ground.zookeeper(), cluster.peers().calls(), cluster::servers, lost);
+    disconnects.start(access, cluster.longWork());
     return new VolumeStage(
         catalog,
         mirror,
@@ -251,7 +259,8 @@ record VolumeStage(
         mender,
         parts.add(new CopyComparer(ground.self(), ground.store(), online, replication, catalog)),
         qos,
-        lost);
+        lost,
+        disconnects);
   }
 
   /**

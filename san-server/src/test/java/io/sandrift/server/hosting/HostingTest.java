@@ -15,6 +15,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.CallLinks;
 import io.sandrift.server.net.peer.Lanes;
@@ -605,7 +606,7 @@ class HostingTest {
   private StripedDevice logIn(Volume volume, Runnable onFenced) {
     return presentation
         .disk(volume.name().value())
-        .open("n", Trace.NONE, loops.next(), onFenced)
+        .open("n", WriteLease.NONE, Trace.NONE, loops.next(), onFenced)
         .join()
         .device();
   }
