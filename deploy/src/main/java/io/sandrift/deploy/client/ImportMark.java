@@ -2,6 +2,8 @@ package io.sandrift.deploy.client;
 
 import io.sandrift.deploy.copy.Chunk;
 import io.sandrift.deploy.copy.Sink;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.VolumeImports;
 import java.io.IOException;
 import java.util.Optional;
@@ -16,7 +18,7 @@ final class ImportMark {
   private final CopyJob job;
   private final VolumeImports imports;
 
-  /** False if the server is too old for marks, or isn't asked at all. */
+  /** False if no admin API is asked. */
   private final boolean isKept;
 
   /** What an earlier import that didn't end was reading; null if there was none. */
@@ -72,13 +74,25 @@ final class ImportMark {
       return;
     }
     if (isKept) {
+      setMark(source);
+    }
+    hasBegun = true;
+    onFailureAdvise(advice);
+  }
+
+  private void setMark(String source) {
+    try {
       id = imports.begin(source, job.initiatorName()).orElse(null);
       if (id == null) {
         job.tell("Warning: this server is too old to keep hosts out during the import.");
       }
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.DENIED) {
+        throw e;
+      }
+      // The access list, not the role, decides who may write a volume.
+      job.tell("Warning: only an operator's import keeps hosts out, and can be resumed.");
     }
-    hasBegun = true;
-    onFailureAdvise(advice);
   }
 
   /** A sink that calls {@link #begin} when there is something to write. */

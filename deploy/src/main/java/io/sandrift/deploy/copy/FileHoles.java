@@ -4,12 +4,14 @@ import com.sun.jna.LastErrorException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Finds the holes of a sparse file with lseek(2). Where that can't be had, a file has none. */
-final class FileHoles {
+final class FileHoles implements AutoCloseable {
 
+  private static final int NONE = -1;
   private static final int O_RDONLY = 0;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
@@ -33,26 +35,40 @@ final class FileHoles {
     static final LibC C = Native.load(Platform.C_LIBRARY_NAME, LibC.class);
   }
 
-  private FileHoles() {}
+  /** Stays open, so that a file which takes the name later isn't mistaken for this one. */
+  private int descriptor = NONE;
 
-  /** The hole at an offset, if there is one, and the data that follow it. */
-  static Ranges.Page at(Path file, long offset, long sizeBytes) {
+  FileHoles(Path file) {
     try {
-      if (Platform.isLinux() && Platform.is64Bit()) {
-        int descriptor = Loaded.C.open(file.toString(), O_RDONLY);
-        try {
-          return seek(descriptor, offset, sizeBytes);
-        } finally {
-          Loaded.C.close(descriptor);
-        }
+      if (Platform.isLinux() && Platform.is64Bit() && Files.isRegularFile(file)) {
+        descriptor = Loaded.C.open(file.toString(), O_RDONLY);
       }
     } catch (LastErrorException | LinkageError e) {
       // Reading the holes is slower, and as right.
     }
+  }
+
+  /** The hole at an offset, if there is one, and the data that follow it. */
+  Ranges.Page at(long offset, long sizeBytes) {
+    try {
+      if (descriptor != NONE) {
+        return seek(offset, sizeBytes);
+      }
+    } catch (LastErrorException e) {
+      // The file system doesn't tell, or the file has become shorter, which reading reports.
+    }
     return new Ranges.Page(List.of(new Range(offset, sizeBytes - offset, false)), sizeBytes);
   }
 
-  private static Ranges.Page seek(int descriptor, long offset, long sizeBytes) {
+  @Override
+  public void close() {
+    if (descriptor != NONE) {
+      Loaded.C.close(descriptor);
+      descriptor = NONE;
+    }
+  }
+
+  private Ranges.Page seek(long offset, long sizeBytes) {
     long data;
     try {
       data = Loaded.C.lseek(descriptor, offset, SEEK_DATA);

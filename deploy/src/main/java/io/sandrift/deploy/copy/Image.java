@@ -12,14 +12,13 @@ import java.util.concurrent.CompletableFuture;
 /** A file, with holes where the other side has zeros. */
 public final class Image implements Endpoint {
 
-  private final Path file;
+  private final FileHoles holes;
   private final FileChannel channel;
   private final long sizeBytes;
   private final boolean isRegular;
 
   /** Opens a file to be read. */
   public Image(Path file) throws IOException {
-    this.file = file;
     if (Files.isDirectory(file)) {
       // It has a size, and could be opened.
       throw new FileSystemException(file.toString(), null, "it is a directory");
@@ -27,6 +26,7 @@ public final class Image implements Endpoint {
     this.channel = FileChannel.open(file, StandardOpenOption.READ);
     this.sizeBytes = channel.size();
     this.isRegular = Files.isRegularFile(file);
+    this.holes = new FileHoles(file);
   }
 
   /**
@@ -35,16 +35,16 @@ public final class Image implements Endpoint {
    * @param sizeBytes how long it will be
    */
   public Image(Path file, long sizeBytes) throws IOException {
-    this.file = file;
     this.channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     this.sizeBytes = sizeBytes;
     this.isRegular = Files.isRegularFile(file);
+    this.holes = new FileHoles(file);
   }
 
   private Image(Image whole, long sizeBytes) {
-    this.file = whole.file;
+    this.holes = whole.holes;
     this.channel = whole.channel;
     this.sizeBytes = sizeBytes;
     this.isRegular = whole.isRegular;
@@ -57,9 +57,7 @@ public final class Image implements Endpoint {
 
   @Override
   public Ranges rangesFrom(long offset) {
-    return isRegular
-        ? new Ranges(offset, sizeBytes, at -> FileHoles.at(file, at, sizeBytes))
-        : Endpoint.super.rangesFrom(offset);
+    return new Ranges(offset, sizeBytes, at -> holes.at(at, sizeBytes));
   }
 
   @Override
@@ -120,6 +118,7 @@ public final class Image implements Endpoint {
 
   @Override
   public void close() throws IOException {
+    holes.close();
     channel.close();
   }
 }

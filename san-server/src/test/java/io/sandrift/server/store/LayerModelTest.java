@@ -130,7 +130,9 @@ class LayerModelTest {
     for (int i = random.nextInt(3); i > 0; i--) {
       change();
     }
-    expected.put(lineage.cloneOf(origin), bytes);
+    for (int siblings = random.nextInt(6) == 0 ? 2 : 1; siblings > 0; siblings--) {
+      expected.put(lineage.cloneOf(origin), bytes.clone());
+    }
     delete(volume);
     if (random.nextInt(8) > 0) {
       delete(origin);

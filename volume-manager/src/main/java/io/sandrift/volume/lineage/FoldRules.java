@@ -1,5 +1,8 @@
 package io.sandrift.volume.lineage;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +26,12 @@ import java.util.stream.Collectors;
  * of them have done so may B leave the lineage.
  */
 public final class FoldRules {
+
+  /** Of the branches that could be folded, so many stay for the sake of restored directories. */
+  private static final int KEPT_FOR_RESTORES = 16;
+
+  /** A branch that is gone again within this time is hardly in any backup of a directory. */
+  private static final Duration SHORT_LIFE = Duration.ofHours(1);
 
   private FoldRules() {}
 
@@ -51,6 +60,24 @@ public final class FoldRules {
         }
       }
     }
+    return foldable;
+  }
+
+  /**
+   * As {@link #foldable}, for a lineage with one copy. If its disk is lost, a backup of the data
+   * directory takes its place, and that has layers in the branches of its time. So the latest
+   * branches that have lived for a while stay.
+   */
+  public static Set<Long> foldableWithOneCopy(Lineage lineage, Instant now) {
+    Set<Long> foldable = new HashSet<>(foldable(lineage));
+    // A branch's number is at least the second in which it began.
+    long recent = now.minus(SHORT_LIFE).getEpochSecond();
+    foldable.stream()
+        .filter(branch -> branch < recent)
+        .sorted(Comparator.reverseOrder())
+        .limit(KEPT_FOR_RESTORES)
+        .toList()
+        .forEach(foldable::remove);
     return foldable;
   }
 

@@ -179,6 +179,13 @@ public final class Lineages {
         name, (lineage, volume) -> LineageRules.rollBack(lineage, volume, name.name(), now()));
   }
 
+  /** The branches to fold now, unless a limit calls for all that can be. */
+  public Set<Long> dueForFolding(Lineage lineage, boolean isReplicated) {
+    return isReplicated
+        ? FoldRules.foldable(lineage)
+        : FoldRules.foldableWithOneCopy(lineage, now());
+  }
+
   /**
    * Takes branches out of a lineage, by {@link FoldRules}.
    *

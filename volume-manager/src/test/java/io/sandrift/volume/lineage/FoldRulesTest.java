@@ -6,7 +6,10 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,8 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class FoldRulesTest {
 
-  private static final Instant NOW = Instant.parse("2026-12-01T09:30:00Z");
-
+  private Instant now = Instant.parse("2026-12-01T09:30:00Z");
   private final Volume db = volume();
   private Lineage lineage = Lineage.plain(db.id());
 
@@ -58,11 +60,43 @@ class FoldRulesTest {
   @Test
   void aBranchStaysWhileASnapshotTellsItFromTheOneBefore() {
     take(db, "kept");
-    lineage = LineageRules.rollBack(lineage, db, "kept", NOW);
+    lineage = LineageRules.rollBack(lineage, db, "kept", now);
     rollBackAndDelete(db);
     assertThat(FoldRules.foldable(lineage)).isEmpty();
     lineage = LineageRules.delete(lineage, db, "kept");
     assertThat(FoldRules.foldable(lineage)).hasSize(1);
+  }
+
+  @Test
+  void aBranchStaysWhileASiblingBeganFromTheSamePoint() {
+    Volume sibling = cloneOf(db, "fork");
+    lineage = LineageRules.rollBack(lineage, db, "fork", now);
+    lineage = LineageRules.delete(lineage, db, "fork");
+    rollBackAndDelete(db);
+    assertThat(FoldRules.foldable(lineage)).isEmpty();
+    lineage = LineageRules.without(lineage, Set.of(sibling.id()));
+    assertThat(FoldRules.foldable(lineage)).hasSize(1);
+  }
+
+  @Test
+  void aSingleCopyKeepsItsLatestLongLivedBranchesForARestoredDirectory() {
+    List<Long> nightly = new ArrayList<>();
+    for (int day = 0; day < 100; day++) {
+      now = now.plus(Duration.ofDays(1));
+      rollBackAndDelete(db);
+      nightly.add(lineage.number());
+      lineage = FoldRules.fold(lineage, FoldRules.foldableWithOneCopy(lineage, now));
+    }
+    assertThat(lineage.branches().stream().skip(1).map(Branch::number))
+        .containsExactlyElementsOf(nightly.subList(83, 100));
+  }
+
+  @Test
+  void aSingleCopyKeepsNoShortLivedBranches() {
+    for (int i = 0; i < 5; i++) {
+      rollBackAndDelete(db);
+    }
+    assertThat(FoldRules.foldableWithOneCopy(lineage, now)).hasSize(4);
   }
 
   @Test
@@ -79,14 +113,14 @@ class FoldRulesTest {
 
   private void rollBackAndDelete(Volume volume) {
     take(volume, "safe");
-    lineage = LineageRules.rollBack(lineage, volume, "safe", NOW);
+    lineage = LineageRules.rollBack(lineage, volume, "safe", now);
     lineage = LineageRules.delete(lineage, volume, "safe");
   }
 
   private Volume cloneOf(Volume parent, String snapshot) {
     Volume clone = volume();
     take(parent, snapshot);
-    lineage = LineageRules.branch(lineage, parent, snapshot, clone.id(), NOW);
+    lineage = LineageRules.branch(lineage, parent, snapshot, clone.id(), now);
     return clone;
   }
 
@@ -101,11 +135,12 @@ class FoldRulesTest {
   }
 
   private void take(Volume volume, String name) {
-    lineage = LineageRules.begin(lineage, volume, name, NOW, "", 1);
+    lineage = LineageRules.begin(lineage, volume, name, now, "", 1);
     lineage = LineageRules.finish(lineage, lineage.beingTaken());
   }
 
   private static Volume volume() {
-    return new Volume(VolumeId.random(), VolumeSpec.of(new VolumeName("v"), 1 << 20), NOW, 0);
+    return new Volume(
+        VolumeId.random(), VolumeSpec.of(new VolumeName("v"), 1 << 20), Instant.EPOCH, 0);
   }
 }

@@ -143,7 +143,7 @@ public final class Snapshots implements AutoCloseable {
   public void startFolding(ServerId self, Supplier<Set<ServerId>> servers) {
     KnownLineages known = hosted.volumes().known();
     branches = new BranchFolding(this::freshMapWithoutOpening, servers, rpc);
-    FoldScheduler scheduler = new FoldScheduler(self, known, this::fold);
+    FoldScheduler scheduler = new FoldScheduler(self, known, this::foldWhatIsDue);
     Rounds rounds = folding.whileNeeded(ROUND, scheduler::round);
     known.watch(
         id -> {
@@ -162,12 +162,15 @@ public final class Snapshots implements AutoCloseable {
         .unpack();
   }
 
-  private void fold(VolumeId id) {
+  private void foldWhatIsDue(VolumeId id) {
+    fold(id, lineages.dueForFolding(lineages.read(id), freshMapWithoutOpening(id).isReplicated()));
+  }
+
+  private void fold(VolumeId id, Set<Long> foldable) {
     BranchFolding stores = branches;
     if (stores == null) {
       throw new RetryableSnapshotException("this server is starting");
     }
-    Set<Long> foldable = FoldRules.foldable(lineages.read(id));
     if (!foldable.isEmpty()) {
       stores.empty(id, foldable, FOLD_ANSWER_LIMIT);
       lineages.fold(id, foldable);
@@ -181,7 +184,11 @@ public final class Snapshots implements AutoCloseable {
           PATIENCE,
           "the data of deleted clones and rollbacks must be merged before another is made",
           () -> {
-            fold(lineage.id());
+            foldWhatIsDue(lineage.id());
+            Lineage rest = lineages.read(lineage.id());
+            if (FoldRules.isNeededFor(rest, origin.number())) {
+              fold(rest.id(), FoldRules.foldable(rest));
+            }
             return true;
           });
     }
