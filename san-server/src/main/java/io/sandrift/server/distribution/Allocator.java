@@ -25,8 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's policy objects, one for each type of service, made anew when the service's policy
- * is set. Confined to distribution's thread.
+ * This server's policy objects, one for each type of service. An object is replaced when the
+ * service's policy is set. Confined to distribution's thread.
  */
 final class Allocator {
 
@@ -40,7 +40,7 @@ final class Allocator {
   private record Held(ServicePolicy made, AllocationPolicy policy) {}
 
   /**
-   * @param policies the policy that holds for a type of service now
+   * @param policies returns the current policy of a type of service
    */
   Allocator(
       DistributionEnvironment surroundings, Function<String, ServicePolicy> policies, Clock clock) {
@@ -83,7 +83,10 @@ final class Allocator {
         : List.of();
   }
 
-  /** The master has selected a server: if it goes, the turn goes on from there. */
+  /**
+   * Records the master's selection, so that round robin continues from that server if the master
+   * fails.
+   */
   void selectedByMaster(String service, ServerId server) {
     if (policy(service) instanceof RoundRobinPolicy robin) {
       robin.follow(server);
@@ -97,9 +100,9 @@ final class Allocator {
   }
 
   /**
-   * What is known of a client that asks.
+   * Builds the allocation request for a client's login.
    *
-   * @param refused servers that won't take it
+   * @param refused servers that won't take the client
    */
   AllocationRequest request(
       DistributionMessages.Who who,
@@ -117,7 +120,7 @@ final class Allocator {
       }
       for (SessionLoad session : sample.clients()) {
         if (session.session().equals(who.session())) {
-          // What it did to the server where it was, relative to what that one can do.
+          // The session's load on its previous server, relative to that server's capacity.
           expected = Math.max(expected, session.queue() / Math.max(1, sample.knee()));
         } else if (session.client().equals(who.initiator())) {
           siblings.add(server.server());

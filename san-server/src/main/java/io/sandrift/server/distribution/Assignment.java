@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * One placement decision, with its inputs.
  *
- * @param atMillis when, in milliseconds since 1970, by the clock of {@code by}
- * @param kind what was decided
- * @param session the session that it was about; empty for an intake or a master
+ * @param atMillis the time, in milliseconds since 1970, by the clock of {@code by}
+ * @param kind the kind of decision
+ * @param session the session's id; empty for an intake or a master
  * @param client the initiator; likewise
- * @param volume what it has mounted; likewise
+ * @param volume the session's volume; likewise
  * @param service the volume's or the intake's type of service; empty for a master
- * @param from where it was served, or what it had reached; empty when nowhere
- * @param to where it is served then; empty when nowhere
+ * @param from the previous server, or the server that the client reached; empty if there is none
+ * @param to the new server; empty if there is none
  * @param policy the origin: a policy, or the requester of the move
  * @param by the server that decided
- * @param reason a sentence for people
- * @param numbers what the decision was taken on
- * @param trace what the servers' log lines about it have in common; empty when nothing does
+ * @param reason a readable sentence
+ * @param numbers the inputs of the decision
+ * @param trace the trace id in the servers' log lines about the decision; empty if there is none
  */
 public record Assignment(
     long atMillis,
@@ -37,13 +37,13 @@ public record Assignment(
     Map<String, Double> numbers,
     @Nullable String trace) {
 
-  /** What was decided. */
+  /** The kind of decision. */
   public enum Kind {
-    /** Where a login belongs. */
+    /** A server was selected for a login. */
     ALLOCATION,
     /** An established session was moved. */
     MOVE,
-    /** It was to be moved, but wasn't; the reason says why. */
+    /** A session's move failed; the reason says why. */
     MOVE_FAILED,
     /** Another server is the intake of a service. */
     INTAKE,

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The last decisions on clients that this server took or carried out; the oldest make room. Safe
- * for all threads.
+ * The latest decisions on clients that this server took or carried out. The oldest are dropped
+ * first. Safe for all threads.
  */
 final class AssignmentLog {
 
@@ -30,7 +30,10 @@ final class AssignmentLog {
     this.limit = limit;
   }
 
-  /** Keeps a decision until its session begins: a login may yet be refused, or never end. */
+  /**
+   * Holds a decision until its session begins, because the login may still be refused or never
+   * finish.
+   */
   synchronized void expect(Assignment entry) {
     expected.put(entry.session(), entry);
   }
@@ -51,9 +54,9 @@ final class AssignmentLog {
   }
 
   /**
-   * The newest ones first.
+   * Returns the decisions, newest first.
    *
-   * @param session whose; empty for all
+   * @param session a session's id, or empty for all sessions
    */
   synchronized List<Assignment> newest(String session, int most) {
     List<Assignment> found = new ArrayList<>();

@@ -33,7 +33,7 @@ final class Balancer {
   private final BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move;
 
   /**
-   * @param move has the server that serves the session move it
+   * @param move orders a session's current server to move it
    */
   Balancer(
       Allocator allocator,
@@ -67,7 +67,7 @@ final class Balancer {
     for (String service : services()) {
       for (SessionMove each : allocator.balance(service)) {
         LOG.info(
-            "session {} is to move from {} to {}: {}",
+            "Moving session {} from {} to {}: {}",
             each.session(),
             each.from(),
             each.to(),
@@ -91,7 +91,7 @@ final class Balancer {
             (done, failure) -> allocator.moved(service, each, failure == null), thread);
   }
 
-  /** Those whose sessions put load on some server. */
+  /** Returns the types of service whose sessions put load on some server. */
   private Set<String> services() {
     Set<String> services = new TreeSet<>();
     for (ServerLoad server : surroundings.load().servers().values()) {

@@ -10,15 +10,15 @@ final class BoundedMaps {
 
   private BoundedMaps() {}
 
-  /** By name, for as many entries as sessions may need. */
+  /** Returns a map with string keys, large enough for entries per session. */
   static <V> Map<String, V> map() {
     return map(MOST);
   }
 
   /**
-   * When it is full, the eldest entry makes room.
+   * Returns a map that drops its eldest entry when it is full.
    *
-   * @param most entries
+   * @param most the most entries
    */
   static <K, V> Map<K, V> map(int most) {
     return new LinkedHashMap<>() {

@@ -2,22 +2,22 @@ package io.sandrift.server.distribution;
 
 import java.util.Locale;
 
-/** How the link between a client and the server that was selected for it is made. */
+/** How a client is connected to the server that was selected for it. */
 public enum ClientLink {
   /** The client is told where to log in. */
   REDIRECT,
-  /** The server that was reached carries the connection. */
+  /** The server that the client reached relays the connection. */
   RELAY,
   /** Redirect first, and relay for a client that has been seen not to follow. */
   AUTO;
 
-  /** What users write. */
+  /** The name that users type. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * @throws IllegalArgumentException if users' word is none of the three
+   * @throws IllegalArgumentException if the word names none of the three values
    */
   public static ClientLink of(String word) {
     for (ClientLink link : values()) {

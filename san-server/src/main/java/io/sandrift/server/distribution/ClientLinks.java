@@ -20,7 +20,7 @@ final class ClientLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientLinks.class);
 
-  /** How long a client that doesn't follow redirections is relayed at once. */
+  /** How long a client that ignored a redirect is relayed without another try. */
   private static final Duration DISTRUST = Duration.ofHours(1);
 
   private final DistributionEnvironment surroundings;
@@ -28,20 +28,20 @@ final class ClientLinks {
   private final DistributionLimits limits;
   private final Clock clock;
 
-  /** Where sessions were redirected to that haven't arrived yet. */
+  /** The destinations of redirected sessions that haven't arrived yet. */
   private final ExpiringMap<ServerId> redirected;
 
   /** Initiators that were redirected and came back, with the server that they were sent to. */
   private final ExpiringMap<ServerId> unwilling;
 
-  /** Whose connections are carried, by session. */
+  /** The relayed connections, by session. */
   private final Map<String, Relayed> relayed = BoundedMaps.map();
 
   private static final class Relayed {
     private final String initiator;
     private final ServerId to;
 
-    /** Its deadline, once it was asked to end. */
+    /** The relay's deadline, once it has been asked to end. */
     private Instant endsBy = Instant.EPOCH;
 
     Relayed(String initiator, ServerId to) {
@@ -61,7 +61,7 @@ final class ClientLinks {
   }
 
   /**
-   * Tells the client where to go, or has it carried there.
+   * Redirects the client to the selected server, or relays it there.
    *
    * @param kind from the service's policy; a drained server relays no client that can follow a
    *     redirect
@@ -76,7 +76,7 @@ final class ClientLinks {
     ClientLink link = kind == ClientLink.RELAY && isDrained ? ClientLink.AUTO : kind;
     ServerId before = redirected.get(who.session());
     if (before != null && surroundings.isAlive(before)) {
-      // It was told, and is here again: it doesn't follow, or can't.
+      // The client was redirected and came back, so it doesn't or can't follow redirects.
       who.tracing()
           .on(LOG.atInfo())
           .log("{} did not follow to {}; it is relayed from now on", who.initiator(), before);
@@ -100,7 +100,7 @@ final class ClientLinks {
         address, () -> thread.execute(() -> relayed.remove(who.session(), relay)), who.tracing());
   }
 
-  /** A session has begun somewhere. */
+  /** Records that a session has begun on some server. */
   void arrived(String session) {
     redirected.remove(session);
   }
@@ -109,7 +109,7 @@ final class ClientLinks {
    * Ends relayed connections: their clients log in again and are redirected. Clients that ignore
    * redirects would only come back, so they stay connected.
    *
-   * @param ask has the server that serves a session ask it to log in again
+   * @param ask makes a session's server ask the client to log in again
    */
   void end(BiConsumer<ServerId, String> ask) {
     Instant now = clock.instant();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * For programs that run inside a server: looks at client sessions and hands them over to other
- * servers. The client is asked to log out, logs in again, and is led to the destination; its I/O
- * goes on there, without an error. Safe for all threads.
+ * Lets code inside a server list client sessions and move them to other servers. The client is
+ * asked to log out, logs in again, and is sent to the destination, where its I/O continues without
+ * an error. Safe for all threads.
  */
 public interface ClientTransfer {
 
@@ -18,13 +18,13 @@ public interface ClientTransfer {
   CompletableFuture<List<SessionInfo>> sessions();
 
   /**
-   * Moves a session, wherever in the cluster it is served now.
+   * Moves a session from whichever server serves it now.
    *
-   * @param session its id
-   * @param to where it is to be served
-   * @param reason a sentence for people, kept in the log of assignments
-   * @return completes when the client has arrived there; failed with {@link TransferException} when
-   *     it can't be moved or didn't arrive, with what the client does meanwhile unharmed
+   * @param session the session's id
+   * @param to the destination
+   * @param reason a readable sentence, kept in the log of assignments
+   * @return completes when the client has arrived. Fails with {@link TransferException} if the
+   *     session can't be moved or didn't arrive; the client's I/O is not harmed by that
    */
   CompletableFuture<Void> transfer(String session, ServerId to, String reason);
 }

@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who became intake or master: the last {@link #KEPT} of the whole cluster in one znode, changed by
- * compare-and-set, so that the history outlives every server that is in it. Safe for all threads;
- * nothing waits for ZooKeeper but the executor that was given for that.
+ * Records which servers became intake or master. One znode holds the cluster's last {@link #KEPT}
+ * entries and is changed by compare-and-set, so the history outlives the servers in it. Safe for
+ * all threads; only the given executor waits for ZooKeeper.
  */
 final class DesignationLog implements AutoCloseable {
 
-  /** Far below what a znode may hold. */
+  /** Keeps the znode far below its size limit. */
   static final int KEPT = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(DesignationLog.class);
@@ -29,7 +29,7 @@ final class DesignationLog implements AutoCloseable {
   private final ZnodeTable<List<Assignment>> table;
 
   /**
-   * @param waiting for requests to ZooKeeper that wait
+   * @param waiting runs blocking ZooKeeper requests
    */
   DesignationLog(CuratorFramework zookeeper, Executor waiting) {
     this.waiting = waiting;
@@ -74,7 +74,10 @@ final class DesignationLog implements AutoCloseable {
     }
   }
 
-  /** The entry is there already if the answer to an earlier attempt was lost. */
+  /**
+   * Adds the entry unless it is already listed, which happens if the answer to an earlier attempt
+   * was lost.
+   */
   private static List<Assignment> with(Assignment entry, List<Assignment> before) {
     return before.contains(entry)
         ? before

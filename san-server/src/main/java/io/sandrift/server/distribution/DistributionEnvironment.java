@@ -16,31 +16,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What client distribution knows of the rest of the server. Safe for all threads; never blocks. */
+/** Client distribution's view of the rest of the server. Safe for all threads; never blocks. */
 public interface DistributionEnvironment extends Nodes {
 
   ServerId self();
 
-  /** All servers that are registered now, this one among them. */
+  /** All servers that are registered now, including this server. */
   List<ServerId> members();
 
   /** Tells a listener of each server that registers from now on, on any thread. */
   default void onNewMember(Runnable listener) {}
 
   /**
-   * Has an intake entered in the list of this server's node, before it is announced.
+   * Enters an intake in the list of this server's node, before the intake is announced.
    *
-   * @return what the list has then; empty where no control process keeps one. Completes within a
-   *     few seconds, on any thread, and never fails
+   * @return the list's resulting entry; empty if no control process keeps a list. Completes within
+   *     a few seconds, on any thread, and never fails
    */
   default CompletableFuture<Optional<NodeIntake>> enterInNode(IntakeClaim claim) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /**
-   * Whether it is certain that a server's process has ended, though it is registered still.
+   * Whether a server's process has certainly ended, although the server is still registered.
    *
-   * @return completes within a few seconds, on any thread, and never fails; false in doubt
+   * @return completes within a few seconds, on any thread, and never fails; false if in doubt
    */
   default CompletableFuture<Boolean> hasEnded(ServerId server) {
     return CompletableFuture.completedFuture(false);
@@ -49,7 +49,7 @@ public interface DistributionEnvironment extends Nodes {
   /** Where initiators and relays reach a server; none when it isn't registered. */
   List<TargetAddress> portals(ServerId server);
 
-  /** Whether clients can be sent there. */
+  /** Whether clients can be sent to the server. */
   default boolean isAlive(ServerId server) {
     ServerLoad load = load().find(server);
     return !portals(server).isEmpty() && (load == null || load.liveness() == Liveness.ALIVE);
@@ -58,16 +58,19 @@ public interface DistributionEnvironment extends Nodes {
   /** The types of service that a server serves; empty means all. */
   Set<String> services(ServerId server);
 
-  /** The load of the system as it is known here. */
+  /** This server's view of the system's load. */
   SystemLoad load();
 
-  /** A session was sent to a server: its load counts there from now on. */
+  /** Counts a session's load at the server to which it was sent, before it arrives. */
   void expect(Expected session);
 
-  /** A session isn't on its way any more. */
+  /** Stops counting a session that is no longer expected. */
   void expectNoMore(String session);
 
-  /** For each server, the share of the target's partitions that it owns; empty when unknown. */
+  /**
+   * For each server, the share of the target's partitions of which it is the primary; empty when
+   * unknown.
+   */
   Map<ServerId, Double> locality(String targetName);
 
   /** The guaranteed minimum of a volume; 0 for none. */

@@ -5,10 +5,10 @@ import java.time.Duration;
 /**
  * Timeouts and size limits of client distribution.
  *
- * @param masterAnswer how long a login waits for the master before it is decided here
+ * @param masterAnswer how long a login waits for the master before this server decides
  * @param reservation how long a login waits for the selected server to reserve a place
- * @param logout the time that a session which is moved has for its logout, before it is dropped
- * @param arrival the time that a client has to arrive where it was sent
+ * @param logout how long a moving session has to log out, before it is dropped
+ * @param arrival how long a client has to arrive at its destination
  * @param logEntries how many decisions each server remembers
  */
 public record DistributionLimits(

@@ -4,16 +4,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That a server is being emptied of sessions, or is empty and kept so.
+ * A server's drain: its sessions are being moved away, or it is empty and takes none.
  *
- * @param by who asked for it; empty if that isn't known
- * @param emptied when it was seen to serve none any more; null while it serves some, or if it
- *     hasn't said yet
- * @param isRemoval whether it leaves for good, so that nobody waits for its replicas
+ * @param by the requester; empty if unknown
+ * @param emptied when the server was seen to have no sessions; null while it has some, or hasn't
+ *     reported yet
+ * @param isRemoval whether the server leaves for good, so that the cluster doesn't wait for its
+ *     replicas
  */
 public record Drain(Instant since, String by, @Nullable Instant emptied, boolean isRemoval) {
 
-  /** Of a server that is expected back. */
+  /** Creates the drain of a server that is expected to return. */
   public Drain(Instant since, String by, @Nullable Instant emptied) {
     this(since, by, emptied, false);
   }

@@ -14,9 +14,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which servers are being emptied: a znode for each that is, which outlives the server's restarts.
- * Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if it
- * doesn't take them.
+ * Records which servers are draining, in one znode each, which outlives the server's restarts.
+ * Reads never block. Changes wait for ZooKeeper, and throw {@link DistributionException} if they
+ * fail.
  */
 final class DrainFlags implements AutoCloseable {
 
@@ -42,7 +42,7 @@ final class DrainFlags implements AutoCloseable {
   }
 
   /**
-   * @param onChange told of each change, once {@link #find} has it; must not block
+   * @param onChange called after each change, once {@link #find} shows it; must not block
    */
   void start(Runnable onChange) {
     table.onChange(server -> onChange.run());
@@ -58,7 +58,7 @@ final class DrainFlags implements AutoCloseable {
     return table.cached().get(server.value());
   }
 
-  /** The servers that are being drained, or are empty and kept so. */
+  /** The servers that are draining or drained. */
   Map<ServerId, Drain> all() {
     Map<ServerId, Drain> all = new HashMap<>();
     table.cached().forEach((server, drain) -> all.put(new ServerId(server), drain));

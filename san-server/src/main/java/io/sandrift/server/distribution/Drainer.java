@@ -36,11 +36,11 @@ final class Drainer {
   private final Executor waiting;
   private final Clock clock;
 
-  /** One request at a time: ZooKeeper may be away for long. */
+  /** Allows one request at a time, because ZooKeeper may be unavailable for a long time. */
   private final AtomicBoolean isTelling = new AtomicBoolean();
 
   /**
-   * @param waiting for requests to ZooKeeper that wait
+   * @param waiting runs blocking ZooKeeper requests
    */
   Drainer(
       ServerId self,
@@ -93,7 +93,7 @@ final class Drainer {
             try {
               flags.emptied(self, emptied);
             } catch (DistributionException e) {
-              LOG.info("{}; it is tried again", e.getMessage());
+              LOG.info("{}; retrying", e.getMessage());
             } finally {
               isTelling.set(false);
             }
@@ -110,7 +110,7 @@ final class Drainer {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                LOG.info("{} does not ask {} to log in again: {}", server, session, failure);
+                LOG.info("{} did not ask {} to log in again: {}", server, session, failure);
               }
             });
   }

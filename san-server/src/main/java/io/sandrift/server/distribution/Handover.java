@@ -30,14 +30,14 @@ import org.slf4j.spi.LoggingEventBuilder;
  *                                                                     └── arrived: done
  * </pre>
  *
- * <p>The session is served until its logout arrives. The client then logs in where it always does,
- * and as all servers have been told, whichever it reaches leads it to the destination.
+ * <p>The session is served until its logout arrives. The client then logs in at its usual portal.
+ * All servers know of the move, so any server that the client reaches sends it to the destination.
  */
 final class Handover {
 
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
-  /** Moves from this server at a time. */
+  /** The most concurrent moves from this server. */
   private static final int MAX_MOVES = 16;
 
   /** A generous timeout: no client waits for a move, as the session is served meanwhile. */
@@ -57,7 +57,7 @@ final class Handover {
   private final Map<String, Move> moves = new HashMap<>();
   private final Map<String, Instant> failures = BoundedMaps.map();
 
-  /** Initiators that didn't come back from a requested logout, and since when. */
+  /** Initiators that didn't come back from a requested logout, with the time of the failure. */
   private final Map<String, Instant> unheard = BoundedMaps.map();
 
   private record Move(
@@ -103,7 +103,7 @@ final class Handover {
     return moves.size() < MAX_MOVES;
   }
 
-  /** Whether the session isn't being moved, nor has failed to be just now. */
+  /** Whether the session may be moved: it isn't moving now, and no move of it has just failed. */
   boolean mayTry(String session) {
     Instant failed = failures.get(session);
     return !moves.containsKey(session)
@@ -113,8 +113,8 @@ final class Handover {
   /**
    * Moves a session.
    *
-   * @param expected the pressure that it will add there
-   * @return completes when it has arrived, or with why it hasn't; never fails
+   * @param expected the pressure that the session will add at the destination
+   * @return completes when the session has arrived, or with the reason why it hasn't; never fails
    */
   CompletableFuture<DistributionMessages.Moved> begin(
       Session session,
@@ -172,8 +172,8 @@ final class Handover {
   }
 
   /**
-   * Has a session log in again, in the way that its initiator bears; past the deadline it is
-   * dropped.
+   * Makes a session log in again, by the method that its initiator tolerates. The session is
+   * dropped at the deadline.
    */
   void askForLogout(Session session) {
     if (MoveMethod.to(session.identity(), unheard.keySet()) == MoveMethod.DROP) {
@@ -185,7 +185,7 @@ final class Handover {
         limits.logout(),
         () -> {
           if (!session.whenEnded().isDone()) {
-            LOG.info("session {} is dropped: it did not log out in time", session.identity().id());
+            LOG.info("Dropping session {}: it did not log out in time", session.identity().id());
             session.dropWithNotice("it was asked to log out, and did not in time");
           }
         });
@@ -215,7 +215,7 @@ final class Handover {
         });
   }
 
-  /** A session has arrived somewhere; perhaps one that left here. */
+  /** Handles a session's arrival on any server. It may be a session that this server is moving. */
   void arrived(String session, ServerId at) {
     Move move = moves.get(session);
     if (move == null) {

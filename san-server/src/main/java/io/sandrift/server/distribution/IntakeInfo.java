@@ -3,10 +3,10 @@ package io.sandrift.server.distribution;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The intake of a type of service, as one server's list has it.
+ * The intake of a type of service, according to one server's list.
  *
- * @param intake null while nobody is
- * @param isConfirmed whether the intake has said so itself
+ * @param intake null while there is none
+ * @param isConfirmed whether the intake itself has confirmed its role
  */
 public record IntakeInfo(
     String service, @Nullable String intake, long epoch, long sinceMillis, boolean isConfirmed) {}

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The intake of each type of service, a znode each, changed by compare-and-set: of two servers that
- * would follow the same intake, one does.
+ * Stores the intake of each type of service in a znode. Changes use compare-and-set, so if two
+ * servers try to succeed the same intake, only one wins.
  */
 final class IntakeTable implements AutoCloseable {
 
@@ -22,7 +22,7 @@ final class IntakeTable implements AutoCloseable {
   private final ZnodeTable<IntakeState> table;
 
   /**
-   * @param heard told of each new state; must not block
+   * @param heard called with each new state; must not block
    */
   IntakeTable(CuratorFramework zookeeper, Consumer<IntakeState> heard) {
     this.table =

@@ -29,22 +29,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's part in the intakes: its own list of them, the changes that its rules ask for, and
- * the messages. Confined to distribution's thread, but for what waits for ZooKeeper.
+ * Keeps this server's list of intakes, makes the changes that the rules propose, and exchanges the
+ * intake messages. Confined to distribution's thread, except for blocking ZooKeeper requests.
  *
  * <pre>
  *   rules: change ──▶ silent intake? asked for a sign of life ──▶ answers: it stays
  *                 ──▶ next one on this node? entered in the node's own list, which may name another
- *                 ──compare-and-set──▶ lost: whoever won has told, or the znode will
+ *                 ──compare-and-set──▶ lost: the winner's message or the znode names the intake
  *                          └─────────▶ won: intake message to all servers ──▶ each updates its list
- *                                      the new intake, on hearing it ──▶ confirms, to all servers
- *   list unconfirmed ──▶ asks the intake, which may have confirmed while this server was away
+ *                                      the new intake, on receiving it ──▶ confirms, to all servers
+ *   list unconfirmed ──▶ asks the intake, which may have confirmed while this server was down
  * </pre>
  *
  * <p>The servers' samples serve as status messages, with identity and load. They travel through
  * ZooKeeper and may be late although the intake is healthy. So an intake that answers a probe is
- * never replaced. One that doesn't answer, but is registered and running, may only be busy: it gets
- * a second silence period.
+ * never replaced. An intake that doesn't answer, but is registered and running, may only be busy:
+ * it gets a second silence period.
  */
 final class Intakes implements AutoCloseable {
 
@@ -55,7 +55,7 @@ final class Intakes implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(250);
   private static final Duration NEWS_LIMIT = Duration.ofSeconds(1);
 
-  /** A busy intake takes its time to answer; one that has ended is found out at once. */
+  /** A busy intake may answer slowly. An intake whose process has ended is detected at once. */
   private static final Duration SIGN_OF_LIFE_LIMIT = Duration.ofSeconds(3);
 
   private final DistributionEnvironment surroundings;
@@ -71,10 +71,10 @@ final class Intakes implements AutoCloseable {
   private final IntakeList list = new IntakeList();
   private final Set<String> known = new TreeSet<>();
 
-  /** When an intake was heard of by other ways than its samples, by service. */
+  /** When each service's intake last showed a sign of life other than a sample. */
   private final Map<String, Instant> signs = new HashMap<>();
 
-  /** Since when a silent intake doesn't answer either, by service. */
+  /** Since when a silent intake has also failed to answer probes, by service. */
   private final Map<String, Instant> unanswered = new HashMap<>();
 
   /** The list as it was announced, for other threads. */
@@ -89,7 +89,7 @@ final class Intakes implements AutoCloseable {
   private volatile boolean isStarted;
 
   /**
-   * @param waiting for requests to ZooKeeper that wait
+   * @param waiting runs blocking ZooKeeper requests
    */
   Intakes(
       DistributionEnvironment surroundings,
@@ -142,23 +142,23 @@ final class Intakes implements AutoCloseable {
   }
 
   /**
-   * A service's policy was set: this server has a part in its intake from now on, if it has one,
-   * and all begin to wait for their turns at the same time.
+   * Handles a change of a service's policy. If the policy uses an intake, this server takes part
+   * from now on. All servers start their takeover timers at this same moment.
    */
   void policyChanged(String service) {
     signs.put(service, clock.instant());
     review(service);
   }
 
-  /** Who is the intake of each type of service; from any thread. */
+  /** Returns the intake of each type of service. May be called on any thread. */
   List<NodeIntake> announced() {
     return announced;
   }
 
   /**
-   * Hands over what this server has, as it takes no new clients any more.
+   * Hands over this server's intake roles, because it takes no more new clients.
    *
-   * @return completes when all servers were told, or nobody follows; never fails
+   * @return completes when all servers were told, or there is no successor; never fails
    */
   CompletableFuture<Void> leave() {
     return CompletableFuture.allOf(
@@ -172,7 +172,7 @@ final class Intakes implements AutoCloseable {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** What this server's list has of the services that have an intake by their policy. */
+  /** Returns this server's entries for the services whose policy uses an intake. */
   List<IntakeInfo> list() {
     List<IntakeInfo> all = new ArrayList<>();
     for (String service : known) {
@@ -243,9 +243,9 @@ final class Intakes implements AutoCloseable {
   }
 
   /**
-   * Changes the intake of a service if it is time; does nothing under another policy.
+   * Changes the intake of a service if a change is due; does nothing under another policy.
    *
-   * @return completes when what was to be done is done; never fails
+   * @return completes when any change has finished; never fails
    */
   CompletableFuture<Void> review(String service) {
     IntakePolicy policy = allocator.intake(service);
@@ -283,7 +283,7 @@ final class Intakes implements AutoCloseable {
   }
 
   /**
-   * @param isDue whether it is to happen after all
+   * @param isDue completes with whether the change should still be made
    */
   private CompletableFuture<Void> begin(IntakeChange change, CompletableFuture<Boolean> isDue) {
     String service = change.after().service();
@@ -295,7 +295,7 @@ final class Intakes implements AutoCloseable {
         .whenCompleteAsync((done, failure) -> changing.remove(service), thread)
         .exceptionally(
             failure -> {
-              LOG.warn("the intake of {} can't be changed: {}", service, failure.toString());
+              LOG.warn("Could not change the intake of {}: {}", service, failure.toString());
               return null;
             });
   }
@@ -338,7 +338,8 @@ final class Intakes implements AutoCloseable {
   }
 
   /**
-   * The next one as this node's own list names it, if it is on this node and there is such a list.
+   * If the successor is on this node and the node keeps a list, enters the successor there. Returns
+   * the change with the successor that the list names.
    */
   private CompletableFuture<IntakeChange> enteredInNode(IntakeChange change) {
     IntakeState after = change.after();
@@ -409,7 +410,8 @@ final class Intakes implements AutoCloseable {
 
   /** Handles an intake message, or the znode's state for servers that missed the message. */
   private void heard(IntakeState told) {
-    // By the clock of whoever made the change, which may be ahead of this one.
+    // The time comes from the clock of the server that made the change, which may be
+    // ahead.
     Instant now = clock.instant();
     IntakeState state = told.since().isAfter(now) ? told.at(now) : told;
     if (!list.announce(state)) {

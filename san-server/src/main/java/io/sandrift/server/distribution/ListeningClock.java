@@ -35,7 +35,7 @@ final class ListeningClock implements AutoCloseable {
     zookeeper.getConnectionStateListenable().addListener(listener);
   }
 
-  /** From when on nothing was missed. */
+  /** Returns the time since which no message can have been missed. */
   Instant since() {
     look();
     return since;

@@ -3,9 +3,9 @@ package io.sandrift.server.distribution;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * Where a login belongs.
+ * The server that was selected for a login.
  *
- * @param assignment why, for the log
- * @param isReserved whether a place is kept there already
+ * @param assignment the decision and its reason, for the log
+ * @param isReserved whether that server has already reserved a place
  */
 record LoginDecision(ServerId server, Assignment assignment, boolean isReserved) {}

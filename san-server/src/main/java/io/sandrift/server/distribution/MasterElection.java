@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who the master is.
+ * Elects the master.
  *
  * <pre>
  *   latch won ──▶ writes its id into /sandrift/master; the znode's new version is its epoch
@@ -53,9 +53,9 @@ final class MasterElection implements KnownMaster, AutoCloseable {
   private volatile long ownEpoch;
 
   /**
-   * @param thread for requests to ZooKeeper that wait
-   * @param elected told on that thread when this server has become the master: whom it followed, as
-   *     far as it knows, and what it is now
+   * @param thread runs blocking ZooKeeper requests
+   * @param elected called on that thread when this server has become the master, with the last
+   *     known master and the new one
    */
   MasterElection(
       CuratorFramework zookeeper,
@@ -83,7 +83,7 @@ final class MasterElection implements KnownMaster, AutoCloseable {
           @Override
           public void notLeader() {
             if (ownEpoch != 0) {
-              LOG.info("{} is the master no longer", self);
+              LOG.info("{} is no longer the master", self);
             }
             ownEpoch = 0;
           }
@@ -141,8 +141,10 @@ final class MasterElection implements KnownMaster, AutoCloseable {
         elected.accept(before, now);
       }
     } catch (Exception e) {
-      // Whoever asks decides for itself meanwhile; the latch is lost with the session anyway.
-      LOG.warn("{} won the election, but could not say so: {}", self, e.toString());
+      // Until then, each server decides for itself. The latch is lost with the session
+      // anyway.
+      LOG.warn(
+          "{} won the election, but could not record that in ZooKeeper: {}", self, e.toString());
     }
   }
 

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the master does for the servers that clients reach: selects, has a place kept at the
- * selected server first, and answers. Confined to distribution's thread.
+ * Answers other servers' selection requests as the master: selects a server, reserves a place
+ * there, and then replies. Confined to distribution's thread.
  */
 final class MasterRole {
 
@@ -91,7 +91,7 @@ final class MasterRole {
             thread);
   }
 
-  /** The slave's own word on its load, which came with the request. */
+  /** Returns the load that the asking server reported in its request. */
   private @Nullable ServerLoad fresher(ServerId server, String sample) {
     ServerLoad known = surroundings.load().find(server);
     if (known == null || sample.isEmpty()) {
@@ -112,7 +112,7 @@ final class MasterRole {
           known.reserved(),
           clock.instant());
     } catch (SampleFormatException e) {
-      LOG.warn("{} told nothing of its load that can be read: {}", server, e.getMessage());
+      LOG.warn("The load that {} sent is unreadable: {}", server, e.getMessage());
       return null;
     }
   }

@@ -11,14 +11,14 @@ import java.util.Set;
 enum MoveMethod {
 
   /**
-   * The target requests a logout (asynchronous event 1, RFC 7143 clause 11.9.1): the initiator ends
-   * what is under way, logs out, and logs in again.
+   * The target requests a logout (asynchronous event 1, RFC 7143 clause 11.9.1): the initiator
+   * finishes its commands in flight, logs out, and logs in again.
    */
   LOGOUT_REQUEST,
 
   /**
-   * The target says that it drops the session (event 3), to be taken up again at once, and does so.
-   * What was under way is sent again by the initiator.
+   * The target announces that it drops the session (event 3) and that the initiator may reconnect
+   * at once, and then drops it. The initiator resends the commands that were in flight.
    */
   DROP;
 
@@ -29,7 +29,7 @@ enum MoveMethod {
    *   <li>FreeBSD: removes the disk for good when a logout is requested, and reconnects after a
    *       drop.
    *   <li>Linux (open-iscsi): waits the negotiated DefaultTime2Wait, 2 s, after a logout, whatever
-   *       the logout's response says; after event 3 it waits what that says, nothing.
+   *       the logout's response says. After event 3 it waits the time in the event, which is 0.
    * </ul>
    */
   private static final List<String> DROPPED =

@@ -34,7 +34,7 @@ final class PolicyTable implements AutoCloseable {
   private final ZnodeTable<Entry> table;
 
   /**
-   * @param changed told of a service whose policy has changed; must not block
+   * @param changed called with a service whose policy has changed; must not block
    */
   PolicyTable(CuratorFramework zookeeper, Consumer<String> changed) {
     this.table =
@@ -70,7 +70,7 @@ final class PolicyTable implements AutoCloseable {
   /**
    * Sets a service's policy for all servers.
    *
-   * @throws DistributionException if ZooKeeper doesn't take it
+   * @throws DistributionException if the write to ZooKeeper fails
    */
   void set(String service, ServicePolicy policy) {
     table.put(service, new Entry(policy, List.of()));
@@ -87,12 +87,15 @@ final class PolicyTable implements AutoCloseable {
         new Written(policy.spec().policy(), policy.link().word(), policy.spec().values()));
   }
 
-  /** An unreadable policy may be a newer version's; the former one then stays in force. */
+  /**
+   * An unreadable policy may come from a newer version; the previous policy then stays in force.
+   */
   private static Entry decode(ChildData znode) throws IOException {
     Written written = Json.read(znode.getData(), Written.class);
     List<String> notes = new ArrayList<>();
     PolicySpec spec = PolicySpec.stored(written.policy(), written.values(), notes::add);
-    notes.forEach(note -> LOG.warn("The policy at {}: {}; set it anew", znode.getPath(), note));
+    notes.forEach(
+        note -> LOG.warn("The policy at {}: {}; set the policy again", znode.getPath(), note));
     return new Entry(new ServicePolicy(spec, ClientLink.of(written.link())), List.copyOf(notes));
   }
 }

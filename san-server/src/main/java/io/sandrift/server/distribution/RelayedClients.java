@@ -64,7 +64,7 @@ final class RelayedClients {
         .handle((done, failure) -> null);
   }
 
-  /** Where the client of a connection is; forgotten once it was asked for. */
+  /** Returns the address of a connection's client, and forgets it. */
   InetAddress of(InetSocketAddress connection) {
     Client found;
     synchronized (clients) {

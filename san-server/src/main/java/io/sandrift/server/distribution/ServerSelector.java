@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Selects a server by this server's own policies, and asks it to keep a place. Confined to
+ * Selects a server by this server's own policies, and asks it to reserve a place. Confined to
  * distribution's thread.
  */
 final class ServerSelector {
 
-  /** How often a selected server may refuse before the client is served where it is. */
+  /**
+   * How often selected servers may refuse before the client is served by the server that it
+   * reached.
+   */
   static final int MAX_REFUSALS = 2;
 
   private final DistributionEnvironment surroundings;
@@ -43,7 +46,7 @@ final class ServerSelector {
   }
 
   /**
-   * By the policy of the request's service.
+   * Selects a server by the policy of the request's service.
    *
    * @param reached the server that the client has reached
    */
@@ -76,9 +79,9 @@ final class ServerSelector {
   }
 
   /**
-   * Asks the selected server to expect the client; its load counts there from now on.
+   * Asks the selected server to expect the client; the client's load counts there from now on.
    *
-   * @param masterEpoch of the master that selected it; 0 when no master did
+   * @param masterEpoch the epoch of the master that selected the server; 0 if no master did
    */
   CompletableFuture<DistributionMessages.Done> reserve(
       DistributionMessages.Who who, LoginDecision decision, long masterEpoch) {

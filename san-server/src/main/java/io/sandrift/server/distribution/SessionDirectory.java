@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Asks all servers for what each knows of its sessions. Safe for all threads. */
+/** Asks all servers about their sessions. Safe for all threads. */
 final class SessionDirectory {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -21,7 +21,7 @@ final class SessionDirectory {
     this.rpc = rpc;
   }
 
-  /** The sessions of one id. */
+  /** Returns the sessions with this id. */
   CompletableFuture<SessionSurvey> survey(String id) {
     List<ServerId> asked = surroundings.members();
     return rpc.askAll(
@@ -43,9 +43,9 @@ final class SessionDirectory {
   }
 
   /**
-   * What all servers that answer have decided, the newest first.
+   * Returns the decisions of all servers that answer, newest first.
    *
-   * @param further decisions to put in their places among these
+   * @param further more decisions, to be merged in by time
    */
   CompletableFuture<List<Assignment>> assignments(
       DistributionMessages.Which which, List<Assignment> further) {

@@ -7,18 +7,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session, as the server that serves it tells.
+ * One session, as reported by the server that serves it.
  *
- * @param id the same wherever it is served
+ * @param id the same wherever the session is served
  * @param client the initiator's name
  * @param isid twelve hexadecimal digits
- * @param address where its connection comes from; another server's, when that one relays it
- * @param server who serves it
+ * @param address the connection's source address; the relaying server's address if the session is
+ *     relayed
+ * @param server the server that serves the session
  * @param sinceMillis since when it is served there, in milliseconds since 1970
- * @param movingTo where it is being moved; null when it isn't
- * @param why the decision by which it is there; null when it was taken in without one
- * @param user the CHAP name that the initiator has proven; null when it had to prove nothing, or
- *     its server is of a version that doesn't tell
+ * @param movingTo the destination of a move in progress, or null
+ * @param why the decision that placed the session there; null if it was accepted without a decision
+ * @param user the CHAP name that the initiator has proven; null if no authentication was required,
+ *     or the server is too old to report it
  */
 public record SessionInfo(
     String id,
@@ -37,7 +38,7 @@ public record SessionInfo(
     @Nullable Assignment why,
     @Nullable String user) {
 
-  /** Where its initiator is, without the port; empty when that isn't known any more. */
+  /** The initiator's address, without the port; empty if it is no longer known. */
   public Optional<InetAddress> initiatorAddress() {
     int colon = address.lastIndexOf(':');
     boolean hasPort = colon > 0 && (address.startsWith("[") || address.indexOf(':') == colon);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the page can need. Safe for all threads.
  */
 public final class SessionLists {
-  /** Sessions in one answer; a call carries 4 MiB. */
+  /** The most sessions in one answer; a call carries 4 MiB. */
   static final int PER_ANSWER = 2000;
 
   /** A longer question on the same topic. Older servers read it as the short one. */
@@ -66,9 +66,9 @@ public final class SessionLists {
   }
 
   /**
-   * Answers the other servers from now on.
+   * Starts to answer other servers' requests.
    *
-   * @param own this server's sessions of an id, or all for the empty one
+   * @param own returns this server's sessions with an id, or all sessions for the empty id
    */
   void serve(Function<String, CompletableFuture<List<SessionInfo>>> own) {
     rpc.serve(
@@ -92,7 +92,7 @@ public final class SessionLists {
       SessionQuery query, String after, int offset, int limit) {
     Order<SessionInfo> order = query.order();
     order.check(after);
-    // One more shows whether there is a next page.
+    // One extra session shows whether there is a next page.
     int needed = (int) Math.min(Integer.MAX_VALUE, 1L + offset + limit);
     List<ServerId> asked = members.get();
     Map<ServerId, Answer> answers = new ConcurrentHashMap<>();
@@ -121,7 +121,7 @@ public final class SessionLists {
             });
   }
 
-  /** All that match, by server and volume. */
+  /** Returns all matching sessions, by server and volume. */
   public CompletableFuture<SessionSurvey> survey(SessionQuery query) {
     Comparator<SessionInfo> order =
         Comparator.comparing(SessionInfo::server).thenComparing(SessionInfo::volume);
@@ -132,7 +132,7 @@ public final class SessionLists {
                     page.slice().elements().stream().sorted(order).toList(), page.silent()));
   }
 
-  /** How many sessions each server has that answers. */
+  /** Returns the number of sessions of each server that answers. */
   public CompletableFuture<Map<ServerId, Integer>> counts() {
     return page(SessionQuery.ALL, "", 0, 0).thenApply(SessionPage::counts);
   }

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has sessions moved, wherever they are served, and carries out what others ask of this server.
- * Confined to distribution's thread, but for {@link #order}.
+ * Orders moves of sessions on any server, and carries out the orders that this server receives.
+ * Confined to distribution's thread, except for {@link #order}.
  */
 final class SessionMover {
 
@@ -30,7 +30,7 @@ final class SessionMover {
     this.rpc = rpc;
   }
 
-  /** Has the server that serves the session move it; from any thread. */
+  /** Orders the session's current server to move it. May be called on any thread. */
   CompletableFuture<Void> order(DistributionMessages.Order order, ServerId from) {
     return rpc.ask(from, DistributionMessages.MOVE, order, handover.limit().plusSeconds(5))
         .handle(
@@ -47,7 +47,7 @@ final class SessionMover {
             });
   }
 
-  /** Moves one of this server's sessions; completes with what came of it, and never fails. */
+  /** Moves one of this server's sessions; completes with the outcome, and never fails. */
   CompletableFuture<DistributionMessages.Moved> carryOut(DistributionMessages.Order order) {
     ServedSessions.Served found = served.find(order.session());
     if (found == null) {
@@ -78,7 +78,10 @@ final class SessionMover {
         found.session(), found.target().alias(), found.target().service(), order, expected);
   }
 
-  /** A host with several paths goes on with the others, and logs in where it likes. */
+  /**
+   * Ends a multipath session for a drain. The host continues on its other paths, and chooses where
+   * to log in again.
+   */
   private CompletableFuture<DistributionMessages.Moved> leaveToHost(
       ServedSessions.Served found, DistributionMessages.Order order) {
     if (!order.policy().equals(Drainer.POLICY)) {
@@ -93,7 +96,7 @@ final class SessionMover {
     return found.session().whenEnded().thenApply(ended -> DistributionMessages.Moved.OK);
   }
 
-  /** Has one of this server's sessions log in again, unless it is being moved. */
+  /** Makes one of this server's sessions log in again, unless it is being moved. */
   DistributionMessages.Done logInAgain(String session) {
     ServedSessions.Served found = served.find(session);
     if (found != null && handover.destination(session) == null) {

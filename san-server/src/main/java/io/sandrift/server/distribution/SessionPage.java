@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * One page of the cluster's sessions.
  *
- * @param counts how many match at each server that answers, on all pages
+ * @param counts the number of matching sessions at each server that answers, over all pages
  * @param silent the servers that don't answer
  */
 public record SessionPage(

@@ -7,9 +7,9 @@ import io.sandrift.volume.listing.Sort;
 import java.util.List;
 
 /**
- * Which sessions are asked for, and in which order. An empty text leaves none out.
+ * Selects and orders sessions. An empty text matches all sessions.
  *
- * @param volume its sessions, and those of its published snapshots
+ * @param volume selects the sessions of this volume and of its published snapshots
  * @param search see {@link Search}
  * @param sort see {@link Sort}
  */
@@ -58,7 +58,7 @@ public record SessionQuery(
   }
 
   /**
-   * @throws IllegalArgumentException if sessions can't be sorted so
+   * @throws IllegalArgumentException if the sort is not valid for sessions
    */
   Order<SessionInfo> order() {
     Sort<Column> by = Sort.parse(sort, Column.values());

@@ -7,7 +7,7 @@ import java.util.List;
  * The sessions that the servers report.
  *
  * @param sessions of all servers that answer, by server and volume
- * @param silent servers that don't answer: what they serve isn't among these
+ * @param silent servers that don't answer, and whose sessions are therefore missing
  */
 public record SessionSurvey(List<SessionInfo> sessions, List<ServerId> silent) {
 

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides about the logins that reach this server: by itself, or, where the service's policy is the
- * master's, by asking the master, with its own load in the request.
+ * Selects a server for each login that reaches this server. If the service's policy leaves that to
+ * the master, it asks the master, and includes this server's load in the request.
  *
  * <pre>
  *   select ──▶ reserve there ──▶ decided
  *     ▲             │ refused
- *     └─────────────┘ at most twice, then nowhere
+ *     └─────────────┘ at most twice, then no server is selected
  * </pre>
  *
  * <p>Confined to distribution's thread.
@@ -42,8 +42,8 @@ final class SlaveRole {
   private final AssignmentLog log;
 
   /**
-   * @param reviewIntake told of a type of service about which is decided next: its intake may have
-   *     to change first
+   * @param reviewIntake called with a type of service before a decision about it, because its
+   *     intake may have to change first
    */
   SlaveRole(
       DistributionEnvironment surroundings,
@@ -66,7 +66,7 @@ final class SlaveRole {
     this.log = log;
   }
 
-  /** Where a login belongs; empty when no server keeps a place for it. */
+  /** Selects the server for a login; empty if no server reserves a place for it. */
   CompletableFuture<Optional<LoginDecision>> decide(DistributionMessages.Who who, Target target) {
     return decide(who, target, new HashSet<>());
   }
@@ -81,7 +81,7 @@ final class SlaveRole {
     return decision.thenComposeAsync(made -> reserved(who, target, made, refused), thread);
   }
 
-  /** Makes sure that there is a place; selects again where there is none. */
+  /** Reserves a place at the selected server, and selects again if that server refuses. */
   private CompletableFuture<Optional<LoginDecision>> reserved(
       DistributionMessages.Who who,
       Target target,
@@ -145,10 +145,10 @@ final class SlaveRole {
               Assignment decision = selected == null ? null : selected.decision();
               if (selected == null || decision == null) {
                 LOG.info(
-                    "the master, {}, does not decide ({}); deciding here",
+                    "The master, {}, gave no decision ({}); deciding here",
                     master,
                     failure == null ? "no server may take the client" : failure.toString());
-                // The client is not to wait for the same server twice.
+                // Avoid a silent master, so that the client doesn't wait for the same server twice.
                 boolean isSilent =
                     failure instanceof PeerException lost
                         && lost.reason() == PeerException.Reason.NO_ANSWER
@@ -157,7 +157,7 @@ final class SlaveRole {
               }
               if (!mastership.accept(selected.epoch())) {
                 LOG.info(
-                    "{} decided as master of epoch {}, which is over; deciding here",
+                    "{} decided as master of the outdated epoch {}; deciding here",
                     master,
                     selected.epoch());
                 return decideHere(who, target, Set.of());

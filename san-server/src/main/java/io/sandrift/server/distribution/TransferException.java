@@ -3,13 +3,16 @@ package io.sandrift.server.distribution;
 /** A session wasn't moved; the message says why. */
 public final class TransferException extends RuntimeException {
 
-  /** Why. */
+  /** Why the session wasn't moved. */
   public enum Reason {
     /** No server that answers serves such a session. */
     NO_SUCH_SESSION,
-    /** It is there already, on its way, or the destination can't take it. */
+    /**
+     * The session is already at the destination or already moving, or the destination can't take
+     * it.
+     */
     CONFLICT,
-    /** It was asked to move, and didn't arrive. */
+    /** The session was asked to move, and didn't arrive. */
     FAILED
   }
 

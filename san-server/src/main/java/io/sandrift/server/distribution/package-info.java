@@ -1,20 +1,20 @@
 /**
- * Client distribution: by which server each client is served, from its login on and while it lasts.
+ * Client distribution: selects the server for each client at its login, and moves established
+ * sessions.
  *
  * <pre>
- *   target ──login──▶ Distribution ──▶ Whereabouts: expected here, or on the way? ──▶ here, there
+ *   target ──login──▶ Distribution ──▶ SessionLocator: is the session expected here, or elsewhere?
  *                         │
- *                         ├─▶ SlaveRole ──▶ Selection: the policy of the volume's type of service
- *                         │       └───────▶ the master's MasterRole ──▶ its Selection
+ *                         ├─▶ SlaveRole ──▶ ServerSelector: the policy of the volume's service
+ *                         │       └───────▶ the master's MasterRole ──▶ its ServerSelector
  *                         │                    then a place is reserved at the selected server
- *                         ├─▶ Links: here, redirect, relay
- *                         └─▶ Moves ──▶ Handover: established sessions, by Balancer, Draining or anyone
+ *                         ├─▶ ClientLinks: serve here, redirect, or relay
+ *                         └─▶ SessionMover ──▶ Handover: moves for Balancer, Drainer or a user
  * </pre>
  *
  * <p>Created, started and closed by the node; asked by the target on its event loops and by the
- * admin API on its threads. All decisions are taken on one thread, {@code distribution}; requests
- * to ZooKeeper that wait are made on another. Imports policy, target, session, peer's calls, the
- * load monitor's view and Curator.
+ * admin API on its threads. All decisions are taken on one thread, {@code distribution}; blocking
+ * ZooKeeper requests run on another thread.
  */
 @NullMarked
 package io.sandrift.server.distribution;

@@ -18,10 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a server knows beside which some others are registered, and which has no load yet unless the
- * test says so.
- */
+/** A fake environment with some other registered servers, and no load unless the test sets it. */
 final class Alone implements DistributionEnvironment {
 
   static final ServerId SELF = new ServerId("server-a");
@@ -29,13 +26,13 @@ final class Alone implements DistributionEnvironment {
   final List<Expected> expected = new ArrayList<>();
   SystemLoad load = SystemLoad.EMPTY;
 
-  /** Those that this server's control process reports; none without one. */
+  /** The servers that this server's control process reports; empty without a control process. */
   List<ServerId> besides = List.of();
 
-  /** Whom the node's list names when it is asked. */
+  /** The intake that the node's list names when asked. */
   @Nullable ServerId names;
 
-  /** Whether the others' processes run, though they may not answer. */
+  /** Whether the other servers' processes are running, even if they don't answer. */
   boolean isRunning;
 
   final List<IntakeClaim> claims = new ArrayList<>();
@@ -102,12 +99,12 @@ final class Alone implements DistributionEnvironment {
     return load;
   }
 
-  /** From now on all are known to be idle, and to have been heard of just then. */
+  /** Makes all servers idle, with their last sample received at the given time. */
   void hearAll(Instant now) {
     hear(now, false);
   }
 
-  /** As {@link #hearAll}, and this server takes nothing new. */
+  /** As {@link #hearAll}, and this server takes no new clients. */
   void leave(Instant now) {
     hear(now, true);
   }

@@ -41,7 +41,7 @@ class ClientLinksTest {
   private final ClientLinks links =
       new ClientLinks(new Alone(B), new Worker(thread), LIMITS, new Moved());
 
-  /** The test's time. */
+  /** A clock that the test sets. */
   private final class Moved extends Clock {
     @Override
     public Instant instant() {
@@ -76,7 +76,7 @@ class ClientLinksTest {
 
   @Test
   @Tag("M2")
-  void whoComesBackInsteadOfFollowingIsRelayed() {
+  void clientThatComesBackFromARedirectIsRelayed() {
     assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
     assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Relay.class);
     assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Relay.class);
@@ -84,14 +84,14 @@ class ClientLinksTest {
 
   @Test
   @Tag("S7")
-  void whoArrivedFollowsAndIsRedirectedTheNextTimeToo() {
+  void clientThatFollowedARedirectIsRedirectedAgain() {
     link(ClientLink.AUTO, false);
     links.arrived(WHO.session());
     assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
   }
 
   @Test
-  void whoComesBackMuchLaterMayHaveFollowed() {
+  void clientThatComesBackMuchLaterIsRedirectedAgain() {
     link(ClientLink.AUTO, false);
     now = now.plus(LIMITS.arrival()).plusSeconds(1);
     assertThat(link(ClientLink.AUTO, false)).isInstanceOf(LoginRoute.Redirect.class);
@@ -99,14 +99,14 @@ class ClientLinksTest {
 
   @Test
   @Tag("M2")
-  void aDrainedServerCarriesOnlyThoseThatDoNotFollow() {
+  void aDrainedServerRelaysOnlyClientsThatIgnoreRedirects() {
     assertThat(link(ClientLink.RELAY, true)).isInstanceOf(LoginRoute.Redirect.class);
     assertThat(link(ClientLink.RELAY, true)).isInstanceOf(LoginRoute.Relay.class);
     assertThat(ended()).isEmpty();
   }
 
   @Test
-  void aRelayIsEndedOnceUntilItHasHadItsTime() {
+  void aRelayIsAskedToEndAgainOnlyAfterItsDeadline() {
     link(ClientLink.RELAY, false);
     assertThat(ended()).containsExactly("s at server-b");
     assertThat(ended()).isEmpty();
@@ -115,7 +115,7 @@ class ClientLinksTest {
   }
 
   @Test
-  void aRelayThatHasEndedIsNoMore() throws Exception {
+  void anEndedRelayIsForgotten() throws Exception {
     LoginRoute.Relay relay = (LoginRoute.Relay) link(ClientLink.RELAY, false);
     relay.ended().run();
     thread.submit(() -> {}).get(30, TimeUnit.SECONDS);

@@ -55,7 +55,7 @@ class DesignationLogTest {
   }
 
   @Test
-  void twoThatWriteAtOnceAreBothWrittenDown() throws Exception {
+  void twoConcurrentEntriesAreBothRecorded() throws Exception {
     try (DesignationLog one = started(thread);
         DesignationLog other = started(otherThread)) {
       one.add(master(1));
@@ -67,7 +67,7 @@ class DesignationLogTest {
   }
 
   @Test
-  void ofTooManyTheOldestMakeRoom() throws Exception {
+  void aFullLogDropsItsOldestEntries() throws Exception {
     int most = DesignationLog.KEPT;
     try (DesignationLog history = started(thread)) {
       IntStream.rangeClosed(1, most + 2).forEach(at -> history.add(master(at)));

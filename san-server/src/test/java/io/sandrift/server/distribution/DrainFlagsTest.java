@@ -29,7 +29,7 @@ class DrainFlagsTest {
   private final CuratorFramework zookeeper = ENSEMBLE.client();
   private DrainFlags flags;
 
-  /** Another server's. */
+  /** Another server's flags. */
   private DrainFlags others;
 
   @BeforeEach
@@ -47,7 +47,7 @@ class DrainFlagsTest {
   }
 
   @Test
-  void everyServerKnowsWhoAskedAndWhenItWasEmpty() {
+  void everyServerSeesTheRequesterAndWhenTheDrainFinished() {
     flags.set(A, "ann");
     flags.emptied(A, EMPTIED);
     eventually(
@@ -59,7 +59,7 @@ class DrainFlagsTest {
   }
 
   @Test
-  void whoAsksAgainIsNotWhoAsked() throws Exception {
+  void aRepeatedDrainKeepsTheOriginalRequester() throws Exception {
     flags.set(A, "ann");
     flags.emptied(A, EMPTIED);
     others.set(A, "bob");
@@ -78,7 +78,7 @@ class DrainFlagsTest {
   }
 
   @Test
-  void whatEndsIsForgottenByAll() {
+  void anEndedDrainIsForgottenByAllServers() {
     flags.set(A, "ann");
     eventually(() -> assertThat(others.isDraining(A)).isTrue());
     flags.clear(A);
@@ -111,7 +111,7 @@ class DrainFlagsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "set by hand", "{}"})
-  void aFlagHoldsWhateverStandsInIt(String data) throws Exception {
+  void aFlagAppliesRegardlessOfItsContent(String data) throws Exception {
     zookeeper
         .create()
         .creatingParentsIfNeeded()

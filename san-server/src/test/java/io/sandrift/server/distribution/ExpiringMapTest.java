@@ -28,7 +28,7 @@ class ExpiringMapTest {
   }
 
   @Test
-  void theOldestMakesRoom() {
+  void aFullMapDropsItsOldestEntry() {
     for (int i = 0; i <= BoundedMaps.MOST; i++) {
       values.put("key " + i, "value", now);
     }

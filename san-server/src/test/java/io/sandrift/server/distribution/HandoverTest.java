@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Moving a session away, in virtual time: what is said to whom, and what comes of it. */
+/** Tests the messages and outcomes of a session's move, in virtual time. */
 class HandoverTest {
 
   private static final ServerId SELF = Alone.SELF;
@@ -82,7 +82,7 @@ class HandoverTest {
     return outcome;
   }
 
-  /** What came of a move that is over by now. */
+  /** Returns the outcome of a move that has ended. */
   private static DistributionMessages.Moved ended(
       CompletableFuture<DistributionMessages.Moved> outcome) {
     assertThat(outcome).isDone();
@@ -97,7 +97,7 @@ class HandoverTest {
 
   @Test
   @Tag("S8")
-  void aPlaceIsKeptAndAllAreToldBeforeTheSessionIsAskedToLeave() {
+  void aPlaceIsReservedAndAllServersAreToldBeforeTheLogoutRequest() {
     SessionOfTest session = session();
     CompletableFuture<DistributionMessages.Moved> outcome = move(session, B);
     assertThat(peers.calls.get(0)).isEqualTo(DistributionMessages.RESERVE + " " + B);
@@ -118,7 +118,7 @@ class HandoverTest {
 
   @Test
   @Tag("M5")
-  void whereNoPlaceIsKeptTheSessionStaysUndisturbed() {
+  void theSessionStaysIfTheDestinationReservesNoPlace() {
     peers.answer(
         B,
         DistributionMessages.RESERVE,
@@ -132,7 +132,7 @@ class HandoverTest {
   }
 
   @Test
-  void aServerThatIsGoneGetsNobody() {
+  void noSessionIsMovedToADepartedServer() {
     peers.silence(B, DistributionMessages.RESERVE);
     SessionOfTest session = session();
     assertThat(ended(move(session, B)).ok()).isFalse();
@@ -152,7 +152,7 @@ class HandoverTest {
 
   @Test
   @Tag("S8")
-  void whoDoesNotLogOutInTimeIsDroppedAndHasHisTimeToArrive() {
+  void sessionThatDoesNotLogOutInTimeIsDroppedAndMayStillArrive() {
     SessionOfTest session = session();
     CompletableFuture<DistributionMessages.Moved> outcome = move(session, B);
     session.wasTold();
@@ -182,7 +182,7 @@ class HandoverTest {
   }
 
   @Test
-  void soManyAreMovedAtATimeAndNoMore() {
+  void concurrentMovesAreLimited() {
     while (handover.hasRoom()) {
       move(session(), B);
       assertThat(sessions).hasSizeLessThan(100);
@@ -200,7 +200,7 @@ class HandoverTest {
         "{\"ok\":false,\"detail\":\"d\",\"reason\":\"CONFLICT\"} | CONFLICT",
         "{\"ok\":false,\"detail\":\"d\",\"reason\":\"LATER\"}    | FAILED"
       })
-  void whatAServerOfAnotherVersionSaysOfAFailedMoveIsUnderstood(
+  void aFailedMoveReportedByAnotherVersionIsUnderstood(
       String answer, TransferException.Reason reason) {
     TransferException failure =
         DistributionMessages.MOVE

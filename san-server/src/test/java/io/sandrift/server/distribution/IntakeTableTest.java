@@ -47,14 +47,14 @@ class IntakeTableTest {
   }
 
   @Test
-  void ofTwoThatTakeTheSameIntakeOverOneDoes() throws Exception {
+  void onlyOneOfTwoConcurrentTakeoversWins() throws Exception {
     IntakeState free = IntakeState.initial("gold");
     assertThat(board.change(change(free, free.takenBy(A, NOW)))).isTrue();
     assertThat(board.change(change(free, free.takenBy(B, NOW)))).isFalse();
   }
 
   @Test
-  void aChangeFromAStateThatIsOverIsRefused() throws Exception {
+  void aChangeFromAnOutdatedStateIsRefused() throws Exception {
     IntakeState free = IntakeState.initial("gold");
     IntakeState first = free.takenBy(A, NOW);
     IntakeState second = first.takenBy(B, NOW);
@@ -64,7 +64,7 @@ class IntakeTableTest {
   }
 
   @Test
-  void whatChangesIsHeard() throws Exception {
+  void listenersAreNotifiedOfChanges() throws Exception {
     IntakeState free = IntakeState.initial("gold");
     board.change(change(free, free.takenBy(A, NOW)));
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !heard.isEmpty());

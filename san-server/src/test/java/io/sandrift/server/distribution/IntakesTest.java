@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One server's part in the intakes: with a real ZooKeeper, scripted others, and virtual time. */
+/**
+ * Tests one server's handling of intakes, with a real ZooKeeper, scripted peers, and virtual time.
+ */
 @Timeout(90)
 class IntakesTest {
 
@@ -92,7 +94,7 @@ class IntakesTest {
     waiting.shutdownNow();
   }
 
-  /** What another server announces. */
+  /** Delivers another server's announcement. */
   private void announced(ServerId intake, long epoch) throws Exception {
     IntakeState state = new IntakeState("gold", intake, null, epoch, now);
     byte[] data = Json.bytes(IntakeTable.news(state));
@@ -106,7 +108,7 @@ class IntakesTest {
         .get(30, TimeUnit.SECONDS);
   }
 
-  /** Time passes, in which this server looks again and again, and the rules are asked. */
+  /** Advances the clock, while this server keeps checking the intake against the rules. */
   private void pass(int seconds) throws Exception {
     for (int i = 0; i < seconds; i++) {
       now = now.plusSeconds(1);
@@ -122,11 +124,11 @@ class IntakesTest {
 
   @Test
   @Tag("I7")
-  void whoseMessagesStopIsFollowedWhenHeDoesNotAnswerEither() throws Exception {
+  void aSilentIntakeThatAlsoIgnoresProbesIsReplaced() throws Exception {
     announced(B, 4);
     pass(7);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", B, 4));
-    // By identifier server-c comes first, and has its time.
+    // By identifier, server-c is first in line, so this server waits for its turn.
     pass(2);
     assertThat(gold()).isEqualTo(new NodeIntake("gold", SELF, 5));
     assertThat(peers.calls)
@@ -151,7 +153,7 @@ class IntakesTest {
 
   @Test
   @Tag("I7")
-  void anIntakeThatIsTooBusyToAnswerHasItsSilenceOnceMore() throws Exception {
+  void anIntakeThatIsTooBusyToAnswerGetsASecondSilencePeriod() throws Exception {
     surroundings.isRunning = true;
     announced(B, 4);
     pass(15);
@@ -162,7 +164,7 @@ class IntakesTest {
 
   @Test
   @Tag("I7")
-  void oneAnswerIsEnoughForAnother() throws Exception {
+  void aSingleAnswerRestartsTheSilencePeriod() throws Exception {
     surroundings.isRunning = true;
     announced(B, 4);
     pass(15);
@@ -175,7 +177,7 @@ class IntakesTest {
 
   @Test
   @Tag("I7")
-  void whoHasJustBegunToListenTakesNothingOver() throws Exception {
+  void serverThatHasJustStartedListeningDoesNotTakeOver() throws Exception {
     announced(B, 4);
     surroundings.hearAll(Instant.EPOCH);
     pass(7);
@@ -208,7 +210,7 @@ class IntakesTest {
   }
 
   @Test
-  void anIntakeThatWasNamedByAClockThatIsAheadIsFollowedAllTheSame() throws Exception {
+  void anIntakeNamedByAClockThatIsAheadIsStillReplaced() throws Exception {
     Instant real = now;
     now = real.plusSeconds(3600);
     IntakeState ahead = new IntakeState("gold", B, null, 4, now);

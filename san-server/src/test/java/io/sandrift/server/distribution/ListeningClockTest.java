@@ -53,14 +53,14 @@ class ListeningClockTest {
   }
 
   @Test
-  void whoLooksAgainAndAgainHasHeardAllSinceItBegan() {
+  void regularChecksKeepTheListeningTime() {
     ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
     look(hearing, 100);
     assertThat(hearing.since()).isEqualTo(START);
   }
 
   @Test
-  void whatWasSaidWhileThisServerStoodStillWasNotHeard() {
+  void aProcessPauseResetsTheListeningTime() {
     ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
     look(hearing, 10);
     now = now.plus(ListeningClock.STANDSTILL).plusMillis(1);
@@ -72,14 +72,14 @@ class ListeningClockTest {
   }
 
   @Test
-  void aClockThatIsSetBackMakesNobodySilent() {
+  void aClockThatIsSetBackResetsTheListeningTime() {
     ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
     now = START.minus(Duration.ofHours(1));
     assertThat(hearing.since()).isEqualTo(now);
   }
 
   @Test
-  void whatWasSaidWhileZooKeeperWasAwayWasNotHeard() throws Exception {
+  void aZooKeeperOutageResetsTheListeningTime() throws Exception {
     try (TestingServer server = new TestingServer();
         CuratorFramework zookeeper = client(server.getConnectString());
         ListeningClock hearing = new ListeningClock(zookeeper, new Moved())) {
@@ -94,7 +94,7 @@ class ListeningClockTest {
     }
   }
 
-  /** Until each look makes it begin anew, or no longer does. */
+  /** Waits until every check resets the listening time, or until checks stop resetting it. */
   private void await(ListeningClock hearing, boolean isDeaf) {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))

@@ -38,7 +38,7 @@ class MasterElectionTest {
   }
 
   @Test
-  void theFirstIsTheMasterAndAllSeeIt() throws Exception {
+  void theFirstServerIsTheMasterAndAllServersSeeIt() throws Exception {
     try (MasterElection first = started(A);
         MasterElection second = mastership(B)) {
       second.start();
@@ -50,7 +50,7 @@ class MasterElectionTest {
   }
 
   @Test
-  void whoFollowsHasAHigherEpochAndVoidsTheOldOnesDecisions() throws Exception {
+  void theNextMasterHasAHigherEpochAndInvalidatesOldDecisions() throws Exception {
     MasterElection first = started(A);
     long before = first.ownEpoch();
     try (MasterElection second = mastership(B)) {
@@ -65,7 +65,7 @@ class MasterElectionTest {
   }
 
   @Test
-  void aMasterThatHearsOfAHigherEpochIsNone() throws Exception {
+  void aMasterThatSeesAHigherEpochStepsDown() throws Exception {
     try (MasterElection paused = started(A)) {
       assertThat(paused.accept(paused.ownEpoch() + 1)).isTrue();
       assertThat(paused.ownEpoch()).isZero();
@@ -73,7 +73,7 @@ class MasterElectionTest {
   }
 
   @Test
-  void anElectionIsToldWithWhomItFollowed() throws Exception {
+  void theElectionCallbackNamesThePreviousMaster() throws Exception {
     MasterElection first = started(A);
     long before = first.ownEpoch();
     try (MasterElection second = mastership(B)) {

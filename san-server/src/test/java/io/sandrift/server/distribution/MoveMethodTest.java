@@ -24,7 +24,7 @@ class MoveMethodTest {
     "Windows,             iqn.1991-05.com.microsoft:host.example.com, 400001370000, LOGOUT_REQUEST",
     "QEMU,                iqn.2008-11.org.linux-kvm:guest,            801234567890, LOGOUT_REQUEST"
   })
-  void anInitiatorIsAskedInTheWayThatItBears(
+  void eachInitiatorIsMovedByTheMethodThatItTolerates(
       String kind, String name, String isid, MoveMethod how) {
     assertThat(MoveMethod.to(session(name, Long.parseLong(isid, 16)), Set.of()))
         .as(kind)
@@ -32,7 +32,7 @@ class MoveMethodTest {
   }
 
   @Test
-  void oneThatWasLostAfterALogoutIsDroppedTheNextTime() {
+  void initiatorThatWasLostAfterALogoutIsDroppedTheNextTime() {
     String name = "iqn.2026-11.com.example:unknown";
     assertThat(MoveMethod.to(session(name, RANDOM), Set.of(name))).isEqualTo(MoveMethod.DROP);
     assertThat(MoveMethod.to(session(name, RANDOM), Set.of())).isEqualTo(MoveMethod.LOGOUT_REQUEST);

@@ -19,7 +19,7 @@ class PolicyTableTest {
 
   @Test
   @Tag("I7")
-  void anImpossibleSilenceThatIsStoredIsRaisedAndToldUntilThePolicyIsSetAnew() throws Exception {
+  void aStoredSilenceThatIsTooShortIsRaisedAndReportedUntilThePolicyIsSetAgain() throws Exception {
     CuratorFramework zookeeper = ENSEMBLE.client();
     try (PolicyTable board = new PolicyTable(zookeeper, service -> {})) {
       String stored = "{\"policy\":\"intake\",\"link\":\"relay\",\"values\":{\"silence\":\"0.2\"}}";

@@ -15,33 +15,33 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Handler;
 
-/** Other servers that answer at once, as a test tells them to. All others are unreachable. */
+/** Fake peers that answer at once, as scripted by a test. All other servers are unreachable. */
 final class ScriptedPeers implements PeerCalls {
 
-  /** What was asked, in order: {@code topic server}. */
+  /** The calls that were made, in order: {@code topic server}. */
   final List<String> calls = new CopyOnWriteArrayList<>();
 
   private final Map<String, Function<byte[], Object>> answers = new ConcurrentHashMap<>();
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
   private final Set<String> hanging = ConcurrentHashMap.newKeySet();
 
-  /** From now on a server answers a topic so; null for no answer. */
+  /** Sets a server's answer to a topic; null for no answer. */
   <Q> void answer(ServerId server, Topic<Q, ?> topic, Function<Q, Object> answer) {
     answers.put(
         topic + " " + server, request -> answer.apply(topic.question().decoder().apply(request)));
   }
 
-  /** From now on a server isn't reached about this. */
+  /** Makes a server unreachable for this topic. */
   void silence(ServerId server, Topic<?, ?> topic) {
     answers.remove(topic + " " + server);
   }
 
-  /** From now on the time for a server's answer runs out. */
+  /** Makes calls to a server time out. */
   void hang(ServerId server, Topic<?, ?> topic) {
     hanging.add(topic + " " + server);
   }
 
-  /** Another server asks this one. */
+  /** Delivers another server's call to this server. */
   <Q> CompletableFuture<byte[]> ask(ServerId from, Topic<Q, ?> topic, Q question) {
     return handlers.get(topic.name()).handle(from, Json.bytes(question));
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SessionDirectoryTest {
 
   @Test
-  void aServerThatDoesNotAnswerIsNamedAsItMayServeMore() {
+  void aServerThatDoesNotAnswerIsListedAsSilent() {
     ServerId silent = new ServerId("server-b");
     ScriptedPeers peers = new ScriptedPeers();
     peers.answer(

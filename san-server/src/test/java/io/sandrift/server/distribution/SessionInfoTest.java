@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where a session's initiator is: rules about networks are held against it. */
+/** Tests a session's initiator address, which network rules are checked against. */
 @Tag("security")
 class SessionInfoTest {
 
@@ -20,13 +20,13 @@ class SessionInfoTest {
     "[2001:db8:0:0:0:0:0:5]:40312, 2001:db8::5",
     "2001:db8:0:0:0:0:0:5, 2001:db8::5"
   })
-  void anInitiatorsAddressIsKnownWithItsPortAndWithoutWhenItIsCarried(String text, String address)
+  void theInitiatorsAddressIsParsedWithOrWithoutAPort(String text, String address)
       throws Exception {
     assertThat(at(text).initiatorAddress()).contains(InetAddress.getByName(address));
   }
 
   @Test
-  void oneThatIsGoneHasNone() {
+  void aClosedConnectionHasNoInitiatorAddress() {
     assertThat(at("null").initiatorAddress()).isEqualTo(Optional.empty());
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers a and b have sessions, in turn; c is silent. */
+/** The sessions alternate between servers a and b; c is silent. */
 @Tag("S11")
 class SessionListsTest {
   private static final ServerId A = new ServerId("a");
@@ -51,14 +51,14 @@ class SessionListsTest {
   }
 
   @Test
-  void moreThanFitIntoOneAnswerAreFetchedInSeveral() {
+  void sessionsThatExceedOneAnswerAreFetchedInSeveral() {
     assertThat(lists.survey(SessionQuery.ALL).join().sessions()).hasSize(SESSIONS);
     assertThat(answerSizes).allMatch(size -> size <= SessionLists.PER_ANSWER);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "-id", "client", "-server", "since", "-commands"})
-  void cursorsLeadThroughAllOnce(String sort) {
+  void cursorsVisitEverySessionOnce(String sort) {
     SessionQuery query = query("S10", sort);
     List<String> seen = new ArrayList<>();
     String after = "";
@@ -87,7 +87,7 @@ class SessionListsTest {
   }
 
   @Test
-  void anOlderServerIsToldOfAll() {
+  void anOlderServersRequestGetsAllSessions() {
     DistributionMessages.Sessions answer =
         rpc(B)
             .ask(

@@ -17,7 +17,7 @@ import io.sandrift.server.net.DataInFlight;
 import java.time.Duration;
 import java.util.List;
 
-/** A session of nobody in particular, whose connection ends in the test. */
+/** A session of an arbitrary initiator, whose connection ends in the test. */
 final class SessionOfTest implements AutoCloseable {
 
   static final String TARGET = "iqn.2026-11.io.sandrift:v";

@@ -24,14 +24,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends new clients where the pressure is low and their blocks are, and moves established sessions
- * from servers that stay hotter than the others to such places.
+ * Sends new clients to servers that have low pressure and hold the clients' blocks. Also moves
+ * established sessions to such servers, from servers that stay hotter than the others.
  *
- * <p>It would rather do nothing. A server must be hot or cold for several windows in a row, beyond
- * what its samples vary by; a session that was moved stays; the whole cluster has a budget of
- * moves; each must relieve more than it costs; and a server from which moves didn't help is left
- * alone. What was decided and isn't measured yet counts as done, so that old data don't move
- * anything twice.
+ * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
+ * by more than the noise of its samples. A moved session stays for a while. The cluster has a
+ * budget of moves, and each move must gain more than it costs. A server from which moves didn't
+ * help is left alone. Moves that are decided but not yet measured count as done, so that stale
+ * samples don't cause a second move.
  */
 final class AdaptivePolicy implements BalancingPolicy {
 
@@ -42,13 +42,13 @@ final class AdaptivePolicy implements BalancingPolicy {
           AdaptiveRules.PARAMETERS,
           (values, random) -> new AdaptivePolicy(AdaptiveRules.of(values), random));
 
-  /** How many of a session's best places, by where its blocks are, are looked at. */
+  /** How many of the servers that hold most of a session's blocks are considered. */
   private static final int LOCAL_PLACES = 2;
 
   /** A server that has been silent for this long is not evaluated. */
   private static final Duration STALE = Duration.ofSeconds(30);
 
-  /** A session whose move failed isn't tried again for so long. */
+  /** How long a session isn't moved again after a failed move. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   /**
@@ -68,7 +68,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final MovesUnderWay underWay = new MovesUnderWay();
   private final MoveBudget budget = new MoveBudget();
 
-  /** Until when each session that was moved, or failed to be, stays where it is. */
+  /** Until when each session stays where it is, after a move or a failed move. */
   private final Map<String, Instant> staysUntil = new HashMap<>();
 
   AdaptivePolicy(AdaptiveRules rules, RandomGenerator random) {
@@ -90,7 +90,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     if (all.isEmpty()) {
       return Optional.empty();
     }
-    // Not a set: the hash of a load covers all its clients.
+    // Not a set, because hashing a load would hash all its clients.
     List<ServerLoad> looked = new ArrayList<>(Candidates.some(all, rules.choices(), random));
     for (ServerId local : mostLocal(request.locality(), null)) {
       ServerLoad server = load.find(local);
@@ -199,11 +199,15 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   private void stays(String session, Duration time, Instant now) {
-    staysUntil.values().removeIf(until -> !now.isBefore(until)); // also where nothing is balanced
+    staysUntil
+        .values()
+        .removeIf(
+            until ->
+                !now.isBefore(until)); // Expire entries here too, in case balancing never runs.
     staysUntil.put(session, now.plus(time));
   }
 
-  /** The servers that are judged, with what is known of them by now. */
+  /** Updates and returns the tracks of the servers to evaluate. */
   private List<ServerTrack> observe(String service, SystemLoad load, Instant now) {
     List<ServerLoad> counted = new ArrayList<>();
     Map<ServerId, SampleWindow> measured = new HashMap<>();
@@ -259,7 +263,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       if (found == null) {
         done.add(from);
         if (from.temperature() == Temperature.HOT) {
-          from.rest(now); // nothing to gain here; no use in searching again in each window
+          from.rest(now); // No move is worthwhile, so don't search again in every window.
         }
         continue;
       }
@@ -273,7 +277,10 @@ final class AdaptivePolicy implements BalancingPolicy {
     return moves;
   }
 
-  /** The hottest; while some are cold and none is hot, the one with the highest pressure. */
+  /**
+   * Returns the hottest server. If none is hot but some are cold, returns the server with the
+   * highest pressure.
+   */
   private static @Nullable ServerTrack source(
       List<ServerTrack> servers, Set<ServerTrack> done, double mean, Instant now) {
     boolean anyCold = false;
@@ -377,7 +384,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     return other.score() > one.score() ? other : one;
   }
 
-  /** Some of the servers below the mean, drawn at random, and a cold one if there is any. */
+  /** Draws some servers below the mean at random, plus a cold server if there is any. */
   private List<ServerTrack> draw(
       List<ServerTrack> servers, ServerTrack from, String service, double mean) {
     List<ServerTrack> cold = new ArrayList<>();
@@ -414,7 +421,7 @@ final class AdaptivePolicy implements BalancingPolicy {
         && predicted(to) < from.belief();
   }
 
-  /** Its estimated pressure, including new clients sent there as well as moves. */
+  /** The server's estimated pressure, including new clients sent there as well as moves. */
   private double predicted(ServerTrack server) {
     ServerLoad load = server.load();
     return server.belief() + Math.max(0, load.reserved() - underWay.arriving(load.server()));
@@ -432,7 +439,8 @@ final class AdaptivePolicy implements BalancingPolicy {
     double knees = Candidates.bounded(source.knee() / destination.knee());
     double arriving =
         leaving * rules.withForwarding(shareHere) / rules.withForwarding(shareThere) * knees;
-    // A server that was never loaded doesn't know its knee: that it be larger isn't relied on.
+    // A server that was never loaded doesn't know its knee, so don't rely on that knee
+    // being larger.
     double atMost = UNSURE * arriving / Math.min(1, knees);
     double before = from.belief();
     double after = Math.max(before - leaving, predicted(to) + atMost);
@@ -443,7 +451,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     double score =
         benefit
             + rules.locality() * leaving * (shareHere - shareThere)
-            // Rather a place that doesn't become hot by it.
+            // Prefer a destination that the move doesn't make hot.
             - Math.max(0, predicted(to) + arriving - mean * rules.leave());
     if (serves(destination, session.client()) && !servesAnother(source, session)) {
       score -= rules.sibling() * leaving;
@@ -472,7 +480,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     return false;
   }
 
-  /** Where most of the blocks are, at the most two places, best first. */
+  /** Returns at most two servers that hold most of the blocks, best first. */
   private static List<ServerId> mostLocal(
       Map<ServerId, Double> locality, @Nullable ServerId except) {
     if (locality.isEmpty()) {

@@ -4,30 +4,30 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What users may set about the adaptive policy. Thresholds are shares of the mean pressure of the
- * servers of the service.
+ * The user's settings of the adaptive policy. Thresholds are shares of the mean pressure of the
+ * service's servers.
  *
  * @param choices how many servers are drawn at random and compared, for a new client and for a move
  * @param enter a server is hot above this many times the mean
- * @param leave until it is below this many times the mean
+ * @param leave a server stays hot until it is below this many times the mean
  * @param idle a server is cold when it is this share below the mean, until it is half as far below
- * @param windows for how many windows in a row before anything is done
+ * @param windows how many windows in a row a server must be hot or cold before the policy acts
  * @param noise how many standard deviations of its samples a server must be beyond {@code leave}
  * @param smoothing time constant over which pressures are averaged
- * @param low nothing begins while all are below this pressure
- * @param high nothing begins while all are above this pressure
- * @param highEnter unless one is above this many times the mean
- * @param residence how long a moved session stays at the least
- * @param settle how long a session must have been where it is before its load is believed
+ * @param low no move begins while all servers are below this pressure
+ * @param high no move begins while all servers are above this pressure
+ * @param highEnter overrides {@code high} if a server is above this many times the mean
+ * @param residence the minimum time that a moved session stays
+ * @param settle how long a session must have been on its server before its load is trusted
  * @param movesPerSecond the budget of the whole cluster
- * @param moveShare the budget as a share of all sessions per second; the larger of both holds
- * @param horizon how long a move is taken to be of use
- * @param cost what a move costs, in seconds of one server's full pressure
- * @param forwarding what a command costs more whose blocks are on another server
- * @param locality what it is worth that a session is where its blocks are
- * @param sibling what a server loses that serves another session of the same client
- * @param crowd what it is worth to spread the sessions evenly besides the pressure
- * @param hold how long a server from which moves didn't help is left alone, at first
+ * @param moveShare the budget as a share of all sessions per second; the larger budget applies
+ * @param horizon how long a move is assumed to be useful
+ * @param cost the cost of a move, in seconds of one server's full pressure
+ * @param forwarding the extra cost of a command whose blocks are on another server
+ * @param locality the value of serving a session where its blocks are
+ * @param sibling the penalty for a server that serves another session of the same client
+ * @param crowd the value of spreading the number of sessions evenly, apart from pressure
+ * @param hold the initial time for which a server is left alone after moves from it didn't help
  */
 record AdaptiveRules(
     int choices,
@@ -184,7 +184,8 @@ record AdaptiveRules(
   }
 
   /**
-   * What a session costs a server that has {@code share} of its blocks, beside one that has all.
+   * A session's cost on a server that has {@code share} of its blocks, relative to a server that
+   * has all of them.
    */
   double withForwarding(double share) {
     return 1 + forwarding * (1 - share);

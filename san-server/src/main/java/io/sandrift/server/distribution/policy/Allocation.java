@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Who serves a client, and why.
+ * The server that is to serve a client, and why.
  *
- * @param server the selected one
- * @param reason a sentence for people
- * @param numbers what the decision was taken on, such as {@code pressure.server-1}
+ * @param server the selected server
+ * @param reason a readable sentence
+ * @param numbers the inputs of the decision, such as {@code pressure.server-1}
  */
 public record Allocation(ServerId server, String reason, Map<String, Double> numbers) {
 

@@ -7,22 +7,22 @@ import java.util.Optional;
 /** Selects the server for a client that asks. */
 public interface AllocationPolicy {
 
-  /** What users call it, such as {@code round-robin}. */
+  /** The policy's name for users, such as {@code round-robin}. */
   String name();
 
   /**
-   * Whether the master decides for all servers while there is one, and each server by itself only
-   * without.
+   * Whether the master decides for all servers. Each server then decides by itself only while there
+   * is no master.
    */
   default boolean isTheMasters() {
     return false;
   }
 
   /**
-   * Decides.
+   * Selects a server.
    *
-   * @return empty when no server may take it now; the server that was reached serves it then if it
-   *     can
+   * @return empty if no server may take the client now; the server that the client reached then
+   *     serves it if possible
    */
   Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now);
 }

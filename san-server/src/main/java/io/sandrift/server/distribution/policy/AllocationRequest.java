@@ -8,23 +8,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client wants to be served.
+ * A client's request to be served.
  *
  * @param session the session's identity, the same wherever it is served; see {@code SessionLoad}
- * @param client who asks, such as an initiator's name
- * @param volume what it wants
+ * @param client the client's name, such as an initiator's name
+ * @param volume the requested volume
  * @param service the volume's type of service
- * @param reached the server that it has reached
+ * @param reached the server that the client has reached
  * @param siblings where other sessions of the same client are served: two sessions of one host
  *     prefer two servers
- * @param locality for each server, the share of the volume's partitions that it owns, 0 to 1
- * @param expectedPressure what the session will add to an average server's pressure, as far as is
- *     known from earlier; 0 when nothing is known
+ * @param locality for each server, the share of the volume's partitions of which it is the primary,
+ *     0 to 1
+ * @param expectedPressure the pressure that the session will add to an average server, judging by
+ *     its earlier load; 0 if unknown
  * @param attempt 0 for the first decision, one more each time that a selected server refused
  * @param refused the servers that were selected for this request and refused; they aren't selected
  *     again
- * @param reachedLoad what the reached server says of its own load, fresher than the gossip; null
- *     when it says nothing
+ * @param reachedLoad the load that the reached server reports, fresher than the gossip; null if it
+ *     reports none
  */
 public record AllocationRequest(
     String session,
@@ -53,7 +54,7 @@ public record AllocationRequest(
     }
   }
 
-  /** A first request, by a server that says nothing of its own load. */
+  /** Creates a first attempt, without the reached server's load. */
   public AllocationRequest(
       String session,
       String client,
@@ -78,7 +79,7 @@ public record AllocationRequest(
         null);
   }
 
-  /** The same with the reached server's own load in it. */
+  /** Returns a copy with the reached server's own load. */
   public AllocationRequest with(ServerLoad ownLoad) {
     return new AllocationRequest(
         session,
@@ -99,7 +100,7 @@ public record AllocationRequest(
     return without(Set.of(server), attempt + 1);
   }
 
-  /** The same attempt, with more servers that aren't to be selected. */
+  /** Returns the same attempt, with more servers excluded. */
   AllocationRequest avoiding(Set<ServerId> servers) {
     return without(servers, attempt);
   }

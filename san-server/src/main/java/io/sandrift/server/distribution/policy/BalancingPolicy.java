@@ -8,16 +8,16 @@ import java.util.List;
 public interface BalancingPolicy extends AllocationPolicy {
 
   /**
-   * Looks at the load once in each window, and says what is to be moved now; mostly nothing.
+   * Examines the load once in each window, and returns the moves to make now, usually none.
    *
    * @param service the type of service whose sessions may be moved
    */
   List<SessionMove> balance(String service, SystemLoad load, Instant now);
 
   /**
-   * What came of a move that {@link #balance} asked for. Also told of the moves that others asked
-   * for, such as an administrator or an earlier master, so that the sessions' minimum residence
-   * holds for them too.
+   * Reports the outcome of a move that {@link #balance} asked for. Also called for moves that an
+   * administrator or an earlier master asked for, so that the minimum residence applies to those
+   * sessions too.
    *
    * @param now when the move ended
    */

@@ -12,9 +12,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What several policies need to know of a view: who may be selected, and what a session of unknown
- * demand weighs. Computed once for each view, as a thousand requests may be decided on the same
- * one.
+ * Facts about a view that several policies need: which servers may be selected, and the weight of a
+ * session of unknown demand. Computed once for each view, because a thousand requests may be
+ * decided on the same view.
  */
 final class Candidates {
 
@@ -31,8 +31,8 @@ final class Candidates {
   private double typical = LEAST_SESSION;
   private double meanSessions;
 
-  /** Looks at a view; does nothing when it is the one that was looked at last. */
-  @SuppressWarnings("ReferenceEquality") // the same view, not an equal one: that is quick to tell
+  /** Analyses a view, unless it is the view that was analysed last. */
+  @SuppressWarnings("ReferenceEquality") // compares identity, which is much quicker than equals
   void take(SystemLoad load, String forService) {
     if (load == of && forService.equals(service)) {
       return;
@@ -58,14 +58,17 @@ final class Candidates {
     typical = sessions == 0 ? LEAST_SESSION : Math.max(LEAST_SESSION, work / meanKnee / sessions);
   }
 
-  /** Who may be selected, by id, without those that refused the request. */
+  /** Returns the servers that may be selected, by id, without those that refused the request. */
   List<ServerLoad> candidates(Set<ServerId> refused) {
     return refused.isEmpty()
         ? admitting
         : admitting.stream().filter(load -> !refused.contains(load.server())).toList();
   }
 
-  /** What a session adds to the server's pressure, given what it adds to an average server's. */
+  /**
+   * Converts the pressure that a session adds to an average server into the pressure that it adds
+   * to this server.
+   */
   double expectedAt(ServerLoad server, double expectedPressure) {
     return (expectedPressure > 0 ? expectedPressure : typical) / capacity(server);
   }
@@ -76,7 +79,7 @@ final class Candidates {
     return sample == null ? 1 : bounded(sample.knee() / meanKnee);
   }
 
-  /** How many times its share of the sessions, by capacity, the server has; 1 is its share. */
+  /** The server's number of sessions divided by its fair share by capacity; 1 is fair. */
   double crowd(ServerLoad server, int sessions) {
     return sessions / capacity(server) / Math.max(1, meanSessions);
   }
@@ -85,7 +88,10 @@ final class Candidates {
     return ratio > 0 ? Math.min(WIDEST_RATIO, Math.max(1 / WIDEST_RATIO, ratio)) : 1;
   }
 
-  /** Some of a list at random, all when there aren't more; in no order. */
+  /**
+   * Draws elements of a list at random, in no particular order. Returns all of them if the list is
+   * short enough.
+   */
   static List<ServerLoad> some(List<ServerLoad> all, int count, RandomGenerator random) {
     if (all.size() <= count) {
       return all;

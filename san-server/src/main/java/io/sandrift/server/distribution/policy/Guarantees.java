@@ -14,20 +14,20 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Narrows the servers that any policy chooses from, so that guaranteed minimums keep their room.
+ * Narrows the servers that any policy chooses from, to keep capacity for guaranteed minimums.
  * Confined to the thread that decides.
  *
  * <ul>
- *   <li>A client with a minimum avoids busy servers, and of the rest goes where the least is
- *       guaranteed for the server's capacity.
- *   <li>Other clients avoid busy servers that guarantee something.
+ *   <li>A client with a minimum avoids busy servers. Among the rest, it goes to the server with the
+ *       least guaranteed IOPS for its capacity.
+ *   <li>Other clients avoid busy servers that have guarantees.
  * </ul>
  *
- * <p>Nobody is turned away: a rule that would leave no server is skipped.
+ * <p>No client is turned away: a rule that would leave no server is skipped.
  */
 public final class Guarantees {
 
-  /** From this predicted pressure on, what a server has left is kept for its guarantees. */
+  /** From this predicted pressure on, a server's remaining capacity is kept for its guarantees. */
   private static final double BUSY = 0.6;
 
   private final Candidates census = new Candidates();
@@ -36,7 +36,7 @@ public final class Guarantees {
   private final PendingLoad placed = new PendingLoad();
 
   /**
-   * Has the policy decide among the servers that the rules leave.
+   * Lets the policy decide among the servers that the rules allow.
    *
    * @param minIops of the client's volume; 0 for none
    */

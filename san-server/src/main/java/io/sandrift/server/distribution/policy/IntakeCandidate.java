@@ -6,21 +6,20 @@ import io.sandrift.load.view.SystemLoad;
 import java.util.List;
 
 /**
- * A resource that may become the intake, as its data messages and its node tell.
+ * A resource that may become the intake, as described by its data messages and its node.
  *
- * @param server who; unique
- * @param node the machine that it runs on; two resources of one node hand over between each other
- *     first
- * @param rating how well it suits, 0 to 1, larger is better
- * @param load its load value, which the threshold is about: its node's load, normalised so that
- *     unequal nodes compare; 1 is saturated
- * @param pressure its own part in that: its own predicted pressure
+ * @param server the resource's unique id
+ * @param node the machine that it runs on; an intake prefers a successor on its own node
+ * @param rating how suitable it is, 0 to 1, larger is better
+ * @param load the load value that is compared with the threshold: its node's load, normalised so
+ *     that unequal nodes are comparable; 1 is saturated
+ * @param pressure its own predicted pressure, which is part of that load
  * @param admits whether it takes new clients of the service
  */
 public record IntakeCandidate(
     ServerId server, String node, double rating, double load, double pressure, boolean admits) {
 
-  /** One that is alone on its node, or whose node reports no load. */
+  /** Creates a candidate that is alone on its node, or whose node reports no load. */
   public IntakeCandidate(ServerId server, String node, double rating, double load, boolean admits) {
     this(server, node, rating, load, load, admits);
   }
@@ -31,12 +30,12 @@ public record IntakeCandidate(
     }
   }
 
-  /** Its rating, or the room that its node has left, whichever is less. */
+  /** The candidate's rating, or its node's spare capacity, whichever is less. */
   double worth() {
     return Math.min(rating, Math.max(0, 1 - load));
   }
 
-  /** What a server's load says of it when nobody rates it: the room that it has left. */
+  /** Creates a candidate for a server without a rating. Its spare capacity serves as the rating. */
   public static IntakeCandidate of(ServerLoad load, String service, String node) {
     double predicted = load.predicted();
     return new IntakeCandidate(
@@ -47,7 +46,7 @@ public record IntakeCandidate(
         load.admits(service));
   }
 
-  /** All that serve {@code service}, each as a node of its own, by id. */
+  /** Returns all servers that serve {@code service}, by id, each as a node of its own. */
   static List<IntakeCandidate> all(SystemLoad load, String service) {
     return load.servers().values().stream()
         .filter(server -> server.serves(service))

@@ -9,20 +9,20 @@ import java.util.TreeMap;
  * A proposed change of a service's intake. The caller applies it by compare-and-set from {@code
  * before}, and then sends the intake message.
  *
- * @param kind what happens
- * @param before the state that it was decided on
- * @param after the state that is wanted
- * @param reason a sentence for people
- * @param numbers what the decision was taken on
+ * @param kind the kind of change
+ * @param before the state on which the decision was based
+ * @param after the proposed state
+ * @param reason a readable sentence
+ * @param numbers the inputs of the decision
  */
 public record IntakeChange(
     Kind kind, IntakeState before, IntakeState after, String reason, Map<String, Double> numbers) {
 
   /** The kinds of change. */
   public enum Kind {
-    /** The intake names another. */
+    /** The intake names its successor. */
     HAND_OVER,
-    /** The intake gives the designation up, and the first whose time-out ends takes it. */
+    /** The intake gives the designation up, and the resource whose time-out ends first takes it. */
     GIVE_UP,
     /** A resource takes the designation by itself, as it is free or its holder is silent. */
     TAKE_OVER

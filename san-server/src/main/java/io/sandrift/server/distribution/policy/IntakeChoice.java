@@ -13,7 +13,7 @@ public enum IntakeChoice {
   /** The resource whose timeout expires first; a better rating gives a shorter timeout. */
   TIMEOUT;
 
-  /** What users write. */
+  /** The name that users type. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -6,9 +6,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One resource's own list of who is the intake of each service. Intake messages change it, the new
- * intakes' confirmations complete it, and nothing older than what it knows does either. Owned by
- * one thread.
+ * One resource's own list of each service's intake. Intake messages change an entry, and the new
+ * intake's confirmation completes it. Messages of older epochs are ignored. Owned by one thread.
  *
  * <pre>
  *   unknown ──announce(epoch n)──▶ announced n ──confirm(epoch n, by the intake)──▶ confirmed n
@@ -19,19 +18,19 @@ import java.util.TreeMap;
 public final class IntakeList {
 
   /**
-   * What is known of one service.
+   * The known intake of one service.
    *
-   * @param state the latest that was announced
-   * @param isConfirmed whether the intake itself has said that it is
+   * @param state the latest announced state
+   * @param isConfirmed whether the intake itself has confirmed its role
    */
   public record Entry(IntakeState state, boolean isConfirmed) {}
 
   private final Map<String, Entry> entries = new TreeMap<>();
 
   /**
-   * An intake message has come.
+   * Applies an intake message.
    *
-   * @return whether it was news; false for a repetition and for one that a newer one has overtaken
+   * @return false if the message is a repeat, or older than the known state
    */
   public boolean announce(IntakeState state) {
     Entry known = entries.get(state.service());
@@ -43,9 +42,9 @@ public final class IntakeList {
   }
 
   /**
-   * A resource says of itself that it is the intake.
+   * Applies a resource's confirmation that it is the intake.
    *
-   * @return whether it is the one that was announced, in that epoch
+   * @return whether that resource was announced as the intake of that epoch
    */
   public boolean confirm(String service, ServerId by, long epoch) {
     Entry known = entries.get(service);
@@ -56,7 +55,7 @@ public final class IntakeList {
     return true;
   }
 
-  /** What is known of a service. */
+  /** Returns the entry of a service. */
   public Optional<Entry> find(String service) {
     return Optional.ofNullable(entries.get(service));
   }

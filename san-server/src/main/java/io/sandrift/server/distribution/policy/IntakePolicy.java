@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * All new clients go to the intake of their service, and stay there for as long as they are served.
- * The policy is told who the intake is ({@link #assume}); {@link #review} says whether that should
- * change, with what it has given the intake counted in.
+ * Sends all new clients to the intake of their service, where they stay for as long as they are
+ * served. {@link #assume} tells the policy which server is the intake. {@link #review} says whether
+ * that should change, and counts the clients already sent to the intake as load.
  *
- * <p>While nobody is the intake, or the intake can't be used, the one that the rules would choose
- * serves the client; that alone doesn't make it the intake.
+ * <p>While there is no intake, or the intake can't be used, the server that the rules would choose
+ * serves the client. That alone doesn't make it the intake.
  */
 public final class IntakePolicy implements AllocationPolicy {
 
@@ -42,7 +42,7 @@ public final class IntakePolicy implements AllocationPolicy {
   /** The node that the intake is on, or was when it was last registered. */
   private String intakeNode = "";
 
-  // Nothing here is left to chance: who is the intake must be the same for all that ask.
+  // This policy uses no randomness, because all servers must agree on the intake.
   @SuppressWarnings("UnusedVariable")
   IntakePolicy(PolicyValues values, RandomGenerator random) {
     this.rules = IntakeRules.of(values);
@@ -58,7 +58,7 @@ public final class IntakePolicy implements AllocationPolicy {
     return rules;
   }
 
-  /** Who the intake is from now on; an older epoch than the known one is refused. */
+  /** Sets the current intake. An epoch older than the known epoch is refused. */
   public boolean assume(IntakeState next) {
     if (next.service().equals(state.service()) && !next.isAfter(state)) {
       return false;
@@ -104,21 +104,24 @@ public final class IntakePolicy implements AllocationPolicy {
     return Optional.of(given(instead, request, reason, now));
   }
 
-  /** Whether the intake should change, as the intake itself, or a resource beside it, sees it. */
+  /**
+   * Whether the intake should change, from the viewpoint of the intake itself or of another
+   * resource.
+   */
   public Optional<IntakeChange> review(ServerId self, SystemLoad load, Instant now) {
     return review(self, load, Nodes.NONE, now);
   }
 
   /**
-   * As the other, where several resources may run on one machine: they hand over between each other
-   * first.
+   * Reviews the intake when several resources may run on one machine. A successor on the same
+   * machine is preferred.
    */
   public Optional<IntakeChange> review(ServerId self, SystemLoad load, Nodes nodes, Instant now) {
     return review(self, load, nodes, Instant.EPOCH, now);
   }
 
   /**
-   * As the others.
+   * Reviews the intake, allowing for missed messages.
    *
    * @param listeningSince since when this resource could receive the intake's messages; earlier
    *     time doesn't count as silence
@@ -135,7 +138,7 @@ public final class IntakePolicy implements AllocationPolicy {
           known != null
               && takesClients(known, self)
               && loadOfNode(known, load, nodes, now) <= rules.threshold();
-      // Mostly so, and asked for each client.
+      // Fast path: this runs for each client, and the intake is usually fine.
       return isFine
           ? Optional.empty()
           : rules.asIntake(state, self, candidates(self, load, nodes, now), now);
@@ -165,7 +168,7 @@ public final class IntakePolicy implements AllocationPolicy {
       if (server.serves(state.service())) {
         ServerId id = server.server();
         double predicted = ledger.predicted(server, now);
-        // Of one that has gone, nobody tells any more where it was.
+        // A departed intake reports no node, so use the recorded one.
         String node = id.equals(state.intake()) ? intakeNode : nodes.node(id);
         candidates.add(
             new IntakeCandidate(
@@ -180,7 +183,9 @@ public final class IntakePolicy implements AllocationPolicy {
     return candidates;
   }
 
-  /** The load of a server's node, of whatever service, with what it was given counted in. */
+  /**
+   * The load of a server's node over all services, including the clients that were just sent there.
+   */
   private double loadOfNode(ServerLoad server, SystemLoad load, Nodes nodes, Instant now) {
     Set<ServerId> instances = nodes.instances(server.server());
     if (instances.size() <= 1) {

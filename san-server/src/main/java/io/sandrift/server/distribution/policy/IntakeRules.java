@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is the intake of a service, and when that changes. Pure: each resource asks with what it
- * knows, and carries the answer out.
+ * Decides which resource is the intake of a service, and when that changes. Pure: each resource
+ * passes in its own view, and carries out the result.
  *
  * <pre>
  *              TAKE_OVER (the first ever)
@@ -28,23 +28,24 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A resource takes the designation over by itself when it is free, or when the intake's status
- * messages have stopped for {@code silence}. It does so for its node: the silent intake's own node
- * comes first, then the others, and of each node the one that comes first by the choice. By
- * identifier or rating each node waits {@code step} for every one that comes before it, by time-out
- * longer the worse its best rating is; a node's other resources come after all that, in case that
- * its first one fails. Whoever is first wins by compare-and-set; the others see the new epoch.
+ * messages have stopped for {@code silence}. Nodes take turns: the silent intake's own node is
+ * first, then the other nodes. Each node is represented by its resource that the choice ranks
+ * first. With a choice by identifier or rating, a node waits one {@code step} for each node ahead
+ * of it. With a choice by time-out, a node waits longer the worse its best rating is. A node's
+ * other resources come last, in case its first resource fails. The first resource to try wins by
+ * compare-and-set; the others see the new epoch.
  *
  * <p>The threshold applies to the load of the intake's node. The successor's node must have spare
  * capacity. Only if no node has any, a clearly less loaded resource on the intake's node takes
  * over.
  *
- * @param choice how the next one is found
+ * @param choice how the successor is chosen
  * @param threshold load value above which the intake hands over
  * @param hysteresis how far below the threshold a resource's load must be to become the intake
- * @param tenure how long an intake has been one before it hands over
+ * @param tenure the minimum time as intake before a handover
  * @param silence how long an intake's status messages must have stopped for others to take over;
  *     see {@link #at}
- * @param step how much later each next one takes over; also the shortest time-out of the best rated
+ * @param step the delay between two successive turns; also the shortest time-out of the best rated
  * @param longest the time-out of a resource whose rating is 0
  */
 public record IntakeRules(
@@ -56,7 +57,7 @@ public record IntakeRules(
     Duration step,
     Duration longest) {
 
-  /** How often an intake says that it is there, while the cluster isn't large. */
+  /** How often an intake sends a status message, unless the cluster is large. */
   private static final Duration HEARTBEAT = GossipPace.forMonitors(1).heartbeat();
 
   /** After this many heartbeat intervals a message counts as missing, not late. */
@@ -108,7 +109,7 @@ public record IntakeRules(
     }
   }
 
-  /** Those of a policy's values. */
+  /** Builds the rules from a policy's values. */
   static IntakeRules of(PolicyValues values) {
     return new IntakeRules(
         IntakeChoice.valueOf(values.text(CHOICE).toUpperCase(Locale.ROOT)),
@@ -121,8 +122,8 @@ public record IntakeRules(
   }
 
   /**
-   * The same where status messages come at another pace, as they do in a large cluster: the silence
-   * is at least as many of their heartbeats as it would be in a small one, four at the most.
+   * Adapts the rules to another heartbeat interval, as in a large cluster. The silence spans at
+   * least as many heartbeats as it would in a small cluster, but needs no more than four.
    */
   IntakeRules at(Duration heartbeat) {
     double heartbeats =
@@ -133,7 +134,7 @@ public record IntakeRules(
         : new IntakeRules(choice, threshold, hysteresis, tenure, paced, step, longest);
   }
 
-  /** Those of a spec whose policy is {@code intake}. */
+  /** Builds the rules from a spec whose policy is {@code intake}. */
   public static IntakeRules of(PolicySpec spec) {
     if (!spec.policy().equals(IntakePolicy.KIND.name())) {
       throw new IllegalArgumentException(
@@ -143,12 +144,12 @@ public record IntakeRules(
   }
 
   /**
-   * What the intake itself does: it hands over, or gives up, when its load is above the threshold
-   * and somebody is fit to follow; or when it takes no new clients any more. While all are as
-   * loaded as it is, it stays.
+   * Decides for the intake itself. It hands over, or gives up, when its load is above the threshold
+   * and a fit successor exists, or when it takes no more new clients. It stays while all other
+   * resources are as loaded as it is.
    *
-   * @param state in which {@code self} is the intake; otherwise nothing is to be done
-   * @param candidates all that serve the service, {@code self} among them
+   * @param state the current state; no change is proposed unless {@code self} is its intake
+   * @param candidates all resources that serve the service, including {@code self}
    */
   public Optional<IntakeChange> asIntake(
       IntakeState state, ServerId self, List<IntakeCandidate> candidates, Instant now) {
@@ -179,7 +180,7 @@ public record IntakeRules(
     Map<String, Double> numbers =
         Map.of(
             "load", own == null ? 0 : own.load(), "threshold", threshold, "fit", 0.0 + fit.size());
-    // With a follower on the same node there is nothing to wait for: the node's own list says who.
+    // A successor on the same node needs no time-out: the node's own list names it.
     if (choice == IntakeChoice.TIMEOUT && !onNodeOf(own, fit.get(0))) {
       return Optional.of(
           new IntakeChange(
@@ -200,12 +201,11 @@ public record IntakeRules(
   }
 
   /**
-   * What any other resource does: it takes the designation over by itself when it is free, or the
-   * intake silent, and its turn has come.
+   * Decides for a resource that isn't the intake. It takes the designation over when the
+   * designation is free or the intake is silent, and its own turn has come.
    *
-   * @param intakeHeardAt when the last status message of the intake came; before the first intake,
-   *     from when on this resource has had a part in it; of no meaning while the designation is
-   *     free
+   * @param intakeHeardAt when the intake's last status message arrived; before the first intake,
+   *     when this resource began to take part; ignored while the designation is free
    */
   public Optional<IntakeChange> asOther(
       IntakeState state,
@@ -233,9 +233,10 @@ public record IntakeRules(
   }
 
   /**
-   * When a resource's turn to take over comes, if nothing is heard until then. For a timer.
+   * Returns when a resource's turn to take over comes, if no message arrives until then. For a
+   * timer.
    *
-   * @return empty when it may not become the intake
+   * @return empty if the resource may not become the intake
    */
   public Optional<Instant> turn(
       IntakeState state, ServerId self, Instant intakeHeardAt, List<IntakeCandidate> candidates) {
@@ -249,8 +250,8 @@ public record IntakeRules(
   }
 
   /**
-   * By time-out, how long a resource waits: {@code step} when its rating is 1, {@code longest} when
-   * it is 0.
+   * How long a resource waits when the choice is by time-out: {@code step} when its rating is 1,
+   * {@code longest} when it is 0.
    */
   public Duration timeout(double rating) {
     double worse = 1 - Math.min(1, Math.max(0, rating));
@@ -258,8 +259,8 @@ public record IntakeRules(
   }
 
   private static Instant waitsFrom(IntakeState state, Instant intakeHeardAt) {
-    // An intake that has just been named hasn't had the time to say anything; and before the first
-    // one all wait from when they knew that there is to be one.
+    // A newly named intake has had no time to send a message yet. Before the first intake,
+    // each resource waits from the time when it learned that an intake is needed.
     boolean isFree = state.intake() == null && state.epoch() > 0;
     return isFree || state.since().isAfter(intakeHeardAt) ? state.since() : intakeHeardAt;
   }
@@ -286,7 +287,7 @@ public record IntakeRules(
     return step.multipliedBy(before);
   }
 
-  /** All that may follow a silent or vacant intake, those of its own node first. */
+  /** Returns all possible successors of a silent or vacant intake, those on its own node first. */
   private List<IntakeCandidate> inOrder(IntakeState state, List<IntakeCandidate> candidates) {
     ServerId last = state.intake() == null ? state.previous() : state.intake();
     List<IntakeCandidate> order = new ArrayList<>(candidates);
@@ -295,7 +296,7 @@ public record IntakeRules(
     return order;
   }
 
-  /** Those that may follow, the first choice first; those of the same node before others. */
+  /** Returns the possible successors, best first. Resources on the same node come before others. */
   private List<IntakeCandidate> followers(
       ServerId self,
       @Nullable IntakeCandidate own,

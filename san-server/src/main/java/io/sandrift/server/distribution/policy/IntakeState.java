@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * higher epoch rejects a lower one. Changes use compare-and-set, so an epoch never has two intakes.
  *
  * @param service the type of service
- * @param intake who; null when the designation is free: nobody has taken it yet, or the last intake
- *     has given it up
- * @param previous the intake before; null when there was none
- * @param epoch 0 when there has never been an intake, one more with each change
- * @param since when it became so, by the clock of who made the change
+ * @param intake the intake's id; null while the designation is free, because no server has taken it
+ *     yet or the last intake has given it up
+ * @param previous the previous intake; null if there was none
+ * @param epoch 0 if there has never been an intake, one more with each change
+ * @param since the time of the change, by the clock of the server that made it
  */
 public record IntakeState(
     String service,
@@ -28,7 +28,7 @@ public record IntakeState(
     }
   }
 
-  /** Before the first intake. */
+  /** Returns the state before the first intake. */
   public static IntakeState initial(String service) {
     return new IntakeState(service, null, null, 0, Instant.EPOCH);
   }
@@ -49,12 +49,12 @@ public record IntakeState(
     return new IntakeState(service, null, intake, epoch + 1, now);
   }
 
-  /** The same by another clock. */
+  /** Returns a copy with another time of change. */
   public IntakeState at(Instant by) {
     return new IntakeState(service, intake, previous, epoch, by);
   }
 
-  /** Whether this comes after the other. */
+  /** Whether this state is newer than the other. */
   public boolean isAfter(IntakeState other) {
     return epoch > other.epoch;
   }

@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The one with the lower predicted pressure of a few that are drawn at random, mostly two.
+ * Draws a few servers at random, usually two, and selects the server with the lowest predicted
+ * pressure.
  *
  * <p>Two are enough to keep the fullest server within a few sessions of the mean (the power of two
- * choices), and as different deciders draw different ones, old data don't send everybody to the one
- * server that looked best: no herd.
+ * choices). Each deciding server draws different candidates, so stale samples don't send a herd of
+ * clients to the one server that looked best.
  */
 final class LeastLoadedPolicy implements AllocationPolicy {
 
@@ -57,7 +58,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
     double fewest = Double.POSITIVE_INFINITY;
     for (ServerLoad server : drawn) {
       double predicted = ledger.predicted(server, now);
-      // Idle servers all measure nothing; then it is the sessions that tell them apart.
+      // Idle servers all have zero pressure, so the number of sessions breaks the tie.
       double crowd = census.crowd(server, ledger.sessions(server, now));
       numbers.put("predicted." + server.server(), predicted);
       if (predicted < lowest || (predicted == lowest && crowd < fewest)) {

@@ -16,15 +16,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one with the lowest score, in which many metrics of every server are weighed.
+ * Selects the server with the lowest score, a weighted sum of many metrics.
  *
  * <pre>
  * score = Σ weight × metric / Σ weight + what the session adds
  *         + sibling penalty × sessions of the same client there − locality weight × its share of the blocks
  * </pre>
  *
- * <p>What the reached server says of itself in the request counts for it, when it is fresher than
- * what it has gossiped.
+ * <p>The load that the reached server sends in the request replaces its gossiped load, if it is
+ * fresher.
  */
 final class MasterPolicy implements AllocationPolicy {
 
@@ -159,7 +159,7 @@ final class MasterPolicy implements AllocationPolicy {
         - locality * request.locality().getOrDefault(id, 0.0);
   }
 
-  /** In the order of the weights. */
+  /** Returns one metric, indexed in the order of the weights. */
   private double metric(int index, ServerLoad server, Instant now) {
     Sample sample = server.sample();
     return switch (index) {

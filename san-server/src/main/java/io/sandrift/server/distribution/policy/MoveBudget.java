@@ -3,7 +3,9 @@ package io.sandrift.server.distribution.policy;
 import java.time.Duration;
 import java.time.Instant;
 
-/** How many moves may begin: a rate, of which at most two seconds' worth are saved up. */
+/**
+ * Limits the rate at which moves begin. At most two seconds' worth of unused budget is saved up.
+ */
 final class MoveBudget {
 
   private static final double SAVED_SECONDS = 2;
@@ -11,7 +13,7 @@ final class MoveBudget {
   private double tokens;
   private Instant filledAt = Instant.EPOCH;
 
-  /** Fills it up to now, at a rate per second. */
+  /** Refills the budget for the time up to now, at a rate per second. */
   void fill(double rate, Instant now) {
     double most = Math.max(1, rate * SAVED_SECONDS);
     double seconds =
@@ -22,7 +24,7 @@ final class MoveBudget {
     filledAt = now;
   }
 
-  /** Takes one move's worth out, if there is one. */
+  /** Takes the budget for one move, if enough is left. */
   boolean take() {
     if (tokens < 1) {
       return false;

@@ -13,9 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves that were asked for and can't be seen in the servers' samples yet, or only in part. What
- * they will add or take is added to what is measured, so that nothing is moved twice for the same
- * reason.
+ * Tracks requested moves that the servers' samples don't fully show yet. Their expected effect is
+ * added to the measured load, so that the same imbalance doesn't cause a second move.
  */
 final class MovesUnderWay {
 
@@ -37,7 +36,7 @@ final class MovesUnderWay {
     }
   }
 
-  /** What a move that failed was expected to do. */
+  /** The expected effect of a move that failed. */
   record Failed(double leaving, double arriving) {}
 
   private final List<UnderWay> moves = new ArrayList<>();
@@ -61,7 +60,7 @@ final class MovesUnderWay {
     }
   }
 
-  /** Takes a move out that came to nothing; null when none was known. */
+  /** Removes a failed move; null if the move was unknown. */
   @Nullable Failed failed(String session) {
     Iterator<UnderWay> all = moves.iterator();
     while (all.hasNext()) {
@@ -79,7 +78,7 @@ final class MovesUnderWay {
     return sessions.contains(session);
   }
 
-  /** How many haven't ended yet. */
+  /** How many moves haven't ended yet. */
   int unfinished() {
     int count = 0;
     for (UnderWay each : moves) {
@@ -88,7 +87,10 @@ final class MovesUnderWay {
     return count;
   }
 
-  /** Compares with when the servers' samples were measured, and forgets what they show. */
+  /**
+   * Compares the moves with the servers' sample windows, and forgets moves that the samples already
+   * show.
+   */
   void compare(Map<ServerId, SampleWindow> measured, Instant now) {
     changes.clear();
     arrivals.clear();
@@ -108,12 +110,12 @@ final class MovesUnderWay {
         });
   }
 
-  /** What is to be added to what a server measured; negative for what leaves. */
+  /** The correction to a server's measured pressure; negative for load that leaves. */
   double change(ServerId server) {
     return changes.getOrDefault(server, 0.0);
   }
 
-  /** What of it arrives. */
+  /** The part of that correction that is due to arriving sessions. */
   double arriving(ServerId server) {
     return arrivals.getOrDefault(server, 0.0);
   }
@@ -121,7 +123,7 @@ final class MovesUnderWay {
   private static double missing(UnderWay move, @Nullable SampleWindow measured) {
     Instant ended = move.ended;
     if (measured == null) {
-      return 0; // it isn't counted on any more
+      return 0; // The server is no longer evaluated.
     }
     return ended == null ? 1 : measured.missing(ended);
   }

@@ -3,10 +3,10 @@ package io.sandrift.server.distribution.policy;
 import io.sandrift.load.membership.ServerId;
 import java.util.Set;
 
-/** What is known of the machines that servers run on. */
+/** Describes the machines that servers run on. */
 public interface Nodes {
 
-  /** Each server is a node of its own, and nobody rates it. */
+  /** Each server is a node of its own, and has no rating. */
   Nodes NONE =
       new Nodes() {
         @Override
@@ -20,17 +20,17 @@ public interface Nodes {
         }
       };
 
-  /** The machine that a server runs on: what several servers may have in common. */
+  /** The machine that a server runs on, which several servers may share. */
   String node(ServerId server);
 
   /**
-   * The servers whose load together is the load of this one's node: those that its node's control
-   * process reports, this one among them; this one alone where none does.
+   * The servers whose combined load is the load of this server's node, as its control process
+   * reports them. Includes this server, which is the only element if no control process reports it.
    */
   default Set<ServerId> instances(ServerId server) {
     return Set.of(server);
   }
 
-  /** How fit its node's control process takes it to be, 0 to 1; 1 where none rates it. */
+  /** The server's rating by its node's control process, 0 to 1; 1 if it has no rating. */
   double rating(ServerId server);
 }

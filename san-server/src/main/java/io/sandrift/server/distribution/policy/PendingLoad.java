@@ -16,7 +16,7 @@ import java.util.Map;
  */
 final class PendingLoad {
 
-  /** How long a session is believed to be on its way, or not to work yet. */
+  /** The longest time that a session is assumed to be on its way, or not yet active. */
   static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** From the decision until the session is logged in and does its I/O. */
@@ -45,13 +45,14 @@ final class PendingLoad {
     last.amount += amount;
   }
 
-  /** What the server's pressure is as soon as all have arrived. */
+  /** The server's pressure once all pending sessions have arrived. */
   double predicted(ServerLoad load, Instant now) {
-    // Reservations are the same sessions, as the view counts them.
+    // The view's reservations cover the same sessions, so take the larger value and not
+    // the sum.
     return load.pressure().value() + Math.max(load.reserved(), pending(load, now));
   }
 
-  /** The sum of what was given to the server and isn't in its last sample. */
+  /** The total load that was assigned to the server and isn't in its last sample. */
   double pending(ServerLoad load, Instant now) {
     double sum = 0;
     for (Entry entry : current(load, now)) {
@@ -60,7 +61,7 @@ final class PendingLoad {
     return sum;
   }
 
-  /** How many sessions the server has as soon as all have arrived. */
+  /** The server's number of sessions once all pending sessions have arrived. */
   int sessions(ServerLoad load, Instant now) {
     int own = 0;
     for (Entry entry : current(load, now)) {

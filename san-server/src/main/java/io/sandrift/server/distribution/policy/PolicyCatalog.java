@@ -3,7 +3,7 @@ package io.sandrift.server.distribution.policy;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The policies that there are. */
+/** Lists the available policies. */
 public final class PolicyCatalog {
 
   private static final List<PolicyKind> KINDS =
@@ -16,15 +16,15 @@ public final class PolicyCatalog {
 
   private PolicyCatalog() {}
 
-  /** All of them, the simplest first. */
+  /** Returns all policies, the simplest first. */
   public static List<PolicyKind> kinds() {
     return KINDS;
   }
 
   /**
-   * The one of that name.
+   * Returns the policy with that name.
    *
-   * @throws IllegalArgumentException if there is none; the message names those that there are
+   * @throws IllegalArgumentException if there is none; the message lists the valid names
    */
   public static PolicyKind kind(String name) {
     return KINDS.stream()

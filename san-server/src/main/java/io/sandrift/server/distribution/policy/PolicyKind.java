@@ -6,12 +6,12 @@ import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * One of the policies that there are: what users read of it, and how it is made.
+ * An available policy, with its description and its factory.
  *
- * @param name what users call it
- * @param sentence what it does
- * @param parameters what may be set about it
- * @param factory makes one from checked values and a source of randomness
+ * @param name the name that users type
+ * @param sentence describes the policy
+ * @param parameters the policy's settings
+ * @param factory creates the policy from validated values and a source of randomness
  */
 public record PolicyKind(
     String name,

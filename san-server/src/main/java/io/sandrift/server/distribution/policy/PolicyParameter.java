@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Something about a policy that users may set.
+ * A policy setting that users may change.
  *
- * @param name what they call it, such as {@code min-residence}
- * @param defaultText its value unless they set it
- * @param least the smallest number allowed; of no meaning for a choice
+ * @param name the name that users type, such as {@code min-residence}
+ * @param defaultText the default value
+ * @param least the smallest number allowed; ignored for a choice
  * @param most the largest number allowed, likewise
  * @param choices the words allowed; empty for a number
- * @param unit of the number, such as {@code s}; empty when it has none
- * @param sentence what it is for
+ * @param unit of the number, such as {@code s}; empty if it has none
+ * @param sentence describes the setting
  */
 public record PolicyParameter(
     String name,
@@ -37,15 +37,16 @@ public record PolicyParameter(
     return new PolicyParameter(name, value, 0, 0, choices, "", sentence);
   }
 
-  /** What is allowed, for people. */
+  /** Describes the allowed values for users. */
   public String range() {
     return range(least, most, choices, unit);
   }
 
   /**
-   * Looks whether a value is allowed.
+   * Validates a value.
    *
-   * @throws IllegalArgumentException if it isn't; the message says what is
+   * @throws IllegalArgumentException if the value isn't allowed; the message lists the allowed
+   *     values
    */
   public void check(String text) {
     try {

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
  * construction.
  *
  * @param policy the policy's name
- * @param values what was set, by parameter name; the rest has its default
+ * @param values the values that were set, by parameter name; other parameters have their defaults
  */
 public record PolicySpec(String policy, Map<String, String> values) {
 
-  /** What a service has that nobody has given a policy. */
+  /** The policy of a service for which none was set. */
   public static final PolicySpec DEFAULT = new PolicySpec("adaptive", Map.of());
 
   /**
@@ -41,7 +41,8 @@ public record PolicySpec(String policy, Map<String, String> values) {
                                 + "'; "
                                 + parametersOf(kind)))
                 .check(value));
-    // Made once and thrown away: what one value says may not fit another.
+    // Create the policy once and discard it, to detect values that conflict with each
+    // other.
     AllocationPolicy made = kind.factory().apply(new PolicyValues(values), new SplittableRandom(0));
     if (!made.name().equals(policy)) {
       throw new IllegalStateException("policy " + policy + " calls itself " + made.name());
@@ -53,7 +54,7 @@ public record PolicySpec(String policy, Map<String, String> values) {
    * are clamped.
    *
    * @param told receives a message for each clamped value
-   * @throws IllegalArgumentException as the constructor, about all else
+   * @throws IllegalArgumentException for any other error that the constructor rejects
    */
   public static PolicySpec stored(
       String policy, Map<String, String> values, Consumer<String> told) {
@@ -77,7 +78,7 @@ public record PolicySpec(String policy, Map<String, String> values) {
     return PolicyCatalog.kind(policy);
   }
 
-  /** All its parameters in the order in which they are described, with the values that hold. */
+  /** Returns the effective value of each parameter, in the order of declaration. */
   public Map<String, String> effective() {
     PolicyValues checked = new PolicyValues(values);
     Map<String, String> all = new LinkedHashMap<>();

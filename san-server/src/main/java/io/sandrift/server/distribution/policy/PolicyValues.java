@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The values that one policy was given, checked before.
+ * A policy's validated values.
  *
- * @param texts by parameter name; what isn't there has its default
+ * @param texts by parameter name; a missing parameter has its default
  */
 record PolicyValues(Map<String, String> texts) {
 

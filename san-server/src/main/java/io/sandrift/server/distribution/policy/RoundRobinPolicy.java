@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One after the other, by id, whatever their load. The master keeps the turn for the whole cluster;
- * without a master each server has a turn of its own, which begins with itself, so that clients
- * that arrive at different servers are spread all the same.
+ * Selects the servers in turn, by id, regardless of their load. The master keeps one rotation for
+ * the whole cluster. Without a master, each server has its own rotation, which begins with itself,
+ * so that clients that arrive at different servers are still spread.
  */
 public final class RoundRobinPolicy implements AllocationPolicy {
 

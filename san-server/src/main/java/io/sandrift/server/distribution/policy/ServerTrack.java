@@ -13,9 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the adaptive policy believes of one server: its averaged pressure, how much its samples
- * vary, whether it is hot or cold, what its sessions weigh, and whether the last moves from it
- * helped.
+ * The adaptive policy's estimates for one server: its averaged pressure, how much its samples vary,
+ * whether it is hot or cold, what its sessions weigh, and whether the last moves from it helped.
  *
  * <pre>
  *            above enter, N windows in a row               below leave
@@ -27,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerTrack {
 
-  /** What it is, against the mean. */
+  /** The server's pressure relative to the mean. */
   enum Temperature {
     NORMAL,
     HOT,
     COLD
   }
 
-  /** Before anything is known, samples are taken to vary by this share. */
+  /** The assumed relative noise of samples, before any has been measured. */
   private static final double FIRST_NOISE = 0.1;
 
-  /** Of a normal distribution: its standard deviation over its mean distance. */
+  /** The ratio of a normal distribution's standard deviation to its mean absolute deviation. */
   private static final double DEVIATION_OF_SPREAD = 1.25;
 
   /** Moves are evaluated together, this long after the first. */
@@ -46,7 +45,7 @@ final class ServerTrack {
   /** Samples needed after the moves to evaluate them. */
   private static final int TRIAL_SAMPLES = 3;
 
-  /** Moves help when they bring at least this share of what was expected. */
+  /** Moves count as helpful if they bring at least this share of the expected relief. */
   private static final double HELPED = 0.25;
 
   /** A trial of fewer moves is within the noise. */
@@ -89,7 +88,7 @@ final class ServerTrack {
 
   /**
    * @param first a load that has a sample
-   * @param underWay what moves under way will add to its pressure, negative for what leaves
+   * @param underWay the pressure that unfinished moves will add; negative for load that leaves
    */
   ServerTrack(AdaptiveRules rules, ServerLoad first, double underWay) {
     this.rules = rules;
@@ -112,7 +111,8 @@ final class ServerTrack {
     double seconds = Math.max(0.05, Duration.between(measured.to(), when.to()).toMillis() / 1000.0);
     measured = when;
     double value = next.pressure().value() + underWay;
-    // At first the plain mean of all samples, so that the first one doesn't count for more.
+    // Start with the plain mean of all samples, so that the first sample isn't
+    // overweighted.
     double first = seconds * 1000 / Math.max(1, Duration.between(knownSince, when.to()).toMillis());
     double share = Math.min(1, Math.max(first, share(seconds, 1)));
     double difference = value - belief;
@@ -168,7 +168,7 @@ final class ServerTrack {
     return all <= 0 ? 0 : load.pressure().value() * Math.min(1, own / all);
   }
 
-  /** Judges its temperature once in a window. */
+  /** Updates the server's temperature, once in each window. */
   void judge(double mean, boolean mayBegin, Instant now) {
     double deviation = deviation();
     double hotAbove =
@@ -202,7 +202,10 @@ final class ServerTrack {
     }
   }
 
-  /** Whether the last moves from here helped, once that can be told; if not, it is left alone. */
+  /**
+   * Checks whether the last moves from this server helped, once enough samples exist. If not, the
+   * server is left alone.
+   */
   void judgeTrial(Instant now) {
     Trial running = trial;
     if (running == null) {
@@ -229,7 +232,7 @@ final class ServerTrack {
     heldUntil = now.plus(rules.hold().multipliedBy(holds));
   }
 
-  /** Leaves it alone for some windows, as no move from it is worth its cost now. */
+  /** Skips the server for some windows, because no move from it is worth its cost now. */
   void rest(Instant now) {
     restsUntil = now.plus(REST);
   }
@@ -242,12 +245,15 @@ final class ServerTrack {
     return now.isBefore(heldUntil);
   }
 
-  /** Whether it is above where it stops being hot, with all that was decided in this window. */
+  /**
+   * Whether the server is still above the threshold for leaving HOT, counting the moves decided in
+   * this window.
+   */
   boolean isStillHot(double mean) {
     return belief > mean * rules.leave();
   }
 
-  /** A session is on its way from here. */
+  /** Records that a session is leaving this server. */
   void gives(double pressure, double mean, Instant now) {
     Trial running = trial;
     if (running == null) {
@@ -259,7 +265,7 @@ final class ServerTrack {
     belief = Math.max(0, belief - pressure);
   }
 
-  /** A session is on its way to here; or, negative, doesn't come after all. */
+  /** Records that a session is coming to this server. A negative value cancels an earlier call. */
   void takes(double pressure) {
     belief = Math.max(0, belief + pressure);
   }
@@ -277,8 +283,8 @@ final class ServerTrack {
   }
 
   /**
-   * The standard deviation of its samples, from their mean distance to the average: a sudden change
-   * is forgotten sooner than by squares.
+   * The standard deviation of the server's samples, estimated from their mean absolute deviation.
+   * That forgets a sudden change sooner than squares would.
    */
   double deviation() {
     return DEVIATION_OF_SPREAD * spread;
@@ -288,7 +294,7 @@ final class ServerTrack {
     return temperature;
   }
 
-  /** What a session that was in the last sample weighs here; 0 when it wasn't. */
+  /** The weight of a session on this server; 0 if the session wasn't in the last sample. */
   double weight(String session) {
     return weights.getOrDefault(session, 0.0);
   }

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A session is to be served elsewhere.
+ * A decision to move a session to another server.
  *
- * @param session its identity
- * @param reason a sentence for people
- * @param numbers what the decision was taken on
+ * @param session the session's identity
+ * @param reason a readable sentence
+ * @param numbers the inputs of the decision
  */
 public record SessionMove(
     String session, ServerId from, ServerId to, String reason, Map<String, Double> numbers) {

@@ -1,10 +1,9 @@
 /**
- * ★ Who is served where: the policies. Pure: (request, system load, own state, time) → decision; no
- * I/O, no threads, no ZooKeeper, no clock of their own.
+ * ★ The policies that select a server for each client. Pure: (request, system load, own state,
+ * time) → decision; no I/O, no threads, no ZooKeeper, no clock of their own.
  *
  * <p>The same classes run in the server, in tests and in the simulator. Called by distribution, on
- * one thread at a time for each policy object. Imports load-monitor's values and formulas only
- * (view, sample, pressure, the pace of the gossip, a node's mean, server ids), and volume.text.
+ * one thread at a time for each policy object. Of load-monitor, only values and formulas are used.
  */
 @NullMarked
 package io.sandrift.server.distribution.policy;

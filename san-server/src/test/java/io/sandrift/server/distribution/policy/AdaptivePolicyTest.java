@@ -52,7 +52,7 @@ class AdaptivePolicyTest {
     return cluster;
   }
 
-  /** From when on the policy knows enough to act. */
+  /** The time that the policy needs before it knows enough to act. */
   private static final int WARM_UP_SECONDS = 10;
 
   private static VirtualCluster skewed(BalancingPolicy policy, long seed, double depth) {
@@ -83,7 +83,7 @@ class AdaptivePolicyTest {
   @ParameterizedTest
   @ValueSource(doubles = {0.3, 1, 4, 16})
   @Tag("S2")
-  void itDoesSoWhateverTheSessionsWeigh(double depth) {
+  void sessionsAreSpreadWhateverTheirWeight(double depth) {
     VirtualCluster cluster = skewed(adaptive(7), 7, depth);
     cluster.noise = 0.1;
     cluster.run(Duration.ofSeconds(60));
@@ -94,7 +94,7 @@ class AdaptivePolicyTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
   @Tag("S10")
-  void oldNewsMakeItNeitherOvershootNorTurnBack(int delay) {
+  void staleSamplesCauseNeitherOvershootNorReversal(int delay) {
     VirtualCluster cluster = skewed(adaptive(delay), delay, 2);
     cluster.noise = 0.2;
     cluster.gossipDelay = delay;
@@ -156,14 +156,14 @@ class AdaptivePolicyTest {
   }
 
   @Test
-  void nothingBeginsWhileAllAreLow() {
+  void noMoveBeginsWhileAllServersHaveLowPressure() {
     VirtualCluster cluster = skewed(adaptive(1), 1, 0.14 * 32 / 60);
     cluster.run(Duration.ofMinutes(2));
     assertThat(cluster.made).isEmpty();
   }
 
   @Test
-  void nothingBeginsWhileAllAreHigh() {
+  void noMoveBeginsWhileAllServersHaveHighPressure() {
     VirtualCluster cluster = threeServers(adaptive(1), 1);
     for (int i = 0; i < 66; i++) {
       // 26, 20 and 20 sessions: 1.18 times the mean, which would be hot otherwise
@@ -174,7 +174,7 @@ class AdaptivePolicyTest {
   }
 
   @Test
-  void theSameSkewIsMendedWhenNotAllAreHigh() {
+  void theSameSkewIsCorrectedWhenNotAllServersHaveHighPressure() {
     VirtualCluster cluster = threeServers(adaptive(1), 1);
     for (int i = 0; i < 66; i++) {
       cluster.session("s" + i, i < 26 ? "a" : i < 46 ? "b" : "c", time -> 1.0);
@@ -184,9 +184,9 @@ class AdaptivePolicyTest {
   }
 
   @Test
-  void nothingIsDoneBeforeSoManyWindowsInARow() {
+  void noMoveBeginsBeforeEnoughWindowsInARow() {
     VirtualCluster cluster = skewed(adaptive(Map.of("windows", "7"), 1), 1, 2);
-    cluster.run(Duration.ofSeconds(WARM_UP_SECONDS + 6)); // a move takes a second until it is made
+    cluster.run(Duration.ofSeconds(WARM_UP_SECONDS + 6)); // A move takes a second to complete.
     assertThat(cluster.made).isEmpty();
     cluster.run(Duration.ofSeconds(1));
     assertThat(cluster.made).isNotEmpty();
@@ -214,7 +214,7 @@ class AdaptivePolicyTest {
   @Test
   void aServerFromWhichMovesDoNotHelpIsLeftAlone() {
     VirtualCluster cluster = threeServers(adaptive(1), 1);
-    // What presses on a isn't its sessions, though it is hotter than the others by far.
+    // Server a is far hotter than the others, but its sessions don't cause its pressure.
     cluster.floor.put(id("a"), 1.2);
     cluster.floor.put(id("b"), 0.3);
     cluster.floor.put(id("c"), 0.3);
@@ -237,7 +237,7 @@ class AdaptivePolicyTest {
 
   @Test
   @Tag("S10")
-  void aSessionThatSomebodyElseMovedStaysToo() {
+  void aSessionMovedByAnotherRequesterAlsoStays() {
     BalancingPolicy policy = adaptive(1);
     for (int i = 0; i < 60; i++) {
       policy.moved(new SessionMove("s" + i, id("b"), id("a"), "", Map.of()), true, NOW);
@@ -250,7 +250,7 @@ class AdaptivePolicyTest {
   }
 
   @Test
-  void oneSessionTooMuchForItsServerStaysWhenItWouldBeTooMuchAnywhere() {
+  void aSessionThatWouldOverloadAnyServerStays() {
     VirtualCluster cluster = threeServers(adaptive(1), 1);
     cluster.session("giant", "a", time -> 30.0);
     cluster.session("small-b", "b", time -> 3.0);
@@ -366,7 +366,7 @@ class AdaptivePolicyTest {
 
   @Test
   @Tag("S3")
-  void ofTwoEqualSessionsTheOneMovesThatHasItsBlocksElsewhere() {
+  void theSessionWithRemoteBlocksMovesBeforeAnEqualLocalOne() {
     VirtualCluster cluster = new VirtualCluster(adaptive(6), 6);
     cluster.server("a", 32);
     cluster.server("b", 32);
@@ -405,7 +405,7 @@ class AdaptivePolicyTest {
   }
 
   @Property(tries = 200)
-  void nothingIsMovedToOrFromAServerThatCannotBeCountedOn(
+  void nothingIsMovedToOrFromAnUnreliableServer(
       @ForAll @DoubleRange(min = 0.3, max = 5) double pressure,
       @ForAll @IntRange(min = 0, max = 2) int how,
       @ForAll long seed) {
@@ -452,7 +452,7 @@ class AdaptivePolicyTest {
 
   @Test
   @Tag("S3")
-  void betweenEqualsItGoesWhereItsBlocksAre() {
+  void aNewClientGoesToItsBlocksWhenPressuresAreEqual() {
     AllocationPolicy policy = adaptive(1);
     SystemLoad load = system(server("a").pressure(0.5), server("b").pressure(0.5));
     assertThat(policy.allocate(request(Set.of(), Map.of(id("b"), 0.7)), load, NOW))
@@ -469,7 +469,7 @@ class AdaptivePolicyTest {
 
   @Property(tries = 100)
   @net.jqwik.api.Tag("S5")
-  void manyAtOnceAreSpreadThoughNoSampleComesBetween(@ForAll long seed) {
+  void aBurstOfClientsBetweenTwoSamplesIsSpread(@ForAll long seed) {
     AllocationPolicy policy = adaptive(seed);
     SystemLoad load = system(server("a"), server("b"), server("c"), server("d"));
     int[] given = new int[4];
@@ -481,7 +481,7 @@ class AdaptivePolicyTest {
   }
 
   @Example
-  void nobodyIsSelectedWhenNobodyMayBe() {
+  void noServerIsSelectedWhenNoneIsEligible() {
     AllocationPolicy policy = adaptive(1);
     SystemLoad load = system(server("a").suspect(), server("b").draining(), server("c").dead());
     assertThat(policy.allocate(request(), load, NOW)).isEmpty();

@@ -26,7 +26,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** What all policies promise. */
+/** Tests the guarantees that all policies share. */
 class AllocationPolicyTest {
 
   @Provide
@@ -84,7 +84,7 @@ class AllocationPolicyTest {
   }
 
   @Property(tries = 200)
-  void whoRefusedIsNotSelectedAgain(
+  void aServerThatRefusedIsNotSelectedAgain(
       @ForAll @From("policies") String name,
       @ForAll @IntRange(min = 1, max = 9) int count,
       @ForAll long seed) {
@@ -101,7 +101,7 @@ class AllocationPolicyTest {
   }
 
   @Property(tries = 100)
-  void theSameSeedDecidesTheSame(@ForAll @From("policies") String name, @ForAll long seed) {
+  void theSameSeedGivesTheSameDecisions(@ForAll @From("policies") String name, @ForAll long seed) {
     AllocationPolicy one = policy(name, seed);
     AllocationPolicy other = policy(name, seed);
     Random random = new Random(seed);
@@ -134,7 +134,7 @@ class AllocationPolicyTest {
 
   @Property(tries = 1)
   @Tag("S6")
-  void roundRobinGoesOnBehindAServerThatHasGone() {
+  void roundRobinContinuesAfterADepartedServer() {
     AllocationPolicy policy = policy("round-robin", 1);
     SystemLoad all = system(server("a"), server("b"), server("c"));
     assertThat(policy.allocate(request(), all, NOW).orElseThrow().server()).isEqualTo(id("a"));
@@ -146,7 +146,7 @@ class AllocationPolicyTest {
 
   @Property(tries = 1)
   @Tag("S5")
-  void leastLoadedTakesTheLowerOfTwoWithWhatIsReserved() {
+  void leastLoadedTakesTheLowerOfTwoServersIncludingReservations() {
     SystemLoad load = system(server("a").pressure(0.3).reserved(0.4), server("b").pressure(0.5));
     var selected = policy("least-loaded", 1).allocate(request(), load, NOW).orElseThrow();
     assertThat(selected.server()).isEqualTo(id("b"));
@@ -157,7 +157,7 @@ class AllocationPolicyTest {
 
   @Property(tries = 20)
   @Tag("S5")
-  void leastLoadedMakesNoHerdOfThoseThatAskBetweenTwoSamples(@ForAll long seed) {
+  void leastLoadedSpreadsClientsThatArriveBetweenTwoSamples(@ForAll long seed) {
     Loads[] servers = new Loads[50];
     for (int i = 0; i < servers.length; i++) {
       servers[i] = server("s" + i);
@@ -172,7 +172,7 @@ class AllocationPolicyTest {
   }
 
   @Property(tries = 1)
-  void whatWasGivenIsForgottenWhenSamplesShowItOrNeverWill() {
+  void pendingLoadIsForgottenOnceSamplesShowItOrItExpires() {
     PendingLoad ledger = new PendingLoad();
     ledger.add(id("a"), 0.3, NOW);
     assertThat(ledger.predicted(server("a").pressure(0.1).load(), NOW)).isEqualTo(0.4);
@@ -197,7 +197,7 @@ class AllocationPolicyTest {
   }
 
   @Property(tries = 1)
-  void aRequestIsRefusedThatMakesNoSense() {
+  void anInvalidRequestIsRefused() {
     assertThatThrownBy(
             () ->
                 new AllocationRequest(
@@ -208,7 +208,7 @@ class AllocationPolicyTest {
   }
 
   @Property(tries = 1)
-  void aSampleFromAClockThatIsWrongCountsFromWhenItWasHeard() {
+  void aSampleFromAWrongClockCountsFromItsArrival() {
     var load = server("a").at(NOW.minus(Duration.ofMinutes(5))).load();
     var heard =
         new ServerLoad(

@@ -45,7 +45,7 @@ class GuaranteesTest {
   }
 
   @Test
-  void nobodyIsTurnedAway() {
+  void noClientIsTurnedAway() {
     SystemLoad load = system(server("a").guaranteeing(500).pressure(2));
 
     assertThat(List.of(place(0, load), place(500, load))).containsOnly("a");

@@ -30,7 +30,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I1")
-  void allNewClientsGoToTheIntakeWhateverTheOthersAreLike() {
+  void allNewClientsGoToTheIntakeRegardlessOfOtherServers() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("b"), NOW));
     SystemLoad load = system(server("a"), server("b").pressure(0.7), server("c"));
     for (int i = 0; i < 10; i++) {
@@ -40,14 +40,14 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I2")
-  void whenAnotherBecomesTheIntakeLaterClientsGoThere() {
+  void laterClientsGoToTheNewIntake() {
     IntakeState first = IntakeState.initial(GOLD).takenBy(id("b"), NOW);
     policy.assume(first);
     SystemLoad load = system(server("a"), server("b"), server("c"));
     assertThat(selected(load)).isEqualTo(id("b"));
     assertThat(policy.assume(first.takenBy(id("c"), NOW))).isTrue();
     assertThat(selected(load)).isEqualTo(id("c"));
-    assertThat(policy).isNotInstanceOf(BalancingPolicy.class); // nothing ever moves earlier ones
+    assertThat(policy).isNotInstanceOf(BalancingPolicy.class); // Earlier clients are never moved.
   }
 
   @Test
@@ -62,7 +62,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I5")
-  void aClientThatComesBackGoesToTheIntakeOfNow() {
+  void aReturningClientGoesToTheCurrentIntake() {
     IntakeState first = IntakeState.initial(GOLD).takenBy(id("a"), NOW);
     policy.assume(first);
     SystemLoad before = system(server("a"), server("b"));
@@ -73,7 +73,7 @@ class IntakePolicyTest {
   }
 
   @Test
-  void whileTheIntakeCannotBeUsedTheLeastLoadedServesAndIsNotTheIntakeForThat() {
+  void leastLoadedServerStandsInForAnUnusableIntakeWithoutBecomingIntake() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("b"), NOW));
     SystemLoad load = system(server("a").pressure(0.4), server("b").suspect(), server("c"));
     assertThat(policy.allocate(request(), load, NOW))
@@ -87,7 +87,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I6")
-  void whatTheIntakeWasGivenCountsBeforeItIsMeasured() {
+  void loadSentToTheIntakeCountsBeforeItIsMeasured() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("b"), NOW.minusSeconds(60)));
     SystemLoad load = system(server("a"), server("b").pressure(0.79).sessions(200), server("c"));
     assertThat(policy.review(id("b"), load, NOW)).isEmpty();
@@ -125,7 +125,7 @@ class IntakePolicyTest {
   @Test
   @Tag("I9")
   @Tag("I13")
-  void whoeverIsOnTheIntakesOwnNodeFollowsFirstAsItsControlProcessReports() {
+  void aServerReportedOnTheIntakesNodeIsTheFirstSuccessor() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("b"), NOW.minusSeconds(60)));
     SystemLoad load =
         system(server("a"), server("b").draining(), server("c").pressure(0.5), server("d"));
@@ -138,7 +138,7 @@ class IntakePolicyTest {
   @Test
   @Tag("I3")
   @Tag("I13")
-  void whatItsControlProcessRatesLowFollowsLast() {
+  void aServerThatItsControlProcessRatesLowIsTheLastSuccessor() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("b"), NOW.minusSeconds(60)));
     SystemLoad load = system(server("a"), server("b").pressure(0.9), server("c").pressure(0.5));
     Nodes nodes = nodes(Map.of(id("a"), "host-1"), 0.25);
@@ -170,7 +170,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I7")
-  void oneBesideTheIntakeTakesOverWhenItHasBeenSilent() {
+  void anotherServerTakesOverFromASilentIntake() {
     IntakeState state = IntakeState.initial(GOLD).takenBy(id("a"), NOW.minusSeconds(60));
     policy.assume(state);
     SystemLoad load = system(server("a").suspect().at(NOW.minusSeconds(9)), server("b"));
@@ -192,7 +192,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I7")
-  void whatCouldNotBeHeardIsNoSilence() {
+  void timeBeforeListeningBeganDoesNotCountAsSilence() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("a"), NOW.minusSeconds(60)));
     SystemLoad load = system(server("a").unheard(), server("b"));
     Instant began = NOW.minusSeconds(7);
@@ -202,7 +202,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I7")
-  void inALargeClusterStatusMessagesMayBeLongInComing() {
+  void aLargeClusterAllowsLongerGapsBetweenStatusMessages() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("s0"), NOW.minusSeconds(600)));
     Loads[] servers = new Loads[300];
     for (int i = 0; i < servers.length; i++) {
@@ -216,7 +216,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I12")
-  void theNodesLoadIsThatOfAllItsInstancesByWhatTheyCanDo() {
+  void theNodesLoadWeighsAllItsInstancesByCapacity() {
     policy.assume(IntakeState.initial(GOLD).takenBy(id("a"), NOW.minusSeconds(60)));
     Nodes nodes = nodes(Map.of(id("a"), "host-1", id("b"), "host-1"), 1);
     Loads idle = server("a").knee(8);
@@ -238,7 +238,7 @@ class IntakePolicyTest {
 
   @Test
   @Tag("I12")
-  void theIntakeOfAnotherServiceIsNoIntakeHere() {
+  void theIntakeOfAnotherServiceIsIgnored() {
     policy.assume(IntakeState.initial("archive").takenBy(id("b"), NOW));
     SystemLoad load = system(server("a"), server("b").pressure(0.5));
     assertThat(selected(load)).isEqualTo(id("a"));

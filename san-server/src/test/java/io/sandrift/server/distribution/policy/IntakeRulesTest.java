@@ -73,7 +73,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I6")
-  void nobodyFollowsWhoIsNearTheThresholdHimself() {
+  void aServerNearTheThresholdIsNoSuccessor() {
     IntakeRules rules = rules(IntakeChoice.RATING);
     double limit = rules.threshold() - rules.hysteresis();
     IntakeCandidate full = candidate("a", 0, 0.95);
@@ -98,7 +98,7 @@ class IntakeRulesTest {
   }
 
   @Test
-  void anIntakeThatDrainsHandsOverAtOnceToWhoeverThereIs() {
+  void aDrainingIntakeHandsOverAtOnceToAnyServer() {
     IntakeState young = IntakeState.initial(GOLD).takenBy(id("a"), NOW);
     IntakeCandidate draining = new IntakeCandidate(id("a"), "n", 0.9, 0.1, false);
     assertThat(
@@ -108,7 +108,7 @@ class IntakeRulesTest {
   }
 
   @Test
-  void whoIsNotTheIntakeHandsNothingOver() {
+  void onlyTheIntakeHandsOver() {
     assertThat(
             rules(IntakeChoice.RATING)
                 .asIntake(
@@ -123,7 +123,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I3")
-  void byIdentifierTheNextLargerOneFollowsAndAfterTheLargestTheSmallest() {
+  void choiceByIdentifierTakesTheNextLargerAndWrapsAround() {
     assertThat(
             follower(
                 IntakeChoice.IDENTIFIER,
@@ -145,7 +145,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I3")
-  void byRatingTheBestRatedFollowsAndOfEqualsTheSmallestIdentifier() {
+  void choiceByRatingTakesTheBestRatedAndBreaksTiesByIdentifier() {
     assertThat(
             follower(
                 IntakeChoice.RATING,
@@ -158,7 +158,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I3")
-  void byTimeOutTheIntakeGivesUpAndTheBetterRatedTakesOverFirst() {
+  void choiceByTimeOutLetsTheBetterRatedServerTakeOverFirst() {
     IntakeRules rules = rules(IntakeChoice.TIMEOUT);
     List<IntakeCandidate> all =
         List.of(candidate("a", 0, 0.9), candidate("b", 0.4, 0.6), candidate("c", 0.9, 0.1));
@@ -209,7 +209,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I7")
-  void anIntakeThatWasJustNamedHasTheTimeToSaySomething() {
+  void aNewlyNamedIntakeGetsTimeForItsFirstMessage() {
     IntakeRules rules = rules(IntakeChoice.RATING);
     IntakeState named = A_SINCE_LONG.takenBy(id("b"), NOW);
     List<IntakeCandidate> all = List.of(candidate("a", 0.5, 0.5), candidate("b", 0.9, 0.1));
@@ -218,7 +218,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I7")
-  void aSilenceIsAtLeastAsManyStatusMessagesLongHoweverSlowlyTheyCome() {
+  void theSilenceSpansAsManyStatusMessagesAtAnyPace() {
     IntakeRules four = rules(IntakeChoice.RATING);
     assertThat(four.at(Duration.ofSeconds(2)).silence()).isEqualTo(Duration.ofSeconds(8));
     assertThat(four.at(Duration.ofSeconds(20)).silence()).isEqualTo(Duration.ofSeconds(80));
@@ -229,7 +229,7 @@ class IntakeRulesTest {
   }
 
   @Test
-  void whoTakesNoNewClientsDoesNotTakeOver() {
+  void aServerThatTakesNoNewClientsDoesNotTakeOver() {
     IntakeCandidate draining = new IntakeCandidate(id("b"), "n", 0.9, 0.1, false);
     assertThat(
             rules(IntakeChoice.RATING)
@@ -244,7 +244,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I1")
-  void thereIsAFirstIntake() {
+  void aLoneServerBecomesTheFirstIntake() {
     assertThat(
             rules(IntakeChoice.RATING)
                 .asOther(
@@ -282,7 +282,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I9")
-  void aNodeTakesOverAsOneAndTheIntakesOwnNodeBeforeOthers() {
+  void nodesTakeOverInTurnBeginningWithTheIntakesOwnNode() {
     IntakeRules rules = rules(IntakeChoice.IDENTIFIER);
     List<IntakeCandidate> all =
         List.of(
@@ -292,7 +292,8 @@ class IntakeRulesTest {
             onNode("d", "node-3", 0),
             onNode("e", "node-1", 0));
     Instant free = NOW.plus(rules.silence());
-    // Its own node's first, then each node's first, and only then who else there is.
+    // The intake's own node is first, then the first resource of each other node, and only
+    // then the rest.
     int place = 0;
     for (String server : List.of("e", "b", "d", "c")) {
       assertThat(rules.turn(A_SINCE_LONG, id(server), NOW, all))
@@ -312,7 +313,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I12")
-  void theThresholdIsAboutTheNodeAndNotAboutTheInstance() {
+  void theThresholdAppliesToTheNodeAndNotTheInstance() {
     IntakeRules rules = rules(IntakeChoice.RATING);
     IntakeCandidate elsewhere = loaded("c", "node-2", 0.2, 0.2);
     assertThat(
@@ -344,7 +345,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I12")
-  void whereNoNodeHasRoomWhoIsBesideTheIntakeAndHasClearlyLessToDoRelievesIt() {
+  void idleServerOnTheSameNodeTakesOverWhenAllNodesAreFull() {
     IntakeRules rules = rules(IntakeChoice.RATING);
     IntakeCandidate full = loaded("c", "node-2", 0.9, 0.1);
     assertThat(
@@ -366,7 +367,7 @@ class IntakeRulesTest {
 
   @Test
   @Tag("I9")
-  void aFullOneOfTheSameNodeDoesNotFollow() {
+  void aFullServerOnTheSameNodeIsNoSuccessor() {
     assertThat(
             follower(
                 IntakeChoice.RATING,
@@ -376,7 +377,7 @@ class IntakeRulesTest {
         .isEqualTo(id("b"));
   }
 
-  // ---- I8: each one's own list ----
+  // ---- I8: each resource's own list ----
 
   @Test
   @Tag("I8")
@@ -409,12 +410,12 @@ class IntakeRulesTest {
   // ---- many resources, messages that are late and lost, compare-and-set ----
 
   /**
-   * Resources that hear of each other late or not at all, whose clocks stand still now and then,
-   * and that change the designation by compare-and-set.
+   * Resources get each other's messages late or never, their clocks stop now and then, and they
+   * change the designation by compare-and-set.
    */
   @Property(tries = 60)
   @net.jqwik.api.Tag("I7")
-  void thereAreNeverTwoIntakesOfOneEpochAndSoonThereIsOne(
+  void anEpochNeverHasTwoIntakesAndAnIntakeIsSoonFound(
       @ForAll @IntRange(min = 2, max = 6) int count,
       @ForAll @IntRange(min = 0, max = 2) int choice,
       @ForAll long seed) {
@@ -483,7 +484,7 @@ class IntakeRulesTest {
   }
 
   @Test
-  void statesRefuseWhatIsNoChange() {
+  void invalidStateTransitionsAreRefused() {
     assertThatThrownBy(() -> A_SINCE_LONG.takenBy(id("a"), NOW)).hasMessageContaining("already");
     assertThatThrownBy(() -> IntakeState.initial(GOLD).givenUp(NOW)).hasMessageContaining("nobody");
     assertThatThrownBy(

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Servers' loads as tests need them: one that is alive, idle and ordinary, and what differs. */
+/**
+ * Builds server loads for tests. The default server is alive, idle and ordinary; a test sets what
+ * differs.
+ */
 final class Loads {
 
   static final Instant NOW = Instant.parse("2026-11-26T12:00:00Z");
@@ -170,7 +173,7 @@ final class Loads {
     return new ServerId(server);
   }
 
-  /** A request of nobody in particular that has reached server a. */
+  /** Returns an arbitrary client's request that has reached server a. */
   static AllocationRequest request() {
     return request(Set.of(), Map.of());
   }

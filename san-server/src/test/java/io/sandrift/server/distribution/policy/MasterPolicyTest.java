@@ -48,7 +48,7 @@ class MasterPolicyTest {
 
   @Test
   @Tag("M3")
-  void ofEqualPressuresTheOtherMetricsDecide() {
+  void otherMetricsDecideBetweenEqualPressures() {
     Loads calm = server("b").pressure(0.5);
     assertThat(selected(master, request(), system(server("a").pressure(0.5).cpu(0.5), calm)))
         .isEqualTo(id("b"));
@@ -91,7 +91,7 @@ class MasterPolicyTest {
 
   @Test
   @Tag("M4")
-  void whatTheReachedServerSaysOfItselfCountsWhenItIsFresher() {
+  void theLoadInTheRequestCountsWhenItIsFresher() {
     SystemLoad load = system(server("a").pressure(0.2), server("b").pressure(0.5));
     AllocationRequest fresher =
         request().with(server("a").pressure(0.9).at(NOW.plusSeconds(1)).load());
@@ -111,7 +111,7 @@ class MasterPolicyTest {
 
   @Test
   @Tag("M5")
-  void whatIsReservedCountsAsLoad() {
+  void reservationsCountAsLoad() {
     SystemLoad load = system(server("a").pressure(0.1).reserved(0.6), server("b").pressure(0.5));
     assertThat(selected(master, request(), load)).isEqualTo(id("b"));
   }
@@ -124,7 +124,7 @@ class MasterPolicyTest {
 
   @Test
   @Tag("S3")
-  void betweenEqualsTheBlocksDecide() {
+  void localityDecidesBetweenEqualServers() {
     SystemLoad load = system(server("a").pressure(0.5), server("b").pressure(0.5));
     assertThat(selected(master, request(Set.of(), Map.of(id("b"), 0.5)), load)).isEqualTo(id("b"));
   }

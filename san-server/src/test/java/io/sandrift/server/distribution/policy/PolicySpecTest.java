@@ -58,7 +58,7 @@ class PolicySpecTest {
   }
 
   @Test
-  void anUnknownPolicyIsRefusedWithTheNamesOfThoseThereAre() {
+  void anUnknownPolicyIsRefusedWithTheValidNames() {
     assertThatThrownBy(() -> new PolicySpec("fastest", Map.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("fastest")
@@ -66,7 +66,7 @@ class PolicySpecTest {
   }
 
   @Test
-  void anUnknownParameterIsRefusedWithTheNamesOfThoseThereAre() {
+  void anUnknownParameterIsRefusedWithTheValidNames() {
     assertThatThrownBy(() -> new PolicySpec("least-loaded", Map.of("choice", "2")))
         .hasMessageContaining("'choice'")
         .hasMessageContaining("it has choices");
@@ -89,7 +89,7 @@ class PolicySpecTest {
 
   @Test
   @org.junit.jupiter.api.Tag("I7")
-  void aSilenceShorterThanThatOfALivingIntakeIsRefusedAndSaysWhy() {
+  void aSilenceTooShortForALiveIntakeIsRefusedWithAReason() {
     assertThatThrownBy(() -> new PolicySpec("intake", Map.of("silence", "1")))
         .hasMessageContaining("silence is '1', expected 3 to 600 s")
         .hasMessageContaining("a living intake has one every 2 s");
@@ -98,7 +98,7 @@ class PolicySpecTest {
 
   @Test
   @org.junit.jupiter.api.Tag("I7")
-  void whatIsStoredAndCannotBeIsRaisedAndTold() {
+  void aStoredValueBelowItsRangeIsRaisedAndReported() {
     List<String> told = new ArrayList<>();
     PolicySpec stored =
         PolicySpec.stored("intake", Map.of("silence", "1", "threshold", "0.6"), told::add);
@@ -109,7 +109,7 @@ class PolicySpecTest {
   }
 
   @Test
-  void whatHoldsIsWhatWasSetAndOtherwiseTheDefaults() {
+  void effectiveValuesAreTheSetValuesOrTheDefaults() {
     PolicySpec spec = new PolicySpec("intake", Map.of("choice", "timeout"));
     assertThat(spec.effective())
         .containsEntry("choice", "timeout")

@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A few servers and their sessions in virtual time, one window a second, for the balancing policy
- * to act upon. A session has so many commands under way at the time that it is asked; a move takes
- * a second; gossip may be late.
+ * Simulates a few servers and their sessions for the balancing policy, in virtual time with one
+ * window per second. A session's demand is its number of commands in flight at a given time. A move
+ * takes a second; gossip may be late.
  */
 final class VirtualCluster {
 
   static final String GOLD = Loads.GOLD;
 
-  /** A session and how many commands it has under way at a second since the beginning. */
+  /** A session, with its number of commands in flight as a function of the elapsed seconds. */
   static final class Session {
     final String name;
     final String client;
@@ -58,13 +58,13 @@ final class VirtualCluster {
   final List<Made> made = new ArrayList<>();
   double noise;
 
-  /** What a server has under way whatever its sessions do, as a share of its knee. */
+  /** A server's load that is independent of its sessions, as a share of its knee. */
   final Map<ServerId, Double> floor = new HashMap<>();
 
-  /** How many seconds old what the policy sees is. */
+  /** The age in seconds of the view that the policy sees. */
   int gossipDelay;
 
-  /** Whether moves come to pass. */
+  /** Whether moves succeed. */
   boolean movesSucceed = true;
 
   private final BalancingPolicy policy;
@@ -122,7 +122,7 @@ final class VirtualCluster {
     underWay.addAll(policy.balance(GOLD, heard(gossip.getFirst()), now));
   }
 
-  /** A late view was heard now, however old what it says. */
+  /** Marks a delayed view as received now, however old its samples are. */
   private SystemLoad heard(SystemLoad late) {
     List<ServerLoad> loads = new ArrayList<>();
     for (ServerLoad load : late.servers().values()) {
@@ -181,7 +181,7 @@ final class VirtualCluster {
     return SystemLoad.of(now, loads);
   }
 
-  /** What the pressures would be if nothing were left to chance. */
+  /** The imbalance of the true pressures, without random noise. */
   double imbalance() {
     Map<ServerId, Double> depth = new HashMap<>();
     knees.forEach((id, knee) -> depth.put(id, floor.getOrDefault(id, 0.0)));
