@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * An open alert.
  *
- * @param name of its {@link AlertType}, or of one that a newer version knows
- * @param server whose it is; empty for the cluster's
+ * @param name of its {@link AlertType}, or of a type that only a newer version knows
+ * @param server the server that it concerns; empty for an alert of the cluster
  * @param updatedMillis when the summary was written
  */
 public record Alert(

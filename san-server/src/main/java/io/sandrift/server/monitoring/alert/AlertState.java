@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the cluster has recorded: who runs, which alerts are open, and the last events. Pure. Making
- * the same change twice adds nothing, so each event is recorded once, whoever sees it.
+ * The cluster's recorded state: the running servers, the open alerts, and the latest events. Pure.
+ * Changes are idempotent, so each event is recorded once, however many servers report it.
  *
  * @param events entries for the audit log, the oldest first
  */
@@ -52,7 +52,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
     events = List.copyOf(events);
   }
 
-  /** These servers are registered, and no others. */
+  /** Sets the complete list of registered servers. */
   AlertState withMembers(List<Member> members, long now) {
     Map<String, Presence> next = new HashMap<>();
     List<JsonNode> news = new ArrayList<>();
@@ -105,7 +105,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
     return new Presence(State.RUNNING, started, now);
   }
 
-  /** A server says that it is stopping. */
+  /** Records that a server is stopping. */
   AlertState withStopped(Member member, long now) {
     String id = member.id().value();
     List<JsonNode> news = new ArrayList<>();
@@ -119,7 +119,7 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
     return with(next, alerts, news);
   }
 
-  /** These are all open alerts of a server, or of the cluster if that is empty. */
+  /** Sets all open alerts of a server, or of the cluster if the server's name is empty. */
   AlertState withAlerts(String server, List<Alert> open, long now) {
     List<Alert> before = alertsOf(server);
     List<JsonNode> news = new ArrayList<>();
@@ -132,7 +132,8 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
   }
 
   /**
-   * ZooKeeper was away, which can be recorded only afterwards. The first server to say so counts.
+   * Records a ZooKeeper outage, which is possible only afterwards. Only the first server's report
+   * counts.
    */
   AlertState withOutage(String server, long since, long now) {
     Alert outage =

@@ -68,7 +68,7 @@ final class AlertStateZnode implements AutoCloseable {
     } catch (NewerFormatException e) {
       throw e;
     } catch (IOException e) {
-      log.warn("{} is damaged, and is written anew: {}", znode.getPath(), e.toString());
+      log.warn("{} is damaged and will be rewritten: {}", znode.getPath(), e.toString());
       return null;
     }
   }

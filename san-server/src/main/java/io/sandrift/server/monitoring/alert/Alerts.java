@@ -22,8 +22,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's part in the cluster's alerts and events. Each server reports its own troubles; one
- * reports the cluster's, and who runs.
+ * This server's part in the cluster's alerts and events. Each server reports its own problems. One
+ * server also reports the cluster's problems and the running servers.
  *
  * <p>The reports block on ZooKeeper, and may be repeated after a failure. For one thread, unless a
  * method says otherwise.
@@ -85,7 +85,10 @@ public final class Alerts implements AutoCloseable {
         .toList();
   }
 
-  /** The servers that ran at some time since then, and don't now. On any thread; doesn't block. */
+  /**
+   * Returns the servers that ran at some time since the given time, and don't run now. On any
+   * thread; doesn't block.
+   */
   public List<String> goneSince(Instant since) {
     return board.known().servers().entrySet().stream()
         .filter(
@@ -102,12 +105,12 @@ public final class Alerts implements AutoCloseable {
     return membership.find(new ServerId(server)).isPresent();
   }
 
-  /** Reports all that is wrong with this server now. */
+  /** Reports all current problems of this server. */
   public void reportOwn(List<Finding> findings) throws Exception {
     report(self.value(), findings);
   }
 
-  /** Reports all that is wrong with the cluster now. */
+  /** Reports all current problems of the cluster. */
   public void reportCluster(List<Finding> findings) throws Exception {
     report("", findings);
   }
@@ -119,7 +122,7 @@ public final class Alerts implements AutoCloseable {
         old -> old.withAlerts(server, debounce.next(old.alertsOf(server), findings, now), now));
   }
 
-  /** Reports who has come or gone. */
+  /** Reports the servers that have joined or left. */
   public void reportMembers() throws Exception {
     board.change(
         old -> {
@@ -135,7 +138,7 @@ public final class Alerts implements AutoCloseable {
         .equals(members.stream().map(member -> member.id().value()).collect(Collectors.toSet()));
   }
 
-  /** Reports that ZooKeeper was away until now. */
+  /** Reports that ZooKeeper was unavailable until now. */
   public void reportOutage(Instant since) throws Exception {
     board.change(old -> old.withOutage(self.value(), since.toEpochMilli(), clock.millis()));
   }
@@ -145,9 +148,7 @@ public final class Alerts implements AutoCloseable {
     board.change(old -> old.withStopped(member, clock.millis()));
   }
 
-  /**
-   * Writes the events to the audit log that it doesn't have yet. It may have a thread of its own.
-   */
+  /** Copies new events to the audit log. May be called on a thread of its own. */
   public void copyEvents() {
     Set<String> before =
         copied != null

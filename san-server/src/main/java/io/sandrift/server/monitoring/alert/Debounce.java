@@ -11,13 +11,16 @@ import java.util.Map;
  * for one thread.
  */
 final class Debounce {
-  /** How long a trouble must be gone before its alert is cleared. */
+  /** How long a problem must be gone before its alert is cleared. */
   static final Duration CALM = Duration.ofSeconds(20);
 
-  /** The figures in a summary are renewed no more often, since that is a write to ZooKeeper. */
+  /**
+   * The minimum interval between updates of a summary's figures, because each update writes to
+   * ZooKeeper.
+   */
   static final Duration RENEWAL = Duration.ofMinutes(1);
 
-  /** A trouble still lasts if it pauses for this part of its delay. */
+  /** A problem counts as continuous if it pauses for no more than its delay divided by this. */
   private static final int PAUSE_DIVISOR = 10;
 
   private final String server;
@@ -33,7 +36,7 @@ final class Debounce {
     this.server = server;
   }
 
-  /** The alerts that should be open, given those that are. */
+  /** Returns the alerts that should be open, given the alerts that are open now. */
   List<Alert> next(List<Alert> open, List<Finding> findings, long nowMillis) {
     Map<String, Alert> unseen = new HashMap<>();
     open.forEach(alert -> unseen.put(alert.name(), alert));

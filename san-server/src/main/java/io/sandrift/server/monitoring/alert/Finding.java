@@ -4,10 +4,10 @@ import io.sandrift.volume.text.Words;
 import java.util.List;
 
 /**
- * A trouble as it is seen now. It becomes an alert if it lasts.
+ * A currently observed problem. It becomes an alert if it lasts.
  *
  * @param summary what is wrong and what to do
- * @param volumes those that it concerns; the first few are kept
+ * @param volumes the affected volumes; only the first few are kept
  */
 public record Finding(AlertType type, String summary, List<String> volumes) {
   private static final int MOST_VOLUMES = 32;

@@ -5,7 +5,7 @@ import io.sandrift.load.view.ServerLoad;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a server's load shows to be wrong, by the thresholds of the Prometheus rules. Pure. */
+/** Finds problems in a server's load, by the thresholds of the Prometheus rules. Pure. */
 public final class LoadFindings {
   private static final double MOST_PRESSURE = 0.9;
   private static final double MOST_P99_MILLIS = 100;

@@ -11,11 +11,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds volumes that lack copies: one finding for each trouble, however many volumes have it. A
+ * Finds volumes that lack replicas: one finding for each problem, however many volumes have it. A
  * healthy cluster is surveyed only after a change. For one thread.
  */
 public final class VolumeFindings {
-  /** A trouble is surveyed in each of so many rounds after a change, then in one of so many. */
+  /**
+   * While a problem lasts, a survey runs in every round for this many rounds after a change, and
+   * then once in this many rounds.
+   */
   private static final int ROUNDS = 6;
 
   private final Supplier<List<Redundancy>> survey;
@@ -24,7 +27,7 @@ public final class VolumeFindings {
   private long quietRounds;
 
   /**
-   * @param survey gives at least the volumes that lack copies; may ask other servers
+   * @param survey returns at least the volumes that lack replicas; may ask other servers
    */
   public VolumeFindings(Supplier<List<Redundancy>> survey) {
     this.survey = survey;

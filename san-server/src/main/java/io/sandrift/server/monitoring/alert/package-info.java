@@ -1,10 +1,9 @@
 /**
- * Alerts, and servers that come and go, each recorded once for the cluster. One znode holds the
- * open alerts and the last events, and is written only when they change. Every server copies the
+ * Records alerts, and servers that join and leave, once for the whole cluster. One znode holds the
+ * open alerts and the latest events, and is written only when they change. Every server copies the
  * events to its audit log.
  *
- * <p>Runs on {@code history}; the open alerts are read on any thread. Imports audit, admin and the
- * lower modules.
+ * <p>Runs on {@code history}; the open alerts are read on any thread.
  */
 @NullMarked
 package io.sandrift.server.monitoring.alert;

@@ -24,7 +24,7 @@ final class AuditFiles {
   private static final int MOST_UNWRITTEN = 1000;
 
   /**
-   * Entries are in order of time, but for clocks that were set and events that were learned late.
+   * Entries are in order of time, except after clock changes and for events that were learned late.
    */
   private static final int MOST_OUT_OF_ORDER = 1000;
 
@@ -33,7 +33,7 @@ final class AuditFiles {
   private final int files;
   private final long maxFileBytes;
 
-  /** Entries that the disk didn't take, the oldest first. Guarded by this. */
+  /** Entries that could not be written to the disk, the oldest first. Guarded by this. */
   private final Deque<JsonNode> unwritten = new ArrayDeque<>();
 
   AuditFiles(Path directory, String name, int files, long maxFileBytes) {
@@ -61,7 +61,7 @@ final class AuditFiles {
     }
   }
 
-  /** Matching entries: at least the newest, up to the query's limit. */
+  /** Returns matching entries, including at least the newest ones up to the query's limit. */
   List<JsonNode> search(AuditQuery query) throws IOException {
     List<JsonNode> found = new ArrayList<>();
     List<ReverseLineReader> readers = new ArrayList<>();

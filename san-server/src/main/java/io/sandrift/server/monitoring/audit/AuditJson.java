@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The JSON of the audit log's entries. All kinds have the fields of a change, if only empty. */
+/**
+ * The JSON of the audit log's entries. Entries of all kinds have the fields of a change, which may
+ * be empty.
+ */
 public final class AuditJson {
   private static final Pattern VOLUME_IN_PATH =
       Pattern.compile("^\\w+ /v1/(?:volumes|snapshots)/([a-z0-9.-]{1,63})");
@@ -41,7 +44,8 @@ public final class AuditJson {
   }
 
   /**
-   * Whether it is a change that somebody unknown asked for. A user whose role is too low is known.
+   * Whether the entry is a change requested by an unauthenticated client. A user whose role is too
+   * low counts as authenticated.
    */
   public static boolean isStrangers(JsonNode entry) {
     return AuditKind.of(entry) == AuditKind.CHANGE
@@ -49,7 +53,7 @@ public final class AuditJson {
         && entry.path("status").asInt() != 403;
   }
 
-  /** When it happened; the epoch if the entry doesn't say. */
+  /** Returns the entry's time; {@code Instant.EPOCH} if it has none. */
   public static Instant at(JsonNode entry) {
     try {
       return Instant.parse(entry.path("at").asText());
@@ -58,7 +62,7 @@ public final class AuditJson {
     }
   }
 
-  /** The JSON in a text; a missing node if it is damaged or cut short. */
+  /** Parses JSON; returns a missing node if the text is damaged or truncated. */
   static JsonNode parse(String text) {
     try {
       return Json.MAPPER.readTree(text);

@@ -20,9 +20,9 @@ public enum AuditKind {
   ALERT;
 
   /**
-   * Reads {@code all}, or a list such as {@code Alerts, server}.
+   * Parses {@code all}, or a list such as {@code Alerts, server}.
    *
-   * @throws IllegalArgumentException if a word is no kind
+   * @throws IllegalArgumentException if a word names no kind
    */
   public static Set<AuditKind> parse(String list) {
     Set<AuditKind> kinds = EnumSet.noneOf(AuditKind.class);
@@ -52,7 +52,7 @@ public enum AuditKind {
         .orElse(CHANGE);
   }
 
-  /** As the API writes it. */
+  /** The kind's name in the API. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which entries of the audit log somebody wants to see. An empty text matches everything.
+ * Selects entries of the audit log. An empty text matches everything.
  *
- * @param action a part of the action, in any case
+ * @param action a part of the action, in upper or lower case
  * @param since inclusive
  * @param until exclusive
  * @param limit the most entries, the newest first
@@ -30,7 +30,8 @@ public record AuditQuery(
     Instant until,
     int limit) {
   /**
-   * Anybody can cause refusals, so they take no more than one place in so many from other entries.
+   * Anybody can cause refusals, so they may displace other entries from only one in this many
+   * places.
    */
   public static final int ONE_STRANGER_OF = 5;
 
@@ -42,7 +43,10 @@ public record AuditQuery(
     return new AuditQuery(Set.of(kinds), "", "", "", Instant.EPOCH, Instant.MAX, limit);
   }
 
-  /** The wanted entries, the newest first. One that several servers keep is listed once. */
+  /**
+   * Returns the matching entries, the newest first. An entry that several servers keep is listed
+   * once.
+   */
   public List<JsonNode> choose(Stream<JsonNode> entries) {
     Set<String> ids = new HashSet<>();
     List<JsonNode> chosen = new ArrayList<>();
@@ -90,7 +94,7 @@ public record AuditQuery(
     return entry.path("volumes").valueStream().anyMatch(name -> name.asText().equals(volume));
   }
 
-  /** As it is sent to another server. */
+  /** Encodes the query for another server. */
   public ObjectNode encode() {
     return JsonNodeFactory.instance
         .objectNode()

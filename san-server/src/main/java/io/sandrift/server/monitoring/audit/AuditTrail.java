@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * This server's audit log. Each source of entries has its own files, so that a flood of one can't
- * push out the others. Only the server's user can read them. Safe for all threads.
+ * This server's audit log. Each source of entries has its own files, so that a flood from one
+ * source can't push out the entries of the others. Only the server's user can read the files. Safe
+ * for all threads.
  */
 public final class AuditTrail {
   public static final long USUAL_FILE_BYTES = 4 << 20;
 
-  /** How many files hold what users did. */
+  /** The number of files for users' actions. */
   public static final int FILES = 8;
 
   private static final int OTHER_FILES = 2;

@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
-/** What a change did, field by field: {@code [{"field":"sizeBytes","from":1,"to":2}]}. Pure. */
+/**
+ * Lists a change's effects, field by field: {@code [{"field":"sizeBytes","from":1,"to":2}]}. Pure.
+ */
 public final class Differences {
-  /** The names of fields whose values are never written down. */
+  /** The names of fields whose values are never recorded. */
   public static final Pattern SECRET =
       Pattern.compile("secret|token|password", Pattern.CASE_INSENSITIVE);
 
@@ -27,7 +29,7 @@ public final class Differences {
 
   private Differences() {}
 
-  /** Compares two objects. A list gives one difference for each element that went or came. */
+  /** Compares two objects. A list gives one difference for each removed or added element. */
   public static ArrayNode between(JsonNode before, JsonNode after) {
     Differences differences = new Differences();
     differences.compare("", before, after);

@@ -18,7 +18,7 @@ public record RefusedLogin(
   private static final int MOST_CHARACTERS = 300;
 
   public RefusedLogin {
-    // It may quote what the client sent.
+    // The reason may quote text that the client sent.
     reason = Words.shortened(reason, MOST_CHARACTERS);
   }
 
@@ -29,7 +29,7 @@ public record RefusedLogin(
         && reason.equals(other.reason);
   }
 
-  /** The entry for so many like it, of which this was the last. */
+  /** Returns the entry for a number of similar refusals, of which this refusal was the last. */
   ObjectNode entry(long count) {
     String disk = target.replace(VolumeName.TARGET_PREFIX, "");
     String summary =

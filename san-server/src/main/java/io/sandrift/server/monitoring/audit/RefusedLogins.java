@@ -15,7 +15,7 @@ import java.util.List;
 final class RefusedLogins {
   static final int MOST_DISTINCT = 20;
 
-  /** So that one host can't hide the others. */
+  /** Limits the refusals from one address, so that one host can't hide the others. */
   static final int MOST_OF_AN_ADDRESS = 5;
 
   static final Duration PERIOD = Duration.ofMinutes(1);

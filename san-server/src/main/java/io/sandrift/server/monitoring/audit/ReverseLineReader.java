@@ -23,7 +23,7 @@ final class ReverseLineReader implements AutoCloseable {
     this.file = new RandomAccessFile(path.toFile(), "r");
   }
 
-  /** Null after the file's first line. */
+  /** Returns the preceding line; null after the file's first line. */
   @Nullable String next() throws IOException {
     if (lines.isEmpty() && unreadBytes > 0) {
       byte[] block = new byte[(int) Math.min(BLOCK_BYTES, unreadBytes)];

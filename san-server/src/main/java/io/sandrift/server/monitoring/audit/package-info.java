@@ -1,9 +1,8 @@
 /**
- * The audit log: changes, refused logins, servers that came and went, and alerts. Each server keeps
- * its own files; the admin API gathers them.
+ * The audit log: changes, refused logins, servers that joined and left, and alerts. Each server
+ * keeps its own files; the admin API gathers them.
  *
  * <p>Called on any thread that may wait for the disk; refused logins are noted on event loops.
- * Imports volume-manager's names, sizes and text.
  */
 @NullMarked
 package io.sandrift.server.monitoring.audit;

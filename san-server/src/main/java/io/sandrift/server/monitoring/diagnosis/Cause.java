@@ -2,15 +2,15 @@ package io.sandrift.server.monitoring.diagnosis;
 
 import java.util.Locale;
 
-/** What a volume's time goes to. */
+/** The causes among which a volume's time is divided. */
 public enum Cause {
-  /** Its own limit. */
+  /** The volume's own limit. */
   LIMIT,
-  /** The host keeps too few commands under way. */
+  /** The host keeps too few commands in flight. */
   HOST,
   /** Another volume takes the disk, the network or the processor. */
   NEIGHBOUR,
-  /** A rebuild or a move does. */
+  /** A rebuild or a move takes the disk, the network or the processor. */
   REBUILD,
   /** A server's disk. */
   DISK,
@@ -18,7 +18,7 @@ public enum Cause {
   NETWORK,
   /** A server is short of processor time. */
   PROCESSOR,
-  /** The work that its commands take: it is as fast as it gets. */
+  /** The commands' own work: the volume is as fast as it can be. */
   NONE;
 
   @Override

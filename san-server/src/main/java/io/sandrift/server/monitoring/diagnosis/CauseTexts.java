@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a diagnosis says of each cause, and what it advises. Each finding has the share 1. */
+/** The summary and advice for each cause. Each returned {@link CauseShare} has the share 1. */
 record CauseTexts(String volume, Limits limits, Traffic traffic) {
 
   CauseShare limit() {

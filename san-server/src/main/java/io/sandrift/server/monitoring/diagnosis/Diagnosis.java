@@ -18,17 +18,18 @@ import java.util.Optional;
  * Divides a volume's time among the causes. The shares are estimates.
  *
  * <ol>
- *   <li>Waits that were measured come first: the limit, disks, round trips between servers.
- *   <li>Of the rest, the servers get as much as the busiest thread on the way ran or waited for a
- *       processor. Latency doesn't show that: a busy thread's commands queue in the socket.
- *   <li>In what is left, the servers waited for the host.
+ *   <li>Measured waits come first: the limit, disks, round trips between servers.
+ *   <li>Of the rest, the servers get the time in which the busiest thread on the I/O path ran or
+ *       waited for a processor. Latency doesn't show that time, because a busy thread's commands
+ *       queue in the socket.
+ *   <li>In the remaining time, the servers waited for the host.
  * </ol>
  *
- * <p>Time at a disk, a thread or a full network is then divided among those who used it.
+ * <p>Time at a disk, a thread or a full network is then divided among its users.
  */
 public final class Diagnosis {
 
-  /** A round trip up to this long is what a healthy network takes. */
+  /** The longest round trip of a healthy network. */
   private static final double HEALTHY_TRIP_SECONDS = 0.0005;
 
   private static final double FULL_NETWORK = 0.7;
@@ -36,7 +37,7 @@ public final class Diagnosis {
   /** A busy thread delays a batch of commands by about this at most. */
   private static final double LONGEST_TURN_SECONDS = 0.005;
 
-  /** Below this depth, more commands under way would overlap the servers' work. */
+  /** Below this depth, more commands in flight would overlap the servers' work. */
   static final double SHALLOW = 3;
 
   private static final double LEAST_SHARE = 0.05;
@@ -57,7 +58,7 @@ public final class Diagnosis {
     return new Diagnosis(volume, limits, servers).find();
   }
 
-  /** Of the volume's sessions at all servers. */
+  /** Sums the traffic of the volume's sessions at all servers. */
   public static Traffic traffic(List<Observation> servers) {
     return servers.stream().map(Observation::traffic).reduce(Traffic.NONE, Traffic::plus);
   }
@@ -70,7 +71,8 @@ public final class Diagnosis {
     if (traffic.commands() == 0 && traffic.heldSeconds() == 0) {
       return List.of(words.idle(servers.stream().anyMatch(server -> server.sessions() > 0)));
     }
-    // With less than one command under way on average, the rest of the time has none.
+    // With less than one command in flight on average, the volume is idle for the rest of
+    // the time.
     double whole = Math.max(1, traffic.heldSeconds() + traffic.busySeconds());
     add(words.limit(), traffic.heldSeconds() / whole);
     double waits = addWaits(whole);
@@ -80,7 +82,7 @@ public final class Diagnosis {
     return ranked();
   }
 
-  /** Commands that don't end are in no measured time. */
+  /** Detects stuck commands, which no measured time includes because they don't complete. */
   private Optional<CauseShare> standstill() {
     if (servers.stream().allMatch(server -> server.underWay() == 0)) {
       return Optional.empty();
@@ -104,7 +106,8 @@ public final class Diagnosis {
     if (measured == 0) {
       return 0;
     }
-    // The parts of one command wait side by side, so their sum can exceed its time.
+    // The parts of one command wait in parallel, so their sum can exceed the command's
+    // time.
     double waits = Math.min(measured, traffic.busySeconds());
     double scale = waits / measured / whole;
     for (Observation server : servers) {
@@ -126,7 +129,10 @@ public final class Diagnosis {
     return waits;
   }
 
-  /** A request can be slow for want of a processor, too; that part is not the disk's. */
+  /**
+   * Returns the delay due to the disk. A request can also be slow because it waits for a processor;
+   * that part is excluded.
+   */
   private static double diskDelay(Observation server) {
     Observation.Disk disk = server.disk();
     double occupied = Math.min(disk.waits().total(), Math.max(1, disk.threads()));
@@ -141,7 +147,7 @@ public final class Diagnosis {
   /**
    * Returns the share that went to the busiest thread.
    *
-   * @param unexplained the share in which commands were under way, and waited for nothing measured
+   * @param unexplained the share in which commands were in flight without any measured wait
    */
   private double addProcessing(double left, double unexplained) {
     Observation server =
@@ -177,9 +183,7 @@ public final class Diagnosis {
     return server.processor().busy() * Math.min(1, unexplained + batches * LONGEST_TURN_SECONDS);
   }
 
-  /**
-   * Gives others their part of the time at a resource, and the volume's own part to {@code own}.
-   */
+  /** Divides the time at a resource among its users. The volume's own part goes to {@code own}. */
   private void divide(
       double share, Usage usage, String resource, Observation server, CauseShare own) {
     double total = usage.total();
@@ -201,8 +205,8 @@ public final class Diagnosis {
   }
 
   /**
-   * One finding for each cause and subject, in the words of its largest part. A cause that is
-   * spread over many subjects ranks by its sum.
+   * Merges the shares into one for each cause and subject, with the text of the largest part. A
+   * cause that is spread over many subjects ranks by its sum.
    */
   private List<CauseShare> ranked() {
     Map<Cause, Double> sums = new EnumMap<>(Cause.class);

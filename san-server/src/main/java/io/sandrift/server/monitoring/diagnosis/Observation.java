@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one server saw while it watched a volume. Amounts are rates, so a time is in seconds a
- * second: the mean number of requests that were waiting. Goes between servers as JSON.
+ * One server's observations while it watched a volume. Amounts are rates, so a time is in seconds
+ * per second, which equals the mean number of waiting requests. Sent between servers as JSON.
  *
- * @param sessions of the volume here
- * @param underWay their commands at the end, without those that wait for the limit
- * @param traffic of those sessions
- * @param links to the servers that this one needs for the volume
- * @param work who gave this server how much to do
+ * @param sessions the volume's sessions on this server
+ * @param underWay their commands in flight at the end, without those that wait for the limit
+ * @param traffic the traffic of those sessions
+ * @param links the links to the servers that this server needs for the volume
+ * @param work this server's work, by origin
  */
 public record Observation(
     String server,
@@ -25,9 +25,9 @@ public record Observation(
     Usage work) {
 
   /**
-   * Who used how much of something, in any one unit.
+   * The use of a resource by origin, in any one unit.
    *
-   * @param own the volume that is asked about
+   * @param own the diagnosed volume
    * @param neighbours the busiest other volumes, by name
    * @param copies rebuilds and moves
    */
@@ -41,29 +41,29 @@ public record Observation(
   /**
    * The requests that the page cache didn't answer at once.
    *
-   * @param waits their time
-   * @param meanSeconds what one of the volume's took
-   * @param threads that the store had for them
-   * @param computing the time in which those ran, or waited for a processor
+   * @param waits their time, by origin
+   * @param meanSeconds the mean time of one of the volume's requests
+   * @param threads the number of store threads for these requests
+   * @param computing the time in which those threads ran, or waited for a processor
    */
   public record Disk(Usage waits, double meanSeconds, int threads, double computing) {}
 
   /**
-   * The way to another server.
+   * The link to another server.
    *
-   * @param requests of the volume that took it
+   * @param requests the volume's requests over this link
    * @param answers false if no ping came back
-   * @param use of this server's network, 0 to 1; 0 if unknown
+   * @param use the utilisation of this server's network, 0 to 1; 0 if unknown
    */
   public record Link(
       String to, double requests, double roundTripSeconds, boolean answers, double use) {}
 
   /**
-   * The busiest of the threads that the volume's commands pass.
+   * The busiest of the threads that handle the volume's commands.
    *
    * @param running the part of the time in which it ran
    * @param waiting the part in which it was ready and had no processor, garbage collection included
-   * @param work who gave it how much to do
+   * @param work the thread's work, by origin
    * @param serverShare the part of the machine's processors that the server got
    */
   public record Processor(double running, double waiting, Usage work, double serverShare) {

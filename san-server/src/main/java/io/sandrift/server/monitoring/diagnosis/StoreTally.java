@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts the store's requests during one watch. Safe for all threads. */
 final class StoreTally implements DiskTimes.Listener {
 
-  /** The page cache answers within this, and a nanosecond for each byte. */
+  /** The page cache answers within this time, plus a nanosecond for each byte. */
   private static final long CACHED_NANOS = 60_000;
 
-  /** The requests of one volume, or of all copies. */
+  /** The requests of one volume, or of all rebuilds and moves. */
   static final class Count {
     final LongAdder requests = new LongAdder();
     final LongAdder bytes = new LongAdder();

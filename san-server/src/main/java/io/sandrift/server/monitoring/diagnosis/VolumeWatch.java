@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 final class VolumeWatch {
 
-  /** Moving so many bytes is about as much work as one command. */
+  /** Transferring this many bytes is about as much work as one command. */
   private static final double BYTES_PER_COMMAND = 32 << 10;
 
   private static final int MOST_NEIGHBOURS = 32;
@@ -63,7 +63,7 @@ final class VolumeWatch {
     roundTripNanos.remove(server.self());
   }
 
-  /** The servers that this one needs for the volume. */
+  /** The servers that this server needs for the volume. */
   Set<ServerId> peers() {
     return roundTripNanos.keySet();
   }
@@ -192,8 +192,8 @@ final class VolumeWatch {
   }
 
   /**
-   * The work of each volume: that of some sessions, and a part of what other servers sent here. The
-   * latter is what the store did beyond the sessions' commands.
+   * Estimates each volume's work: the work of the given sessions, plus a part of the requests from
+   * other servers. Those requests are the store's work in excess of the sessions' commands.
    */
   private Map<String, Double> work(
       Map<Session, Traffic> done, Predicate<Session> counts, double forwardedPart) {

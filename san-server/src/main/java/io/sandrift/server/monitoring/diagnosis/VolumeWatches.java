@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Has all servers watch a volume at the same time, and does this server's part. Safe for all
+ * Makes all servers watch a volume at the same time, and does this server's part. Safe for all
  * threads.
  */
 public final class VolumeWatches implements AutoCloseable {
@@ -53,7 +53,7 @@ public final class VolumeWatches implements AutoCloseable {
     this.rpc = new PeerRpc(peers, thread);
   }
 
-  /** Answers the other servers from now on. */
+  /** Starts to answer other servers' requests. */
   public void start() {
     pings.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
     rpc.serve(WATCH, (from, order) -> watchHere(order));
@@ -64,7 +64,7 @@ public final class VolumeWatches implements AutoCloseable {
     thread.close();
   }
 
-  /** Blocks for so many seconds, and a few more if a server doesn't answer. */
+  /** Blocks for the given number of seconds, and a few more if a server doesn't answer. */
   public Result watch(Collection<ServerId> servers, VolumeName volume, int seconds) {
     Order order = new Order(volume.value(), seconds);
     Map<ServerId, CompletableFuture<Observation>> answers = new TreeMap<>();

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a watch reads of its server. Answers from memory; safe for all threads. */
+/** The server's state that a watch reads. Answers from memory; safe for all threads. */
 public interface WatchedServer {
 
   ServerId self();
 
-  /** Without discovery sessions. */
+  /** Returns the sessions, without discovery sessions. */
   List<Session> sessions();
 
   /** How many of a session's requests each server has been sent. */
@@ -27,7 +27,9 @@ public interface WatchedServer {
 
   Optional<Volume> volume(VolumeName name);
 
-  /** What users call a branch or a point of a lineage: {@code db}, or {@code db:monday}. */
+  /**
+   * The user-visible name of a branch or a point of a lineage: {@code db}, or {@code db:monday}.
+   */
   String nameOf(VolumeId lineage, long viewNumber);
 
   /** Empty while the lineage isn't placed. */

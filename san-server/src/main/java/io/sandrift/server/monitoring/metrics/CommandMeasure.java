@@ -10,7 +10,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Counts the commands of all sessions, and how long they take. Counting is a few additions on the
- * event loop; reading is {@link ServerSampler}'s.
+ * event loop; {@link ServerSampler} reads the counts.
  */
 public final class CommandMeasure implements CommandMeter {
 
@@ -67,7 +67,7 @@ public final class CommandMeasure implements CommandMeter {
     return times.values().stream().mapToLong(TimeHistogram::sumNanos).sum();
   }
 
-  /** Ends a window; its reads and writes are in what is returned. */
+  /** Ends a window, and returns the histogram of its reads and writes. */
   Histogram turn() {
     Histogram blocks = HdrReservoir.empty();
     Histogram others = HdrReservoir.empty();

@@ -6,9 +6,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Keeps the values of the last windows, whole, in HDR histograms of two digits: the tail is as
- * right as the middle. Values are nanoseconds, from 1 µs to 100 s; what lies outside counts as the
- * limit.
+ * Keeps all values of the last windows in HDR histograms with two significant digits, so the tail
+ * is as accurate as the median. Values are nanoseconds, clamped to the range from 1 µs to 100 s.
  *
  * <p>{@link #update} is wait-free and allocates nothing, on any thread. {@link #turn} ends a
  * window; one thread calls it.

@@ -6,7 +6,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.HdrHistogram.Histogram;
 
-/** A histogram as Dropwizard's reporters read one. Not changed any more. */
+/** Presents a histogram to Dropwizard's reporters. The histogram no longer changes. */
 final class HdrSnapshot extends Snapshot {
 
   private static final double NANOS_PER_MICRO = 1000;
@@ -22,7 +22,7 @@ final class HdrSnapshot extends Snapshot {
     return histogram.getTotalCount() == 0 ? 0 : histogram.getValueAtPercentile(quantile * 100);
   }
 
-  /** Not the values themselves, of which there may be millions: one for each of 100 quantiles. */
+  /** Returns one value for each of 100 quantiles, because there may be millions of raw values. */
   @Override
   public long[] getValues() {
     long[] values = new long[histogram.getTotalCount() == 0 ? 0 : 100];

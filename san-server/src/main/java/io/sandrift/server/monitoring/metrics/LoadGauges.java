@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Shows among the metrics what the load monitor knows, and what the process itself tells. */
+/** Exports the load monitor's figures and the process's own figures as metrics. */
 public final class LoadGauges {
 
   private static final double MICROS_PER_SECOND = 1e6;
@@ -25,7 +25,7 @@ public final class LoadGauges {
 
   private LoadGauges() {}
 
-  /** Has the metrics of load, system and process told from now on. */
+  /** Registers the gauges of load, system and process. */
   public static void tell(
       Measurements measurements,
       ServerId self,
@@ -56,7 +56,7 @@ public final class LoadGauges {
     process(measurements);
   }
 
-  /** Has told from now on what is in flight. */
+  /** Registers the gauges of data in flight. */
   public static void tell(Measurements measurements, DataInFlight data) {
     measurements.tell(ServerMetrics.DATA_IN_FLIGHT, data::bytes);
     measurements.tell(ServerMetrics.DATA_IN_FLIGHT_MAX, data::limit);

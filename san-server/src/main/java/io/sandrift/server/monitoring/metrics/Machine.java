@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the process and its machine tell. */
+/** Reads figures about the process and its machine. */
 final class Machine {
 
   private static final long BITS_PER_MEGABIT = 1_000_000;
@@ -23,7 +23,7 @@ final class Machine {
   private final List<GarbageCollectorMXBean> collectors =
       ManagementFactory.getGarbageCollectorMXBeans();
 
-  /** Asked once: in a container, each question reads files. */
+  /** Cached, because in a container each query reads files. */
   private final int processors = Runtime.getRuntime().availableProcessors();
 
   /** Processor time that the process has used, in nanoseconds; 0 where that isn't known. */
@@ -64,13 +64,13 @@ final class Machine {
         bytes += pool.getMemoryUsed();
       }
     }
-    // Where Netty can, it allocates past Java's pool, and counts for itself.
+    // Where it can, Netty allocates outside Java's buffer pool, and keeps its own count.
     return PlatformDependent.useDirectBufferNoCleaner()
         ? bytes + Math.max(0, PlatformDependent.usedDirectMemory())
         : bytes;
   }
 
-  /** The speed of the fastest network interface in bits/s; 0 where the system doesn't tell. */
+  /** The speed of the fastest network interface in bits/s; 0 if the system doesn't report it. */
   static long networkBitsPerSecond() {
     long fastest = 0;
     if (!Files.isDirectory(INTERFACES)) {

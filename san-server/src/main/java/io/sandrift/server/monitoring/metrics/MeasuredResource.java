@@ -1,11 +1,11 @@
 package io.sandrift.server.monitoring.metrics;
 
 /**
- * What one partition at this server has done so far; the sampler makes rates of it.
+ * The cumulative counters of one partition on this server; the sampler turns them into rates.
  *
  * @param resource {@code <volume id>/<partition>}
- * @param operations requests that ended
+ * @param operations completed requests
  * @param bytes read and written
- * @param underWay requests under way now
+ * @param underWay requests in flight now
  */
 public record MeasuredResource(String resource, long operations, long bytes, int underWay) {}

@@ -4,7 +4,10 @@ import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.util.List;
 
-/** What the sampler asks the server's other parts, once a window. Must not block. */
+/**
+ * The figures that the sampler reads from the server's other parts, once in each window. Must not
+ * block.
+ */
 public interface MeasuredServer {
 
   /** The sessions that are here now, discovery sessions left out. */
@@ -18,7 +21,7 @@ public interface MeasuredServer {
     return sessions().hashCode();
   }
 
-  /** The partitions that this server owns and that have been used. */
+  /** The partitions of which this server is the primary, and that have been used. */
   List<MeasuredResource> resources();
 
   StoreActivity storeActivity();

@@ -5,18 +5,18 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * What one session of an initiator has done so far; the sampler makes rates of it.
+ * The cumulative counters of one initiator's session; the sampler turns them into rates.
  *
  * @param session its identity, the same wherever it is served
  * @param client the initiator's name
  * @param service its volume's type of service
- * @param since when it came here
+ * @param since when it arrived at this server
  * @param operations commands that were answered
  * @param bytes read and written
- * @param busyNanos the answered commands' time together
- * @param underWay commands under way now
- * @param operationsByOwner how many of its block requests went to each owner of partitions; empty
- *     when that isn't counted
+ * @param busyNanos the total time of the answered commands
+ * @param underWay commands in flight now
+ * @param operationsByOwner how many of its block requests went to each primary; empty when that
+ *     isn't counted
  */
 public record MeasuredSession(
     String session,

@@ -31,13 +31,14 @@ public final class Measurements implements AutoCloseable {
   }
 
   /**
-   * Has a gauge, or a counter that is kept elsewhere, told by a function; replaces an earlier one.
+   * Registers a function that supplies a gauge, or a counter that is kept elsewhere. Replaces an
+   * earlier function.
    */
   public void tell(Metric metric, Supplier<? extends Number> number) {
     tell(metric, null, number);
   }
 
-  /** Has one value of a metric's label told by a function; it must not block. */
+  /** Registers a function for one value of a metric's label. The function must not block. */
   public void tell(Metric metric, @Nullable String value, Supplier<? extends Number> number) {
     if (metric.type() == Metric.Type.SUMMARY) {
       throw new IllegalArgumentException(metric.name() + " is a summary, not a number");
@@ -53,12 +54,12 @@ public final class Measurements implements AutoCloseable {
     return registry.register(metric.registered(value), new TimeHistogram(reservoir));
   }
 
-  /** Dropwizard's own view of them. */
+  /** The underlying Dropwizard registry. */
   MetricRegistry registry() {
     return registry;
   }
 
-  /** Shows them in JMX, from now on until {@link #close}. */
+  /** Publishes the metrics in JMX, until {@link #close}. */
   public synchronized void showInJmx() {
     if (jmx == null) {
       jmx = JmxReporter.forRegistry(registry).inDomain(JMX_DOMAIN).build();
@@ -66,7 +67,7 @@ public final class Measurements implements AutoCloseable {
     }
   }
 
-  /** Takes them out of JMX. May be called twice. */
+  /** Removes the metrics from JMX. May be called twice. */
   @Override
   public synchronized void close() {
     if (jmx != null) {

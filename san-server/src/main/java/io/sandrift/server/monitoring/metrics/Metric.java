@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One metric of a server, as users see it: declared once, in {@link ServerMetrics}.
  *
- * @param name as Prometheus and JMX show it, with the unit in it: {@code sandrift_…}; a counter's
- *     without the {@code _total} that Prometheus adds
+ * @param name the name in Prometheus and JMX, including the unit: {@code sandrift_…}; a counter's
+ *     name omits the {@code _total} that Prometheus adds
  * @param unit such as {@code bytes}; empty for a plain number
- * @param label what tells several values of it apart, such as {@code kind}; null if there is one
- * @param sentence what it says
+ * @param label the label that distinguishes several values, such as {@code kind}; null if the
+ *     metric has a single value
+ * @param sentence describes the metric
  */
 public record Metric(String name, Type type, String unit, @Nullable String label, String sentence) {
 

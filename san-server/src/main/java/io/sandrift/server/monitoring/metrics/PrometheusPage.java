@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 public final class PrometheusPage {
 
-  /** What a summary shows. */
+  /** The quantiles that a summary shows. */
   private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -42,7 +42,7 @@ public final class PrometheusPage {
   }
 
   /**
-   * @param momentary further ones, made anew for each page
+   * @param momentary supplies further metrics, computed for each page
    */
   public PrometheusPage(Measurements measurements, Supplier<Measurements> momentary) {
     this.momentary = momentary;
@@ -54,7 +54,7 @@ public final class PrometheusPage {
     return PrometheusTextFormatWriter.CONTENT_TYPE;
   }
 
-  /** The page now. */
+  /** Renders the page with the current values. */
   public byte[] bytes() {
     List<MetricSnapshot> snapshots = new ArrayList<>();
     Map<String, com.codahale.metrics.Metric> registered =

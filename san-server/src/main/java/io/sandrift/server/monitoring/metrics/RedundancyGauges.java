@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * The volumes' redundancy as metrics. It takes a question to each server, so it is worked out for
- * each page, and isn't in JMX.
+ * The volumes' redundancy as metrics. Computing it takes a call to each server, so it is computed
+ * for each page, and isn't in JMX.
  */
 public final class RedundancyGauges {
 
-  /** Every server tells of the whole cluster; this bounds the series. */
+  /** Bounds the number of series, because every server reports on the whole cluster. */
   static final int MOST_VOLUMES = 500;
 
   private static final Map<Metric, ToLongFunction<Redundancy>> BY_VOLUME =

@@ -1,11 +1,11 @@
 package io.sandrift.server.monitoring.metrics;
 
 /**
- * What an administrator knows better than the sampler.
+ * The administrator's overrides for values that the sampler would learn.
  *
- * @param knee commands under way from which latency climbs; 0: learned
- * @param unloadedP99Micros 99th percentile with little to do; 0: learned
- * @param networkBitsPerSecond the network's speed; 0: as the system tells
+ * @param knee commands in flight from which latency climbs; 0: learned
+ * @param unloadedP99Micros 99th percentile under light load; 0: learned
+ * @param networkBitsPerSecond the network's speed; 0: as the system reports it
  */
 public record SamplerOptions(double knee, double unloadedP99Micros, long networkBitsPerSecond) {
 

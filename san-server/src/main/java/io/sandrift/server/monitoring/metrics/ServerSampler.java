@@ -24,13 +24,13 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link Sample} of what has been counted since the one before, and learns the server's
- * knee and unloaded latency from it. Confined to {@code load-monitor}; {@link #last} may be read by
- * anyone.
+ * Makes a {@link Sample} from the counts since the previous sample, and learns the server's knee
+ * and unloaded latency from it. Confined to {@code load-monitor}; any thread may read {@link
+ * #last}.
  */
 public final class ServerSampler implements Sampler {
 
-  /** The heaviest of each are in a sample. */
+  /** A sample lists only the heaviest resources and sessions. */
   private static final int MAX_RESOURCES = 64;
 
   private static final int MAX_CLIENTS = 256;
@@ -44,7 +44,10 @@ public final class ServerSampler implements Sampler {
   /** Delay after which the operating system has started its own write-back. */
   private static final Duration WRITE_BACK = Duration.ofSeconds(30);
 
-  /** Values that a sample shows follow the windows' by this much: what decides must not jump. */
+  /**
+   * The weight of a new window in a sample's smoothed values. Values that drive decisions must not
+   * jump.
+   */
   private static final double SMOOTHING = 0.4;
 
   /** Number of windows without a command after which all smoothed session figures have decayed. */
@@ -194,7 +197,10 @@ public final class ServerSampler implements Sampler {
     return new Commands(present.size(), p50, tail(p99), sessionLoads(present, seconds));
   }
 
-  /** By Little's law; what is stuck and hasn't ended counts by its number. */
+  /**
+   * The mean number of commands in flight, by Little's law. If no command completed, the stuck
+   * commands are counted instead.
+   */
   private static double depth(long busyNanos, long operations, int underWay, double seconds) {
     double mean = busyNanos / NANOS_PER_SECOND / seconds;
     return operations == 0 ? Math.max(mean, underWay) : mean;
@@ -210,7 +216,7 @@ public final class ServerSampler implements Sampler {
     return sorted.get(sorted.size() / 2);
   }
 
-  /** Dirty bytes, but no more than came within the time after which the system writes back. */
+  /** Dirty bytes, limited to those written within the operating system's write-back delay. */
   private long dirty(Totals before, Totals now) {
     long grown = Math.max(0, now.store().dirtyBytes() - before.store().dirtyBytes());
     if (grown > 0) {
@@ -275,7 +281,7 @@ public final class ServerSampler implements Sampler {
     return busiest(loads.values());
   }
 
-  /** Without sorting all, which may be thousands. */
+  /** Returns the busiest sessions without sorting all sessions, which may be thousands. */
   private static List<SessionLoad> busiest(Collection<SessionLoad> all) {
     NavigableSet<SessionLoad> kept = new TreeSet<>(BUSIEST_FIRST);
     for (SessionLoad load : all) {
@@ -310,7 +316,9 @@ public final class ServerSampler implements Sampler {
         locality(now, before, earlier == null ? Map.of() : earlier.locality()));
   }
 
-  /** Each owner's share of the window's requests; the earlier ones when there were none. */
+  /**
+   * Each primary's share of the window's requests; the previous shares if there were no requests.
+   */
   private static Map<ServerId, Double> locality(
       MeasuredSession now, MeasuredSession before, Map<ServerId, Double> earlier) {
     if (now.operations() == before.operations() && now.underWay() == 0) {

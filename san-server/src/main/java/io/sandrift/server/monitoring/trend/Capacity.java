@@ -41,9 +41,9 @@ public final class Capacity {
   private Instant forecastAt = Instant.EPOCH;
 
   /**
-   * @param trend this server's own
-   * @param alerts the open ones
-   * @param overcommitPercent how much of the space may be promised without a warning
+   * @param trend this server's own trend
+   * @param alerts the open alerts
+   * @param overcommitPercent how much of the space may be provisioned without a warning
    */
   public Capacity(
       ServerId self,
@@ -62,7 +62,7 @@ public final class Capacity {
     this.clock = clock;
   }
 
-  /** What to warn of, if so many more bytes were promised. */
+  /** Returns the warnings that would apply if this many more bytes were provisioned. */
   public List<String> warnings(long moreBytes) {
     List<String> warnings = new ArrayList<>();
     overcommit(moreBytes).map(Finding::summary).ifPresent(warnings::add);
@@ -70,7 +70,7 @@ public final class Capacity {
         .forEach(
             (server, space) ->
                 SpaceRules.filling(server, space).map(Finding::summary).ifPresent(warnings::add));
-    // Only a server itself has its forecast.
+    // Only each server itself has its forecast, so use the servers' alerts.
     alerts.get().stream()
         .filter(alert -> alert.is(AlertType.STORE_FULL_SOON))
         .map(Alert::summary)
@@ -78,14 +78,17 @@ public final class Capacity {
     return warnings.stream().limit(MOST_WARNINGS).toList();
   }
 
-  /** Empty also while a server that has just started hasn't told its space. */
+  /**
+   * Finds overcommitted space. Also empty while a server that has just started hasn't reported its
+   * space.
+   */
   public Optional<Finding> overcommit(long moreBytes) {
     return isKnown()
         ? SpaceRules.overcommit(servers(), promisedBytes() + moreBytes, overcommitPercent)
         : Optional.empty();
   }
 
-  /** What is wrong with this server's space. */
+  /** Returns the problems with this server's space. */
   public List<Finding> ownFindings() {
     return Stream.concat(
             own().flatMap(space -> SpaceRules.filling(self, space)).stream(),
@@ -116,7 +119,7 @@ public final class Capacity {
     return overcommitPercent;
   }
 
-  /** The running servers that have told their space, by id. */
+  /** The running servers that have reported their space, by id. */
   public Map<ServerId, Space> servers() {
     Map<ServerId, Space> spaces = new TreeMap<>();
     for (ServerLoad server : running()) {

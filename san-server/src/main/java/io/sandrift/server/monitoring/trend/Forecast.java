@@ -7,18 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How fast a server's free space shrinks, whoever takes it. The rate is the median of the slopes
+ * How fast a server's free space shrinks, from any cause. The rate is the median of the slopes
  * between all pairs of readings (Theil-Sen), so that one import, deletion or larger disk isn't
- * taken for a trend. Pure.
+ * mistaken for a trend. Pure.
  *
  * @param bytesPerSecond below 0 if space is being freed
- * @param basis over how long it was measured
+ * @param basis the period over which the rate was measured
  */
 public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
   /** A longer time until full counts as never. */
   static final Duration HORIZON = Duration.ofDays(3650);
 
-  /** A rate is trusted for so many times its basis: a busy hour says nothing about next week. */
+  /**
+   * A rate is extrapolated for at most this many times its basis: a busy hour says nothing about
+   * next week.
+   */
   private static final int REACH = 12;
 
   private static final int LEAST_READINGS = 4;
@@ -33,7 +36,8 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
           new Window(Duration.ofMinutes(15), Duration.ofMinutes(1)));
 
   /**
-   * By the longest window, unless a shorter one reliably says sooner; empty in the first minutes.
+   * Forecasts from the longest window, unless a shorter window reliably predicts an earlier time;
+   * empty in the first minutes.
    */
   static Optional<Forecast> of(TrendFile trend, long freeBytes, Instant now) {
     return WINDOWS.stream()
@@ -47,14 +51,16 @@ public record Forecast(long freeBytes, double bytesPerSecond, Duration basis) {
                     : longer);
   }
 
-  /** Empty if it isn't filling. */
+  /** The time until the server is full; empty if it isn't filling. */
   public Optional<Duration> fullIn() {
     return freeBytes < bytesPerSecond * HORIZON.toSeconds()
         ? Optional.of(Duration.ofSeconds(Math.round(freeBytes / bytesPerSecond)))
         : Optional.empty();
   }
 
-  /** Whether it is filling, and was measured long enough to say until when. */
+  /**
+   * Whether the server is filling, and was measured long enough to predict when it will be full.
+   */
   boolean isReliable() {
     return fullIn().filter(time -> time.compareTo(basis.multipliedBy(REACH)) <= 0).isPresent();
   }

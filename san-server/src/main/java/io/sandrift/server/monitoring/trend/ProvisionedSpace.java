@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space that the volumes and their copies take once they are full. Running totals: a change
- * costs the same however many volumes there are. Safe for all threads.
+ * The space that the volumes and their replicas take once they are full. Keeps running totals, so a
+ * change costs the same however many volumes there are. Safe for all threads.
  */
 public final class ProvisionedSpace implements VolumeListener {
   private final Function<VolumeId, Optional<PackedMap>> maps;
@@ -21,17 +21,20 @@ public final class ProvisionedSpace implements VolumeListener {
   private final Map<ServerId, Long> byServer = new HashMap<>();
   private long totalBytes;
 
-  /** What one lineage counts for. Its map is null until it is placed. */
+  /** One lineage's provisioned space. Its map is null until the lineage is placed. */
   private record Promise(long bytes, int partitions, @Nullable PackedMap map) {}
 
   /**
-   * @param maps of a lineage, from memory
+   * @param maps returns a lineage's partition map, from memory
    */
   public ProvisionedSpace(Function<VolumeId, Optional<PackedMap>> maps) {
     this.maps = maps;
   }
 
-  /** Sizes times the copies that volumes should have, whether those are made yet or not. */
+  /**
+   * The sum of each volume's size times its configured number of replicas, whether or not they
+   * exist yet.
+   */
   public synchronized long totalBytes() {
     return totalBytes;
   }

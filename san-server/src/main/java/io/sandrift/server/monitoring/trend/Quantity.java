@@ -2,7 +2,10 @@ package io.sandrift.server.monitoring.trend;
 
 import java.util.List;
 
-/** What a trend follows. The order is part of the files' format and of the servers' protocol. */
+/**
+ * The quantities that a trend records. Their order is part of the files' format and of the servers'
+ * protocol.
+ */
 public enum Quantity {
   USED("usedBytes", Rule.LAST, Rule.SUM),
   CAPACITY("capacityBytes", Rule.LAST, Rule.SUM),
@@ -17,7 +20,7 @@ public enum Quantity {
 
   public static final List<Quantity> ALL = List.of(values());
 
-  /** How several values become one. */
+  /** How several values are aggregated. */
   public enum Rule {
     LAST,
     SUM,

@@ -28,7 +28,7 @@ public final class Reading {
     }
   }
 
-  /** Several servers at one time, as one. */
+  /** Aggregates several servers' readings of the same time. */
   static Reading together(List<Reading> servers) {
     Reading first = servers.get(0);
     return new Reading(
@@ -37,7 +37,7 @@ public final class Reading {
         quantity -> combine(servers, quantity, quantity.overServers));
   }
 
-  /** This stretch and a later one, as one. */
+  /** Merges this reading with a later reading. */
   Reading followedBy(Reading later) {
     List<Reading> both = List.of(this, later);
     return new Reading(

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
-/** When to warn of space, and in which words. Pure. */
+/** Decides when to warn about space, and words the warnings. Pure. */
 final class SpaceRules {
   private static final int FILLING_PERCENT = 85;
   private static final int FULL_PERCENT = 97;
@@ -21,7 +21,8 @@ final class SpaceRules {
   private SpaceRules() {}
 
   /**
-   * Of the cluster; or of single servers, since one full disk stops writes though others have room.
+   * Checks the cluster for overcommitment, and also single servers, because one full disk stops
+   * writes even if other disks have room.
    */
   static Optional<Finding> overcommit(
       Map<ServerId, Space> servers, long promisedBytes, int allowedPercent) {

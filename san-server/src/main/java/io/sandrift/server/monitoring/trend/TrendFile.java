@@ -65,14 +65,14 @@ public final class TrendFile {
       try (InputStream in = Files.newInputStream(path)) {
         in.readNBytes(image, 0, image.length);
       } catch (IOException e) {
-        log.warn("The trend in {} can't be read, and starts anew: {}", path, e.toString());
+        log.warn("The trend in {} can't be read; starting a new one: {}", path, e.toString());
       }
     }
   }
 
   /**
-   * The shortest round step that is kept as far back as {@code since} and gives about so many
-   * points.
+   * Returns the shortest round step that reaches back to {@code since} and gives about the
+   * requested number of points.
    */
   public static Duration stepFor(Instant since, Instant until, Instant now, int points) {
     long age = Duration.between(since, now).toSeconds();
@@ -119,7 +119,8 @@ public final class TrendFile {
   }
 
   /**
-   * Writes the rows that changed; all of them after a failure, or if the file was removed or cut.
+   * Writes the rows that changed. Writes all rows after a failure, or if the file was removed or
+   * truncated.
    */
   void save() {
     try {

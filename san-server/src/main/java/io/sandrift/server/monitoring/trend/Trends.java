@@ -13,7 +13,10 @@ import java.util.List;
  * Safe for all threads.
  */
 public final class Trends {
-  /** In the files' names, so that a version never meets a format that it doesn't know. */
+  /**
+   * The format number is part of the file names, so that a version never opens a format that it
+   * doesn't know.
+   */
   private static final int FORMAT = 1;
 
   private final TrendFile own;
@@ -33,8 +36,8 @@ public final class Trends {
   }
 
   /**
-   * Adds one of this server's samples, and the others' last ones for the same window. Doesn't
-   * block.
+   * Adds one of this server's samples, and the other servers' latest samples for the same window.
+   * Doesn't block.
    */
   public void add(Sample window, SystemLoad load, long promisedHereBytes, long promisedBytes) {
     List<Reading> servers = new ArrayList<>();
@@ -57,7 +60,7 @@ public final class Trends {
     }
   }
 
-  /** Writes what is new to the disk. */
+  /** Writes the new readings to the disk. */
   public synchronized void save() {
     own.save();
     cluster.save();

@@ -31,7 +31,7 @@ class AlertStateTest {
   }
 
   @Test
-  void aStopIsNoLoss() {
+  void aCleanStopIsNotRecordedAsALoss() {
     see(process(1));
     board = board.withStopped(process(1), now);
     see(process(1));
@@ -76,7 +76,7 @@ class AlertStateTest {
   }
 
   @Test
-  void anOutageThatAllServersReportIsOne() {
+  void anOutageThatAllServersReportIsRecordedOnce() {
     board = board.withOutage("a", 1000, 9000).withOutage("b", 1200, 9500);
     assertThat(actions()).containsExactly("alert raised", "alert cleared");
   }

@@ -58,7 +58,7 @@ class AuditTrailTest {
   }
 
   @Test
-  void aChangeTellsFromAndToButNoSecret() {
+  void aChangeRecordsOldAndNewValuesButNoSecret() {
     JsonNode changes =
         Differences.between(
             AuditJson.parse(
@@ -82,7 +82,7 @@ class AuditTrailTest {
   }
 
   @Test
-  void whatTheDiskRefusesIsShownAndWrittenLater() throws IOException {
+  void anEntryThatTheDiskRefusesIsShownAndWrittenLater() throws IOException {
     Path obstacle = Files.createDirectory(directory.resolve("audit/audit.jsonl"));
     trail.record(change(0, "ann", "PUT /first"));
     assertThat(summaries(ALL)).containsExactly("PUT /first");
@@ -119,7 +119,7 @@ class AuditTrailTest {
   }
 
   @Test
-  void aQuerySurvivesTheWayToAnotherServer() {
+  void aQuerySurvivesEncodingForAnotherServer() {
     AuditQuery query = query("ann", "drain", "db");
     assertThat(AuditQuery.decode(query.encode())).isEqualTo(query);
   }

@@ -15,7 +15,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each test changes what it is about in a server that serves 1,000 commands a second. */
+/**
+ * Each test starts from a server that serves 1,000 commands a second, and changes only the relevant
+ * figures.
+ */
 @Tag("S11")
 class DiagnosisTest {
 
@@ -35,14 +38,14 @@ class DiagnosisTest {
   private Link link = new Link("b", 500, 0.0002, true, 0);
 
   @Test
-  void itsOwnLimit() {
+  void theVolumesOwnLimitIsBlamed() {
     held = 3.95;
 
     assertMain(Cause.LIMIT, "", 0.99);
   }
 
   @Test
-  void aHostThatSendsOneCommandAtATime() {
+  void aHostThatSendsOneCommandAtATimeIsBlamed() {
     depth = 1;
     running = 0.6;
 
@@ -50,7 +53,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aNeighbourOnTheSameThread() {
+  void aNeighbourOnTheSameThreadIsBlamed() {
     running = 1;
     threadWork = new Usage(1, Map.of("batch", 8.0, "web", 1.0), 0);
 
@@ -65,7 +68,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aNeighbourIsNotBlamedForAHostThatHardlyAsks() {
+  void aNeighbourIsNotBlamedWhenTheHostSendsFewCommands() {
     commands = 8;
     busy = 0;
     running = 1;
@@ -75,7 +78,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aNeighbourOnTheSameDisk() {
+  void aNeighbourOnTheSameDiskIsBlamed() {
     busy = 4;
     disk = new Usage(4, Map.of("batch", 36.0), 0);
 
@@ -83,7 +86,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aRebuildOnTheSameDisk() {
+  void aRebuildOnTheSameDiskIsBlamed() {
     busy = 4;
     disk = new Usage(4, Map.of(), 16);
 
@@ -91,7 +94,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aRebuildThatFillsTheNetwork() {
+  void aRebuildThatFillsTheNetworkIsBlamed() {
     busy = 4;
     link = new Link("b", 500, 0.0085, true, 0.95);
     serverWork = new Usage(1, Map.of(), 9);
@@ -100,7 +103,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aSlowDisk() {
+  void aSlowDiskIsBlamed() {
     busy = 4;
     disk = new Usage(3, Map.of(), 0);
 
@@ -108,7 +111,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void partsThatWaitSideBySideCountOnce() {
+  void partsThatWaitInParallelCountOnce() {
     busy = 4;
     disk = new Usage(16, Map.of(), 0);
 
@@ -116,7 +119,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aDiskThatHangs() {
+  void aHangingDiskIsBlamed() {
     commands = 0;
     underWay = 4;
 
@@ -124,7 +127,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aSlowNetwork() {
+  void aSlowNetworkIsBlamed() {
     busy = 4;
     link = new Link("b", 500, 0.0065, true, 0);
 
@@ -132,7 +135,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aServerThatDoesNotAnswer() {
+  void aServerThatDoesNotAnswerIsBlamed() {
     underWay = 4;
     link = new Link("b", 0, 3, false, 0);
 
@@ -140,7 +143,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aServerShortOfProcessorTime() {
+  void aServerShortOfProcessorTimeIsBlamed() {
     running = 0.2;
     waiting = 0.8;
 
@@ -159,7 +162,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void asFastAsItGets() {
+  void nothingIsBlamedForAVolumeAtFullSpeed() {
     commands = 100_000;
     depth = 32;
     running = 0.9;
@@ -168,7 +171,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void anIdleVolume() {
+  void theHostIsBlamedForAnIdleVolume() {
     commands = 0;
 
     assertMain(Cause.HOST, "", 1);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class MachineTest {
 
   @Test
-  void directMemoryIsCountedWhoeverAllocatedIt() {
+  void directMemoryOfEveryAllocatorIsCounted() {
     long before = Machine.directBytes();
     ByteBuf buffer = new UnpooledByteBufAllocator(true).directBuffer(64 << 20);
     try {

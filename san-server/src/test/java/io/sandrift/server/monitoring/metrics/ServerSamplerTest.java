@@ -30,7 +30,7 @@ class ServerSamplerTest {
 
   @Test
   @Tag("M3")
-  void aSampleTellsWhatHappenedInItsWindow() {
+  void aSampleReportsTheActivityOfItsWindow() {
     for (int i = 0; i < 100; i++) {
       commands.ended(CommandKind.READ, 200_000);
       commands.read(4096);
@@ -50,7 +50,7 @@ class ServerSamplerTest {
   }
 
   @Test
-  void whatWasToldOnceIsNotToldAgain() {
+  void aCommandIsCountedInOnlyOneSample() {
     commands.ended(CommandKind.READ, 200_000);
     sampler.sample();
     Sample second = sampler.sample();
@@ -94,14 +94,14 @@ class ServerSamplerTest {
   }
 
   @Test
-  void whatAnAdministratorSetIsNotLearned() {
+  void valuesThatAnAdministratorSetAreNotLearned() {
     Sample sample = sampler(new SamplerOptions(7, 321, 0)).sample();
     assertThat(sample.knee()).isEqualTo(7);
     assertThat(sample.unloadedP99Micros()).isEqualTo(321);
   }
 
   @Test
-  void dirtyBytesThatAreFlushedCountNoLonger() {
+  void flushedBytesNoLongerCountAsDirty() {
     server.activity = new StoreActivity(5000, 0, 0, false);
     assertThat(sampler.sample().dirtyBytes()).isEqualTo(5000);
     server.activity = new StoreActivity(0, 1, 3_000_000, true);

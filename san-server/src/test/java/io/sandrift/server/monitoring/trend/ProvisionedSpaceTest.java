@@ -28,7 +28,7 @@ class ProvisionedSpaceTest {
   private final ProvisionedSpace promises = new ProvisionedSpace(id -> Optional.of(map));
 
   @Test
-  void copiesCountAtOnceAndAtAServerOnceTheyArePlaced() {
+  void replicasCountInTheTotalAtOnceAndPerServerOncePlaced() {
     promises.added(volume(8, 2));
     assertThat(totalAndShares()).containsExactly(16L, 4L, 4L);
     map = map(List.of(A, B), List.of(B));

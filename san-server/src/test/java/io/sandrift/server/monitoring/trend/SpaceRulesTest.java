@@ -58,7 +58,7 @@ class SpaceRulesTest {
   }
 
   @Test
-  void oneImportIsNoTrend() {
+  void aSingleImportIsNoTrend() {
     assertThat(warning(7 * DAY, ago -> ago > 2 * DAY ? 9000 : 1000)).isEmpty();
   }
 
@@ -73,7 +73,7 @@ class SpaceRulesTest {
   }
 
   /**
-   * @param freeMib by minutes ago
+   * @param freeMib returns the free space at a number of minutes ago
    */
   private String warning(int minutes, LongUnaryOperator freeMib) {
     TrendFile trend = new TrendFile(directory.resolve("trend"));
