@@ -2,7 +2,7 @@ package io.sandrift.server.scsi.copy;
 
 import io.sandrift.server.scsi.spc.ParameterData;
 
-/** What one EXTENDED COPY may ask for. */
+/** The limits of one EXTENDED COPY. */
 public final class CopyLimits {
 
   static final int MAX_TARGET_DESCRIPTORS = 16;

@@ -15,8 +15,8 @@ import java.util.List;
  *   8 segment descriptors' length   12 inline data's length   16 target descriptors, segments
  * </pre>
  *
- * @param listId under which the result can be asked for
- * @param keepsResult whether it is to be kept for that
+ * @param listId the identifier under which the result can be queried
+ * @param keepsResult whether the result is kept for such a query
  */
 record CopyRequest(
     int listId, boolean keepsResult, List<CopyTarget> targets, List<CopySegment> segments) {
@@ -29,15 +29,15 @@ record CopyRequest(
   private static final int DISCARD = 2;
   private static final int NO_LIST_ID = 3;
 
-  /** What a target descriptor names: a designator, and its type. */
+  /** The designator in a target descriptor, and its type. */
   record CopyTarget(int type, byte[] designator, int blockBytes) {}
 
-  /** A parsed list, or why there is none. */
+  /** A parsed list, or the reason why parsing failed. */
   sealed interface Parsed {
-    /** All is well formed. */
+    /** The list is well formed. */
     record Accepted(CopyRequest request) implements Parsed {}
 
-    /** Something is wrong with the list. */
+    /** The list is invalid. */
     record Refused(SenseData sense) implements Parsed {}
   }
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How the copies of one disk went, kept per nexus and list identifier: the last few, for RECEIVE
- * COPY RESULTS. Guards itself.
+ * The results of one disk's last few copies, by nexus and list identifier, for RECEIVE COPY
+ * RESULTS. Thread-safe.
  */
 public final class CopyResults {
 
@@ -31,7 +31,7 @@ public final class CopyResults {
 
   private record Result(int status, int segments, long bytes) {}
 
-  /** Counts a copy in; false if there are as many as may be. */
+  /** Registers a running copy; false if the limit of concurrent copies is reached. */
   synchronized boolean begin(NexusId nexus, CopyRequest request) {
     if (running == CopyLimits.MAX_CONCURRENT_COPIES) {
       return false;
@@ -43,7 +43,7 @@ public final class CopyResults {
     return true;
   }
 
-  /** Counts a copy out, and keeps how it went. */
+  /** Unregisters a running copy, and keeps its result. */
   synchronized void end(
       NexusId nexus, CopyRequest request, boolean succeeded, int segments, long bytes) {
     running--;

@@ -2,7 +2,7 @@ package io.sandrift.server.scsi.copy;
 
 import io.sandrift.server.scsi.spc.ParameterData;
 
-/** The third-party copy VPD page, 8Fh (SPC-4): descriptors of what can be copied. */
+/** The third-party copy VPD page, 8Fh (SPC-4), which describes the supported copy operations. */
 public final class ThirdPartyCopyPage {
 
   private static final int SUPPORTED_COMMANDS = 0x0001;
@@ -13,7 +13,7 @@ public final class ThirdPartyCopyPage {
 
   private ThirdPartyCopyPage() {}
 
-  /** What follows the page's header. */
+  /** Returns the page without its header. */
   public static byte[] page() {
     ParameterData page = new ParameterData();
     // EXTENDED COPY(LID1); RECEIVE COPY STATUS(LID1) and RECEIVE COPY OPERATING PARAMETERS.

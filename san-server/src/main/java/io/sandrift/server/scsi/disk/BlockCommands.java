@@ -194,8 +194,8 @@ final class BlockCommands {
   }
 
   /**
-   * START STOP UNIT (SBC-3). There is nothing that turns: stopping flushes, and the unit stays
-   * ready, for it is shared, and one host that shuts down must not take it from the others. Nothing
+   * START STOP UNIT (SBC-3). There is no motor to stop, so stopping only flushes. The unit stays
+   * ready because it is shared: one host that shuts down must not stop it for the others. Nothing
    * can be ejected, and there are no power conditions.
    */
   private static Execution startStop(DiskNexus nexus, Command command) {

@@ -6,7 +6,7 @@ import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.unit.UnitChange;
 import org.jspecify.annotations.Nullable;
 
-/** A change of what all servers share, that a parameter list asks for. For one command. */
+/** Changes the state that all servers share, as a parameter list requests. Used for one command. */
 abstract class ChangeByList<R> implements ParameterList.Action {
 
   private final DiskNexus nexus;
@@ -16,7 +16,7 @@ abstract class ChangeByList<R> implements ParameterList.Action {
     this.nexus = nexus;
   }
 
-  /** What a list comes to: one of the two is null. */
+  /** A decoded list: either a change or a refusal. The other component is null. */
   record Asked<R>(@Nullable UnitChange<R> change, @Nullable SenseData refusal) {}
 
   Asked<R> ask(UnitChange<R> change) {
@@ -30,7 +30,7 @@ abstract class ChangeByList<R> implements ParameterList.Action {
   /** Decodes the list. */
   abstract Asked<R> read(byte[] list);
 
-  /** What the nexus is told of the outcome. */
+  /** Converts the outcome into the response for the nexus. */
   abstract Response answer(R outcome);
 
   @Override

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Every command that a disk knows, found by its CDB. Never changes. */
+/** Every command that a disk supports, looked up by CDB. Immutable. */
 final class CommandTable {
 
   private static final CommandTable DISK =
@@ -26,7 +26,8 @@ final class CommandTable {
 
   private static final int SERVICE_ACTIONS = 0x20;
 
-  // By operation code and service action; a command without service actions is in all its places.
+  // Indexed by operation code and service action. A command without service actions
+  // fills all slots of its operation code.
   private final @Nullable DiskCommand[] rows = new DiskCommand[0x100 * SERVICE_ACTIONS];
   private final boolean[] known = new boolean[0x100];
   private final OperationCodeReport report;
@@ -45,7 +46,7 @@ final class CommandTable {
     report = new OperationCodeReport(commands.stream().map(DiskCommand::description).toList());
   }
 
-  /** A disk's. */
+  /** Returns the table of a disk's commands. */
   static CommandTable ofDisk() {
     return DISK;
   }
@@ -61,7 +62,7 @@ final class CommandTable {
     return known[operationCode];
   }
 
-  /** What REPORT SUPPORTED OPERATION CODES reports. */
+  /** The data for REPORT SUPPORTED OPERATION CODES. */
   OperationCodeReport report() {
     return report;
   }

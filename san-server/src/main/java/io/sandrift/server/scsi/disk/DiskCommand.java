@@ -8,15 +8,15 @@ import io.sandrift.server.scsi.task.Execution;
 /**
  * A row of the {@link CommandTable}: a command's format and its handler.
  *
- * @param reportsAttention whether it ends with a unit attention if one is owed; INQUIRY, REPORT
+ * @param reportsAttention whether the command ends with a pending unit attention; INQUIRY, REPORT
  *     LUNS and REQUEST SENSE do not (SAM-5, unit attention conditions)
  */
 record DiskCommand(SupportedCommand description, boolean reportsAttention, Handler handler) {
 
-  /** An initiator's advised patience with commands that take a bounded time, in seconds. */
+  /** The recommended timeout of commands that take a bounded time, in seconds. */
   static final int SHORT = 30;
 
-  /** The same for commands whose time grows with the number of blocks they name. */
+  /** The recommended timeout of commands whose time grows with their number of blocks. */
   static final int LONG = 600;
 
   /** Begins a command that has passed the checks which all commands share. */
@@ -45,12 +45,12 @@ record DiskCommand(SupportedCommand description, boolean reportsAttention, Handl
     return new DiskCommand(SupportedCommand.of(serviceAction, usage, access, LONG), true, handler);
   }
 
-  /** This command, leaving unit attentions to others. */
+  /** Returns a copy of this command that leaves unit attentions pending. */
   DiskCommand thatReportsNoAttention() {
     return new DiskCommand(description, false, handler);
   }
 
-  /** Where the CDB's CONTROL byte is. */
+  /** The offset of the CDB's CONTROL byte. */
   int controlOffset() {
     return description.usage().length - 1;
   }

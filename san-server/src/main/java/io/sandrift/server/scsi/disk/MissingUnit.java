@@ -8,7 +8,9 @@ import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.SenseData;
 import io.sandrift.server.scsi.task.SenseKey;
 
-/** What is answered for a logical unit that isn't there (SAM-5, incorrect logical unit numbers). */
+/**
+ * Answers commands for a logical unit that doesn't exist (SAM-5, incorrect logical unit numbers).
+ */
 final class MissingUnit {
 
   private static final SenseData NOT_SUPPORTED =

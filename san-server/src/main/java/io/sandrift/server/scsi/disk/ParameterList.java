@@ -18,12 +18,12 @@ final class ParameterList implements Execution.DataSink {
   private final Action action;
   private final DiskNexus nexus;
 
-  /** What a list brings about. */
+  /** Acts on a complete list. */
   @FunctionalInterface
   interface Action {
     void perform(byte[] list, ResponseListener listener);
 
-    /** The command was aborted: what goes on for long ends soon. */
+    /** The command was aborted, so long-running work should stop soon. */
     default void stop() {}
   }
 
@@ -33,7 +33,9 @@ final class ParameterList implements Execution.DataSink {
     this.action = action;
   }
 
-  /** Receives a list of {@code length} bytes. None at all is no error and does nothing (SPC-4). */
+  /**
+   * Receives a list of {@code length} bytes. A length of 0 is no error and does nothing (SPC-4).
+   */
   static Execution receive(DiskNexus nexus, Command command, long length, Action action) {
     if (length == 0) {
       return BlockUnit.good();

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that changes what all servers share, on its way. An abort ends it for the nexus at
- * once, as it has no I/O under way: two nexuses that preempt each other don't wait for each other.
- * The change itself may still be made.
+ * A running command that changes the state that all servers share. An abort ends the command at
+ * once, because it has no I/O in flight, so two nexuses that preempt each other don't wait for each
+ * other. The change itself may still be made.
  */
 final class PendingChange<R> implements Execution.Later {
 
@@ -25,7 +25,7 @@ final class PendingChange<R> implements Execution.Later {
   private final AtomicReference<@Nullable Consumer<Response>> waiting = new AtomicReference<>();
 
   /**
-   * @param answer what the nexus is told of the change's outcome
+   * @param answer converts the change's outcome into the response for the nexus
    */
   PendingChange(SharedUnit unit, UnitChange<R> change, Function<R, Response> answer) {
     this.unit = unit;

@@ -166,7 +166,10 @@ final class PrimaryCommands {
     return isDefaultSelfTest ? BlockUnit.good() : nexus.refuse(SenseData.invalidFieldInCdb(1));
   }
 
-  /** The medium can't be removed (RMB = 0), so that preventing it is always done already. */
+  /**
+   * The medium can't be removed (RMB = 0), so preventing removal always succeeds without any
+   * action.
+   */
   private static Execution preventAllow(DiskNexus nexus, Command command) {
     int prevent = command.byteAt(4) & 0x03;
     if (prevent > 1) {

@@ -70,7 +70,7 @@ final class ReservationCommands {
     return commands;
   }
 
-  /* Byte 1 has reserving parts of the unit, and for others: long obsolete, and not offered. */
+  /* Byte 1 requests extent and third-party reservations, which are long obsolete and not supported. */
   private static Execution reserve(DiskNexus nexus, Command command, int unsupported) {
     if ((command.byteAt(1) & unsupported) != 0) {
       return nexus.refuse(SenseData.invalidFieldInCdb(1));

@@ -33,8 +33,8 @@ record TransportId(String initiatorPort, int lengthBytes) {
   }
 
   /**
-   * Reads the TransportID at {@code offset}; empty unless it is a whole iSCSI one that names a port
-   * (format 01b: with the ISID, for a registration is one port's).
+   * Parses the TransportID at {@code offset}. Empty unless it is a complete iSCSI TransportID that
+   * names a port (format 01b, with the ISID), because a registration belongs to one port.
    */
   static Optional<TransportId> decode(byte[] list, int offset) {
     if (list.length - offset < HEADER_BYTES || list[offset] != (byte) (PORT_FORMAT | ISCSI)) {

@@ -1,20 +1,23 @@
 package io.sandrift.server.scsi.reservation;
 
 /**
- * What a command is to a reservation: a row of the tables of commands that are allowed in the
+ * How reservations affect a command: a row of the tables of commands that are allowed in the
  * presence of reservations (SPC-4 and SBC-3).
  */
 public enum Access {
   /** Allowed regardless of the reservation's holder and type. */
   ALWAYS(false, false, false),
-  /** Allowed in the face of a persistent reservation; refused while another nexus has RESERVEd. */
+  /** Allowed under a persistent reservation; refused while another nexus has RESERVEd. */
   INFORMATION(false, false, true),
   /**
-   * Reads the medium, or what describes the logical unit: refused by Exclusive Access alone. MODE
-   * SENSE is one of these, by which hosts learn whether writes have to be flushed.
+   * Reads the medium or the logical unit's description: refused only by Exclusive Access. This
+   * includes MODE SENSE, from which hosts learn whether writes have to be flushed.
    */
   READ(false, true, true),
-  /** Writes the medium or changes the logical unit: refused by both kinds. */
+  /**
+   * Writes the medium or changes the logical unit: refused by both Write Exclusive and Exclusive
+   * Access.
+   */
   WRITE(true, true, true),
   /**
    * The command checks for conflicts itself, by its own rules (PERSISTENT RESERVE OUT, RESERVE,
@@ -37,7 +40,7 @@ public enum Access {
     return type.isExclusiveAccess() ? refusedByExclusiveAccess : refusedByWriteExclusive;
   }
 
-  /** Whether it is refused while another nexus has RESERVEd the unit (SPC-2). */
+  /** Whether the command is refused while another nexus has RESERVEd the unit (SPC-2). */
   public boolean isRefusedByReserve() {
     return refusedByReserve;
   }

@@ -3,7 +3,7 @@ package io.sandrift.server.scsi.reservation;
 import io.sandrift.server.scsi.task.NexusId;
 
 /**
- * Whom a registration is for: an initiator port at one target port, or at all of them.
+ * The owner of a registration: an initiator port at one target port, or at all target ports.
  *
  * @param initiatorPort as in {@link NexusId}
  * @param relativeTargetPort the target port, or {@link #ALL_TARGET_PORTS}

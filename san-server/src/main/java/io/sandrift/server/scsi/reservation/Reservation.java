@@ -1,9 +1,9 @@
 package io.sandrift.server.scsi.reservation;
 
 /**
- * A persistent reservation of the whole logical unit (scope LU_SCOPE, the only one there is).
+ * A persistent reservation of the whole logical unit (LU_SCOPE, the only scope).
  *
- * @param holder who made it; for an all-registrants type every registrant holds it, and this one is
- *     only the first
+ * @param holder the registrant that made the reservation; with an all-registrants type every
+ *     registrant holds it, and this is only the first
  */
 public record Reservation(Registrant holder, ReservationType type) {}

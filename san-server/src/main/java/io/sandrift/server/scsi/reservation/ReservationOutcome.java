@@ -17,15 +17,16 @@ public sealed interface ReservationOutcome {
   /**
    * Status GOOD.
    *
-   * @param state the state from now on
-   * @param notices who is to get a unit attention
-   * @param aborted whose tasks are to end (PREEMPT AND ABORT)
+   * @param state the new state
+   * @param notices the unit attentions to establish
+   * @param aborted the registrants whose tasks are to be aborted (PREEMPT AND ABORT)
    */
   record Accepted(ReservationState state, List<Notice> notices, Set<Registrant> aborted)
       implements ReservationOutcome {}
 
   /**
-   * A unit attention for every attached nexus that the registrant covers, but not for the asker.
+   * A unit attention for every attached nexus that the registrant covers, except the requesting
+   * nexus.
    */
   record Notice(Registrant to, AdditionalSense what) {}
 }

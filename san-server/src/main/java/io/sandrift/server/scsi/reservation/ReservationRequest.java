@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a PERSISTENT RESERVE OUT asks for (SPC-4), decoded.
+ * A decoded PERSISTENT RESERVE OUT request (SPC-4).
  *
- * @param key RESERVATION KEY: the one the nexus says it has registered; 0 for none
+ * @param key RESERVATION KEY: the key that the nexus claims to have registered; 0 for none
  * @param actionKey SERVICE ACTION RESERVATION KEY: the new key, or the key to preempt
  * @param type the TYPE field; empty when it has none of the standard's values, which matters only
  *     to the service actions that use it
@@ -38,7 +38,7 @@ public record ReservationRequest(
       this.wireValue = wireValue;
     }
 
-    /** The five bits that carry it in the CDB. */
+    /** The service action's five-bit code in the CDB. */
     public int wireValue() {
       return wireValue;
     }

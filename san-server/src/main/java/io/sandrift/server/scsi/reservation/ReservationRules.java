@@ -21,11 +21,11 @@ import java.util.Set;
  * The rules of PERSISTENT RESERVE OUT (SPC-4): state and request to outcome, nothing else.
  *
  * <pre>
- *   REGISTER         a key, or its change, or (key 0) its end; a holder's end releases
+ *   REGISTER         adds, changes or (key 0) removes a key; removing the holder's releases
  *   RESERVE          first come, first served; again by the holder is GOOD
  *   RELEASE          by the holder, naming the same type
- *   CLEAR            everything ends, for everybody
- *   PREEMPT          ends registrations by their key, and takes over when that key held
+ *   CLEAR            removes all registrations and the reservation
+ *   PREEMPT          removes a key's registrations, and takes over that key's reservation
  *   REGISTER AND MOVE  hands the reservation to another registrant
  * </pre>
  */
@@ -130,7 +130,8 @@ public final class ReservationRules {
     }
     Reservation current = reservation.get();
     if (current.type().isHeldByAllRegistrants()) {
-      // The others go on holding it; one of them has to stand for it. With the last it ends.
+      // The other registrants keep holding the reservation, so record one of them as its
+      // holder. It ends with the last registrant.
       reservation =
           keys.keySet().stream().findFirst().map(next -> new Reservation(next, current.type()));
       return;
@@ -217,7 +218,7 @@ public final class ReservationRules {
       }
       reservation = Optional.of(new Reservation(asker, type));
     } else if (reservation.isPresent() && !keys.containsKey(reservation.get().holder())) {
-      // An all-registrants reservation lost the one that stood for it.
+      // An all-registrants reservation lost its recorded holder, so record another.
       ReservationType type = reservation.get().type();
       reservation = keys.keySet().stream().findFirst().map(next -> new Reservation(next, type));
     }

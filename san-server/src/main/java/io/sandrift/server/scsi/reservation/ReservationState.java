@@ -7,11 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that PERSISTENT RESERVE OUT has brought about on a logical unit; never changes, so it can be
- * read on any thread.
+ * The persistent reservation state of a logical unit. Immutable, so any thread can read it.
  *
  * @param generation PRGENERATION: counts the changes of registrations, modulo 2^32
- * @param persistsThroughPowerLoss whether the last registration asked for it (APTPL)
+ * @param persistsThroughPowerLoss whether the last registration set APTPL
  * @param keys each registrant's key, in the order in which they registered
  */
 public record ReservationState(
@@ -20,7 +19,7 @@ public record ReservationState(
     Map<Registrant, Long> keys,
     Optional<Reservation> reservation) {
 
-  /** Nobody has registered. */
+  /** The state without registrations. */
   public static final ReservationState EMPTY =
       new ReservationState(0, false, Map.of(), Optional.empty());
 
@@ -32,7 +31,10 @@ public record ReservationState(
     }
   }
 
-  /** The registration that covers a nexus; one for this very port before one for all ports. */
+  /**
+   * Returns the registration that covers a nexus. A registration for its own target port takes
+   * precedence over a registration for all ports.
+   */
   public Optional<Registrant> registrant(NexusId nexus) {
     Registrant exact = Registrant.of(nexus);
     if (keys.containsKey(exact)) {

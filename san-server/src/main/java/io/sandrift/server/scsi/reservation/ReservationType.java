@@ -39,12 +39,12 @@ public enum ReservationType {
     return null;
   }
 
-  /** The four bits that carry it. */
+  /** The type's four-bit code. */
   public int wireValue() {
     return wireValue;
   }
 
-  /** Whether reads too are refused to others. */
+  /** Whether other nexuses are also refused reads. */
   public boolean isExclusiveAccess() {
     return exclusiveAccess;
   }

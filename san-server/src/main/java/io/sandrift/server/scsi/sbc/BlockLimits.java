@@ -3,14 +3,18 @@ package io.sandrift.server.scsi.sbc;
 import io.sandrift.server.scsi.spc.ParameterData;
 
 /**
- * How much one command may ask for, and the VPD pages that say so. Lengths are in logical blocks.
+ * The size limits of one command, and the VPD pages that report them. Lengths are in logical
+ * blocks.
  *
  * @param blockBytes a logical block's length, 512 or 4096
- * @param unitBytes a stripe unit's length, what deallocation frees at a time
+ * @param unitBytes a stripe unit's length, which is the granularity of deallocation
  */
 public record BlockLimits(int blockBytes, int unitBytes) {
 
-  /** READ, WRITE and their like. Data are streamed, so this bounds time, not memory. */
+  /**
+   * The limit of READ, WRITE and similar commands. Data are streamed, so this bounds time, not
+   * memory.
+   */
   public static final int MAX_TRANSFER_BLOCKS = 65_536;
 
   /** UNMAP, all descriptors together. */
@@ -42,8 +46,8 @@ public record BlockLimits(int blockBytes, int unitBytes) {
   }
 
   /**
-   * COMPARE AND WRITE, whose data are held in memory, twice this. It doesn't cross the end of a
-   * stripe unit.
+   * The limit of COMPARE AND WRITE, which holds twice this many blocks in memory. The command must
+   * not cross the end of a stripe unit.
    */
   public int maxCompareBlocks() {
     return Math.min(MAX_COMPARE_BLOCKS, unitBytes / blockBytes);
@@ -55,12 +59,12 @@ public record BlockLimits(int blockBytes, int unitBytes) {
   }
 
   /**
-   * Block limits, page B0h after its header (SBC-3). WRITE SAME wants a number of blocks (WSNZ =
-   * 1): a 0 there could only mean all the rest of the disk. Transfers are best aligned to the 4 KiB
-   * of a memory page, for what is shorter is read before it is written when it is not cached.
+   * Block limits, page B0h after its header (SBC-3). WRITE SAME requires a number of blocks (WSNZ =
+   * 1), because 0 could only mean the whole rest of the disk. Transfers are best aligned to a 4 KiB
+   * memory page, because a shorter write to an uncached page needs a read first.
    *
-   * <p>The last five fields are those of atomic writes, and say that there are none: hosts pass a
-   * limit here on to databases, which then rely on it in a power cut.
+   * <p>The last five fields report that atomic writes are not supported. Hosts pass such a limit on
+   * to databases, which would then rely on it in a power cut.
    */
   public byte[] blockLimitsPage() {
     int granularity = unmapGranularityBlocks();
@@ -85,9 +89,9 @@ public record BlockLimits(int blockBytes, int unitBytes) {
   }
 
   /**
-   * What is best unmapped at a time: a stripe unit. Disks with blocks of 4096 bytes report 0, that
-   * is nothing: with a granularity from 4 KiB to 16 MiB QEMU keeps a map of what is allocated, and
-   * asks for it by ranges that are no multiple of 4096 bytes, on which it aborts itself.
+   * The optimal unmap granularity: a stripe unit. Disks with 4096-byte blocks report 0, which means
+   * no granularity. With a granularity from 4 KiB to 16 MiB, QEMU keeps an allocation map, queries
+   * it in ranges that are not multiples of 4096 bytes, and then aborts.
    */
   private int unmapGranularityBlocks() {
     return blockBytes == 4096 ? 0 : unitBytes / blockBytes;
@@ -99,8 +103,8 @@ public record BlockLimits(int blockBytes, int unitBytes) {
   }
 
   /**
-   * Logical block provisioning, page B2h after its header (SBC-3): thin, given back by UNMAP and by
-   * both WRITE SAMEs, reads as zeros, no anchoring.
+   * Logical block provisioning, page B2h after its header (SBC-3): the disk is thin, UNMAP and both
+   * WRITE SAME commands deallocate, deallocated blocks read as zeros, and there is no anchoring.
    */
   public static byte[] provisioningPage() {
     return new ParameterData().u8(0).u8(LBPU_LBPWS_LBPWS10_LBPRZ).u8(THIN).u8(0).toArray();

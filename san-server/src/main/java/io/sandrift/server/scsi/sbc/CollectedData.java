@@ -10,9 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Data-out that must be there as a whole before anything is done with it; its command's limit
- * bounds it, and the unit's {@link MemoryBudget} all such commands: beyond it they are BUSY. Used
- * on the session's thread alone, but for the work that follows.
+ * Collects data-out that must be complete before it is used. The command's limit bounds one
+ * collection. The unit's {@link MemoryBudget} bounds all of them together, and commands beyond it
+ * get BUSY. Used only on the session's thread, except for the work that follows.
  */
 final class CollectedData implements Execution.DataSink {
 
@@ -27,7 +27,8 @@ final class CollectedData implements Execution.DataSink {
    * Collects {@code length} bytes.
    *
    * @param workBytes how much more memory the work takes
-   * @param next makes the work to do with them; it owns the buffer and releases it at its end
+   * @param next creates the work for the collected data; the work owns the buffer and releases it
+   *     at its end
    */
   CollectedData(BlockUnit unit, int length, int workBytes, Function<ByteBuf, SteppedWork> next) {
     this.unit = unit;

@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.scsi.task.Response;
 
-/** COMPARE AND WRITE, once its data are there: first the bytes to compare, then those to write. */
+/**
+ * Executes COMPARE AND WRITE once its data have arrived: first the bytes to compare, then the bytes
+ * to write.
+ */
 final class CompareAndWrite extends WriteThenFlush {
 
   private final long start;

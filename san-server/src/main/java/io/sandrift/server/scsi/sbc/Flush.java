@@ -3,7 +3,7 @@ package io.sandrift.server.scsi.sbc;
 import io.netty.buffer.Unpooled;
 import io.sandrift.server.scsi.task.Execution;
 
-/** Makes durable all that was written before; the command ends when it is. */
+/** Makes all earlier writes durable, and then completes the command. */
 record Flush(BlockUnit unit) implements Execution.Later {
 
   @Override

@@ -5,10 +5,13 @@ import io.sandrift.server.scsi.spc.ParameterData;
 import io.sandrift.server.scsi.task.Execution;
 import io.sandrift.server.scsi.task.Response;
 
-/** GET LBA STATUS's answer: a descriptor for each run of blocks that are alike, within bounds. */
+/**
+ * Builds the response to GET LBA STATUS: a bounded number of descriptors, one for each run of
+ * blocks with the same status.
+ */
 final class LbaStatus extends SteppedWork implements Execution.Later {
 
-  // A bounded answer, whatever the allocation length.
+  // Bounds the response, regardless of the allocation length.
   private static final int MAX_DESCRIPTORS = 256;
   private static final int MAX_SEARCHES = 64;
   private static final long MAX_DESCRIBED_BLOCKS = 0xffff_ffffL;

@@ -3,8 +3,8 @@ package io.sandrift.server.scsi.sbc;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Memory that many commands share: so that they can't take more together than was allotted, however
- * many initiators send them. Any thread may call.
+ * A memory budget that many commands share. Together they can't take more than was allotted,
+ * however many initiators send them. Any thread may call.
  */
 final class MemoryBudget {
 
@@ -23,7 +23,7 @@ final class MemoryBudget {
     return false;
   }
 
-  /** Gives back what was taken. */
+  /** Returns reserved bytes to the budget. */
   void giveBack(long bytes) {
     leftBytes.addAndGet(bytes);
   }

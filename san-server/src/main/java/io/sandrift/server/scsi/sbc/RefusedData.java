@@ -6,8 +6,8 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ResponseListener;
 
 /**
- * A transfer that is refused, though its length is known: so that the transport can tell the
- * residual (RFC 7143 clause 11.4.5) along with the refusal.
+ * A refused transfer of known length. The length lets the transport report the residual (RFC 7143
+ * clause 11.4.5) along with the refusal.
  */
 record RefusedData(Response refusal) implements Execution.DataSink {
 

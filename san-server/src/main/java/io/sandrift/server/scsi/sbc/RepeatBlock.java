@@ -12,7 +12,7 @@ final class RepeatBlock extends SteppedWork {
   private long at;
 
   /**
-   * Fills {@code length} bytes from {@code start}, a multiple of the block's.
+   * Fills {@code length} bytes from {@code start}; the length is a multiple of the block's length.
    *
    * @param block is released here
    */

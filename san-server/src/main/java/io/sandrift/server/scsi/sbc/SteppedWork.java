@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class SteppedWork {
 
-  /** How much one step should do at most. */
+  /** The most bytes that one step should handle. */
   public static final int STEP_BYTES = 1 << 20;
 
   private static final int STEPS_IN_A_ROW = 4;
@@ -42,7 +42,7 @@ public abstract class SteppedWork {
   /** Begins the next step; it ends with {@link #stepped()} or {@link #failed}, called once. */
   protected abstract void step();
 
-  /** Nothing more will be done: frees what the work holds. */
+  /** Frees the work's resources after the last step. */
   protected void release() {}
 
   /** The response when all steps are done. */
@@ -50,7 +50,7 @@ public abstract class SteppedWork {
     return Response.GOOD;
   }
 
-  /** Begins. */
+  /** Starts the work. */
   public final void begin(ResponseListener whenDone) {
     this.listener = whenDone;
     enter();
@@ -61,23 +61,26 @@ public abstract class SteppedWork {
     stopped = true;
   }
 
-  /** For a step of several parts, which may then end early. */
+  /** Whether the work was stopped. A step with several parts may then end early. */
   protected final boolean isStopped() {
     return stopped;
   }
 
-  /** The step under way has succeeded. */
+  /** Reports that the current step has succeeded. */
   protected final void stepped() {
     enter();
   }
 
-  /** The step under way has failed; it was the last. */
+  /** Reports that the current step has failed. No further step runs. */
   protected final void failed(Response response) {
     failure = response;
     enter();
   }
 
-  /** A completion that ends the step: succeeded on OK, else failed as {@code unit} words it. */
+  /**
+   * Returns a completion that ends the step: with success on OK, and otherwise with the response
+   * that {@code unit} gives for the error.
+   */
   protected final IoCompletion ending(BlockUnit unit, boolean writing) {
     return status -> {
       Response response = unit.response(status, writing);
@@ -111,7 +114,8 @@ public abstract class SteppedWork {
         return;
       }
       if (steps++ == STEPS_IN_A_ROW) {
-        // The mark stays set: whoever completes meanwhile keeps out until the executor is here.
+        // The mark stays set, so a completion doesn't enter the loop before the executor
+        // resumes it.
         try {
           executor.execute(this::loop);
         } catch (RejectedExecutionException stopping) {

@@ -19,7 +19,7 @@ import java.util.Queue;
  */
 final class UnmapList {
 
-  /** What precedes the descriptors. */
+  /** The length of the header before the descriptors. */
   static final int HEADER_BYTES = 8;
 
   private static final int DESCRIPTOR_BYTES = 16;

@@ -6,7 +6,7 @@ import io.sandrift.server.scsi.task.Response;
 import io.sandrift.server.scsi.task.ScsiStatus;
 import org.jspecify.annotations.Nullable;
 
-/** VERIFY, BYTCHK 00b: reads a range, and is content if that succeeds. */
+/** VERIFY, BYTCHK 00b: succeeds if the range can be read. */
 final class VerifyReadable extends SteppedWork {
 
   private final BlockUnit unit;

@@ -13,7 +13,7 @@ final class VerifySame extends SteppedWork {
   private final long end;
   private long at;
 
-  /** Takes over {@code block}. */
+  /** Takes ownership of {@code block}. */
   VerifySame(BlockUnit unit, long start, long length, ByteBuf block) {
     super(unit.executor());
     this.unit = unit;

@@ -1,9 +1,9 @@
 package io.sandrift.server.scsi.sbc;
 
-/** Makes a range read as zeros, giving its space back. */
+/** Makes a range read as zeros, and frees its space. */
 final class ZeroRange extends SteppedWork {
 
-  // Whole units cost an entry each, not their bytes.
+  // A step can be large, because zeroing a whole unit changes only its index entry.
   private static final long STEP = 64L << 20;
 
   private final BlockUnit unit;
@@ -24,7 +24,7 @@ final class ZeroRange extends SteppedWork {
 
   @Override
   protected void step() {
-    // Steps end where multiples of the step do, so that no unit is zeroed in two parts.
+    // Steps end at multiples of the step size, so that no unit is zeroed in two parts.
     long next = Math.min(end, (at / STEP + 1) * STEP);
     long from = at;
     at = next;

@@ -74,7 +74,7 @@ public final class DeviceIdentification {
     return designates(identity.volume(), type, designator);
   }
 
-  /** The same of the disk with that id. */
+  /** Whether the designator names the logical unit of the disk with that id. */
   public static boolean designates(UUID volume, int type, byte[] designator) {
     return switch (type) {
       case NAA -> Arrays.equals(designator, DiskIdentity.naaDesignator(volume));

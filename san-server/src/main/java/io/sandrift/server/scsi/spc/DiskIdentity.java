@@ -6,7 +6,7 @@ import java.util.UUID;
 /**
  * The identity that a disk reports; the same on every server and across restarts.
  *
- * @param volume what never changes about the volume
+ * @param volume the volume's permanent identity
  * @param vendor T10 vendor identification, at most 8 ASCII characters
  * @param product product identification, at most 16 ASCII characters
  * @param revision product revision level, at most 4 ASCII characters
@@ -15,14 +15,17 @@ import java.util.UUID;
 public record DiskIdentity(
     UUID volume, String vendor, String product, String revision, String targetName) {
 
-  /** What a server must understand to present the disks of volumes of the second kind. */
+  /**
+   * The ability that a server needs to present volumes with an NAA 6h designator; see {@link
+   * #naaDesignator}.
+   */
   public static final String NAA_6 = "naa-6";
 
   private static final long NAA_LOCALLY_ASSIGNED = 0x3L << 60;
 
   /**
-   * NAA 6h, then a company identifier of 24 bits: 02-53-44. The second bit of its first byte makes
-   * it a locally administered one (IEEE 802), which is nobody's.
+   * NAA 6h, then a company identifier of 24 bits: 02-53-44. The second bit of its first byte marks
+   * it as locally administered (IEEE 802), so it belongs to no company.
    */
   private static final long NAA_LOCAL_COMPANY = 0x6_025344L << 36;
 
@@ -44,15 +47,16 @@ public record DiskIdentity(
   }
 
   /**
-   * The NAA designator (SPC-4), by which hosts know the disk. It comes of the volume's UUID alone:
+   * The NAA designator (SPC-4), by which hosts know the disk. It is derived from the volume's UUID
+   * alone:
    *
    * <pre>
    *   UUID of version 8   NAA 6h | company identifier | 36 bits of the UUID | its last 64 bits
    *   any other           NAA 3h | 60 bits of the UUID
    * </pre>
    *
-   * The second is that of older volumes. Some hosts pass it over, and which of a disk's names they
-   * take instead depends on what else is installed there.
+   * Older volumes have the second form. Some hosts ignore that form, and which of the disk's other
+   * identifiers they use instead depends on their installed software.
    */
   public byte[] naaDesignator() {
     return naaDesignator(volume);

@@ -27,12 +27,12 @@ public final class InquiryData {
 
   private InquiryData() {}
 
-  /** The disk's. */
+  /** Returns the INQUIRY data of a disk. */
   public static ParameterData ofDisk(DiskIdentity identity) {
     return of(0x00, identity);
   }
 
-  /** That of a logical unit that isn't there: qualifier 011b, device type 1Fh. */
+  /** Returns the INQUIRY data of a missing logical unit: qualifier 011b, device type 1Fh. */
   public static ParameterData ofMissingUnit(DiskIdentity identity) {
     return of(NO_UNIT, identity);
   }

@@ -33,7 +33,8 @@ public final class ModePages {
   // Control, byte 3: QUEUE ALGORITHM MODIFIER = 1h, tasks may be reordered freely.
   private static final int UNRESTRICTED_REORDERING = 0x10;
 
-  // Control, byte 5: TAS = 1, what another nexus aborts is answered with TASK ABORTED.
+  // Control, byte 5: TAS = 1, tasks that another nexus aborts are answered with TASK
+  // ABORTED.
   private static final int TAS = 0x40;
 
   private static final int DEVICE_SPECIFIC_WP = 0x80;
@@ -62,9 +63,9 @@ public final class ModePages {
   }
 
   /**
-   * What the header and the block descriptor tell.
+   * The values for the header and the block descriptor.
    *
-   * @param isReadOnly whether it is write-protected whatever SWP says
+   * @param isReadOnly whether the medium is write-protected regardless of SWP
    */
   public record Medium(long blocks, int blockBytes, boolean isReadOnly) {}
 
@@ -192,8 +193,8 @@ public final class ModePages {
   }
 
   /**
-   * MODE SELECT: what the parameter list makes of the current parameters. It must name pages whole
-   * and change nothing that isn't changeable.
+   * MODE SELECT: applies the parameter list to the current parameters. The list must contain whole
+   * pages, and change only changeable fields.
    *
    * @param flags the CDB's second byte
    */
@@ -268,7 +269,10 @@ public final class ModePages {
     };
   }
 
-  /** A block descriptor can't change the disk: it has to repeat what is, or (count 0) nothing. */
+  /**
+   * A block descriptor can't change the disk: it must repeat the block length, and either the block
+   * count or 0.
+   */
   private static boolean describesUs(
       ByteBuffer list, int at, boolean isLong, long blocks, int blockBytes) {
     long count = isLong ? list.getLong(at) : list.getInt(at) & 0xffff_ffffL;

@@ -10,6 +10,6 @@ package io.sandrift.server.scsi.spc;
  */
 public record ModeParameters(boolean writeCache, boolean descriptorSense, boolean writeProtected) {
 
-  /** What holds after power on and after a reset. */
+  /** The parameters after power on and after a reset. */
   public static final ModeParameters DEFAULT = new ModeParameters(true, false, false);
 }

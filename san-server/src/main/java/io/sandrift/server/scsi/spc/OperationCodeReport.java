@@ -33,7 +33,8 @@ public final class OperationCodeReport {
         commands.stream().anyMatch(c -> c.operationCode() == operationCode && c.hasServiceAction());
     boolean isKnown = commands.stream().anyMatch(c -> c.operationCode() == operationCode);
     int reportingOptions = command.byteAt(2) & 0x07;
-    // An option that doesn't fit the operation code: the code alone, or with a service action.
+    // The reporting option must fit the operation code: option 1 is for codes without
+    // service actions, option 2 for codes with them.
     boolean misfit =
         (reportingOptions == 1 && hasServiceActions)
             || (reportingOptions == 2 && isKnown && !hasServiceActions);

@@ -95,8 +95,8 @@ public final class ParameterData {
   }
 
   /**
-   * GOOD with these bytes, cut to the allocation length (SPC-4); length fields keep telling how
-   * much there would have been.
+   * Returns GOOD with these bytes, truncated to the allocation length (SPC-4). Length fields still
+   * give the full length.
    *
    * @param allocationLength 0 to 4,294,967,295
    */

@@ -4,12 +4,12 @@ import io.sandrift.server.scsi.reservation.Access;
 import java.util.HexFormat;
 
 /**
- * A command that a disk knows.
+ * A command that a disk supports.
  *
  * @param serviceAction the service action, or {@link #NO_SERVICE_ACTION}
  * @param usage the CDB usage data (SPC-4): the operation code, then a one for each bit of the CDB
- *     that is looked at; as long as the CDB
- * @param timeoutSeconds how long an initiator is advised to wait for it
+ *     that is evaluated; as long as the CDB
+ * @param timeoutSeconds the recommended timeout
  */
 public record SupportedCommand(
     int operationCode, int serviceAction, byte[] usage, Access access, int timeoutSeconds) {

@@ -8,27 +8,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The unit attentions that one nexus is owed (SAM-5): established by others, from any thread;
- * reported and cleared by the nexus. At most one of each kind, so bounded; the one that says most,
- * a reset, is reported first and covers the rest.
+ * One nexus's pending unit attentions (SAM-5). Any thread may establish them; the nexus reports and
+ * clears them. The set is bounded, because it holds at most one attention of each kind. A reset is
+ * reported first, and replaces all other attentions.
  */
 public final class UnitAttentions {
 
   private final EnumSet<AdditionalSense> pending = EnumSet.noneOf(AdditionalSense.class);
   private volatile boolean any;
 
-  /** Whether there is one; a volatile read. */
+  /** Whether an attention is pending; a volatile read. */
   public boolean isPending() {
     return any;
   }
 
-  /** Establishes one. */
+  /** Establishes a unit attention. */
   public synchronized void establish(AdditionalSense what) {
     pending.add(what);
     any = true;
   }
 
-  /** Takes the next one to report, in the standard's order of precedence. */
+  /** Takes the next attention to report, in the standard's order of precedence. */
   public synchronized Optional<SenseData> take() {
     Optional<AdditionalSense> first = pending.stream().findFirst();
     first.ifPresent(
@@ -43,7 +43,7 @@ public final class UnitAttentions {
     return first.map(what -> SenseData.of(SenseKey.UNIT_ATTENTION, what));
   }
 
-  /** All that are pending, which stay so. */
+  /** Returns all pending attentions, without clearing them. */
   public synchronized Set<AdditionalSense> pending() {
     return EnumSet.copyOf(pending);
   }

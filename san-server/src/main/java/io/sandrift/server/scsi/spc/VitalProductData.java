@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The vital product data pages of a disk (SPC-4): those of every SCSI device are made here, others
- * are handed in by the command sets that own them. Never changes; any thread may ask.
+ * The vital product data pages of a disk (SPC-4). The pages common to all SCSI devices are built
+ * here; the command sets supply their own pages. Immutable; any thread may call.
  */
 public final class VitalProductData {
 
@@ -28,9 +28,9 @@ public final class VitalProductData {
   private final Map<Integer, Supplier<byte[]>> others;
 
   /**
-   * The pages of a disk.
+   * Creates the pages of a disk.
    *
-   * @param others further pages by their code, each made by what follows its four-byte header
+   * @param others further pages by their code, each without its four-byte header
    */
   public VitalProductData(DiskIdentity identity, Map<Integer, Supplier<byte[]>> others) {
     this.identity = identity;

@@ -11,18 +11,18 @@ public interface DeviceServer {
   /**
    * Begins a nexus.
    *
-   * @param listener told when someone else's action ends this nexus's tasks
+   * @param listener notified when another nexus's action aborts this nexus's tasks
    */
   Nexus attach(NexusId id, NexusListener listener);
 
   /**
    * Resets the logical unit (SAM-5 clause 6.3.3), on all servers: every other nexus's tasks are
    * aborted, volatile reservations (RESERVE) are released, mode parameters return to their
-   * defaults, and every nexus, that of {@code cause} included, gets a unit attention. The caller
-   * ends the tasks of {@code cause}.
+   * defaults, and every nexus, including {@code cause}, gets a unit attention. The caller ends the
+   * tasks of {@code cause}.
    *
-   * @return whether it was done, once none of the aborted tasks' I/O is under way any more; false
-   *     when other servers could not be reached for it
+   * @return completes once none of the aborted tasks' I/O is in flight; false if other servers
+   *     could not be reached
    */
   CompletableFuture<Boolean> reset(Nexus cause);
 }

@@ -9,8 +9,9 @@ import io.netty.buffer.ByteBuf;
 public sealed interface Execution {
 
   /**
-   * The command is over. {@code dataIn} goes to the initiator (cut to what it takes; the rest is
-   * the residual), and the receiver of this record releases it. Empty when there is none.
+   * The command is complete. {@code dataIn} goes to the initiator, truncated to its expected
+   * length; the rest is the residual. The receiver of this record releases {@code dataIn}, which is
+   * empty if there are no data.
    */
   record Done(Response response, ByteBuf dataIn) implements Execution {}
 
@@ -35,7 +36,7 @@ public sealed interface Execution {
 
     /**
      * The command was aborted: long work stops at its next step. The listener is still called, and
-     * what it gets is of no use but to be released.
+     * should only release the data that it gets.
      */
     default void discard() {}
   }
@@ -55,15 +56,15 @@ public sealed interface Execution {
     /**
      * Takes {@code length} bytes of {@code source} at {@code index} as the bytes from {@code
      * offset} of the transfer. Called in ascending order without gaps, though an earlier call may
-     * still be under way. The buffer is borrowed until {@code listener} is called. Any response but
-     * GOOD ends the command with it, and {@code finish} isn't called.
+     * still be running. The buffer is borrowed until {@code listener} is called. Any response but
+     * GOOD ends the command with that response, and {@code finish} isn't called.
      */
     void write(long offset, ByteBuf source, int index, int length, ResponseListener listener);
 
     /**
-     * All writes are done, {@code received} bytes in all (less than announced if the initiator
-     * offered less): does what remains, such as a parameter list's effect or a FUA's flush, and
-     * gives the command's response.
+     * Finishes the command after all writes, and gives its response. This applies a parameter list,
+     * for example, or flushes for FUA. {@code received} is the total number of bytes, which is less
+     * than announced if the initiator offered less.
      */
     void finish(long received, ResponseListener listener);
 

@@ -11,30 +11,29 @@ public interface Nexus extends AutoCloseable {
   NexusId id();
 
   /**
-   * Checks and begins a command. It is never refused with an exception for what the initiator sent:
-   * that is a {@link Execution.Done} with sense data.
+   * Checks and begins a command. Invalid input from the initiator never causes an exception; it
+   * gives a {@link Execution.Done} with sense data.
    */
   Execution start(Command command);
 
   /**
-   * The initiator is leaving in order, and nothing of it is under way: gives back what a nexus
-   * can't keep, so that it is free everywhere when the initiator is told that it has left.
+   * Prepares an orderly logout, when none of the initiator's commands is in flight. Releases the
+   * state that ends with the nexus, so that it is free on all servers by the time the logout is
+   * confirmed.
    *
-   * @return completes when that is so, or was waited for long enough; never fails
+   * @return completes when the state is released, or after a timeout; never fails
    */
   default CompletableFuture<Void> leave() {
     return CompletableFuture.completedFuture(null);
   }
 
   /**
-   * The session is over: its reads and writes that are under way are not repeated. {@link #close}
-   * follows.
+   * The session is over, so its reads and writes in flight are not retried. {@link #close} follows.
    */
   default void abandon() {}
 
   /**
-   * Ends the nexus: RESERVE's reservation goes with it, persistent reservations stay. May be called
-   * twice.
+   * Ends the nexus and its RESERVE reservation; persistent reservations stay. May be called twice.
    */
   @Override
   void close();

@@ -11,8 +11,8 @@ package io.sandrift.server.scsi.task;
 public record NexusId(String initiatorPort, int relativeTargetPort) {
 
   /**
-   * What fences tell nexuses apart by: the initiator's port where the target has one port at all
-   * servers, and else both ports.
+   * The name by which fencing distinguishes nexuses: the initiator port if the target has the same
+   * port at all servers, and otherwise both ports.
    */
   public String name() {
     return relativeTargetPort == 1

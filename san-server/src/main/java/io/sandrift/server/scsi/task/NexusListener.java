@@ -2,14 +2,14 @@ package io.sandrift.server.scsi.task;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What a device server tells the transport of a nexus, from any thread. */
+/** Receives a device server's notifications for the transport of a nexus, on any thread. */
 public interface NexusListener {
 
   /**
-   * Another nexus's reset or preemption ends all tasks of this one: each is answered with TASK
-   * ABORTED, as the control mode page says (TAS is 1).
+   * Aborts all tasks of this nexus, after another nexus's reset or preemption. Each task is
+   * answered with TASK ABORTED, as the control mode page says (TAS is 1).
    *
-   * @return completes when none of their I/O is under way any more
+   * @return completes when none of their I/O is in flight
    */
   CompletableFuture<Void> abortTasks();
 }

@@ -10,7 +10,7 @@ public record Response(ScsiStatus status, byte[] sense) {
 
   private static final byte[] NO_SENSE = {};
 
-  /** Status GOOD; the one object, so that the common case allocates nothing. */
+  /** Status GOOD. A shared instance, so that the common case allocates nothing. */
   public static final Response GOOD = new Response(ScsiStatus.GOOD, NO_SENSE);
 
   /** A response without sense data. */

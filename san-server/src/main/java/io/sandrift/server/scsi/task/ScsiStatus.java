@@ -17,7 +17,7 @@ public enum ScsiStatus {
     this.wireValue = wireValue;
   }
 
-  /** The byte that carries it in a response. */
+  /** The status byte in a response. */
   public int wireValue() {
     return wireValue;
   }

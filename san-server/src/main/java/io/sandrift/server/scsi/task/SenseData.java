@@ -6,9 +6,8 @@ import java.nio.ByteBuffer;
  * Sense data before it is put into one of its two formats (SPC-4 clause 4.5), which the logical
  * unit's control mode page chooses (D_SENSE).
  *
- * @param hasInformation whether {@code information} is meant
- * @param information the command's own datum: for a miscompare, the offset of the byte that
- *     differed
+ * @param hasInformation whether {@code information} is valid
+ * @param information depends on the command: for a miscompare, the offset of the byte that differed
  * @param keySpecific the sense-key-specific field with its SKSV bit (SPC-4), 24 bits; 0 when there
  *     is none
  */
@@ -24,7 +23,7 @@ public record SenseData(
   private static final int IN_CDB = 0x40_0000;
   private static final int BIT_POINTER_VALID = 0x08_0000;
 
-  /** Sense data that says no more than what happened. */
+  /** Returns sense data without the optional fields. */
   public static SenseData of(SenseKey key, AdditionalSense additional) {
     return new SenseData(key, additional, false, 0, 0);
   }
@@ -50,7 +49,7 @@ public record SenseData(
     return inParameterList(AdditionalSense.INVALID_FIELD_IN_PARAMETER_LIST, byteOffset);
   }
 
-  /** ILLEGAL REQUEST of any kind that lies in the parameter list: points at the byte. */
+  /** ILLEGAL REQUEST for any error in the parameter list: points at the byte. */
   public static SenseData inParameterList(AdditionalSense additional, int byteOffset) {
     return of(SenseKey.ILLEGAL_REQUEST, additional).pointingAt(byteOffset & 0xffff);
   }

@@ -18,7 +18,7 @@ public enum SenseKey {
     this.wireValue = wireValue;
   }
 
-  /** The four bits that carry it in sense data. */
+  /** The key's four-bit code in sense data. */
   public int wireValue() {
     return wireValue;
   }

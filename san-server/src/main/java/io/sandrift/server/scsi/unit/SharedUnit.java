@@ -14,29 +14,26 @@ import java.util.function.LongSupplier;
 /**
  * One server's copy of a logical unit's state. Any thread may call.
  *
- * <p>A change reaches a server in two steps, so that no two servers ever go by states of which one
- * admits what the other excludes:
+ * <p>A change reaches a server in two steps, so that one server never admits a command that another
+ * server's state excludes:
  *
  * <pre>
  *   settled on r ──takeOver(r+1)──▶ r and r+1 pending ──settle(r+1)──▶ settled on r+1
  *                                   a command has to be allowed by both
- *   unknown ─────takeOver(r)─────▶ BUSY, as what came before isn't known ──settle(r)──▶ settled on r
+ *   unknown ─────takeOver(r)─────▶ BUSY, as earlier states are unknown ──settle(r)──▶ settled on r
  * </pre>
  *
- * A change is settled nowhere before all servers have taken it over, so any two servers have a
- * state in common by which both go. A command that one of the pending states refuses and another
- * allows is BUSY.
+ * No server settles a change before all servers have adopted it, so any two servers always enforce
+ * a common state. A command that one of the pending states refuses and another allows is BUSY.
  *
- * <p>A unit whose latest state grants nobody anything, neither a registration nor RESERVE, is
- * answered for with one volatile read, also while this server can't be sure that its copy is the
- * current one (it may have been cut off from the others). A unit that grants something is BUSY
- * then: see {@link Verdict#UNSURE}.
+ * <p>If the latest state has neither a registration nor a RESERVE, a verdict takes one volatile
+ * read. That holds even while this server can't be sure that its copy is current, because it may be
+ * cut off from the others. A unit with a registration or a RESERVE is BUSY in that case: see {@link
+ * Verdict#UNSURE}.
  */
 public final class SharedUnit {
 
-  /**
-   * More changes than this pending at once leave the unit BUSY until the last of them is settled.
-   */
+  /** With more pending changes than this, the unit is BUSY until the last of them is settled. */
   static final int MAX_PENDING = 8;
 
   /** Whether a command may begin. */
@@ -45,8 +42,8 @@ public final class SharedUnit {
     /** Status RESERVATION CONFLICT. */
     CONFLICT,
     /**
-     * Status BUSY: a change is just being made, or this server doesn't know whether its copy is the
-     * current one.
+     * Status BUSY: a change is in progress, or this server doesn't know whether its copy is
+     * current.
      */
     UNSURE
   }
@@ -56,11 +53,11 @@ public final class SharedUnit {
     /**
      * Notifies the nexuses affected by the event, and ends their tasks.
      *
-     * @return completes when none of these tasks' I/O is under way any more
+     * @return completes when none of these tasks' I/O is in flight
      */
     CompletableFuture<Void> deliver(UnitEvent event);
 
-    /** Gives a nexus that is logged in here what it was owed; false if it isn't. */
+    /** Delivers saved unit attentions to a nexus; false if the nexus isn't logged in here. */
     boolean pay(NexusId nexus, Set<AdditionalSense> owed);
 
     /** Whether a nexus is logged in here. */
@@ -105,7 +102,7 @@ public final class SharedUnit {
   private final LongSupplier lease;
   private volatile View view = View.of(List.of(UnitState.INITIAL), false);
   private volatile Nexuses nexuses = NOBODY;
-  // The lease for which the copy is known to be current: see sureSince.
+  // The lease under which the copy is known to be current; see sureUnder.
   private volatile long refreshedUnder;
 
   // The rest is guarded by this.
@@ -114,11 +111,12 @@ public final class SharedUnit {
   private CompletableFuture<Void> quiet = CompletableFuture.completedFuture(null);
 
   /**
-   * @param server this server's name among the servers
-   * @param process tells this run of the server from its earlier ones
+   * @param server this server's name
+   * @param process distinguishes this run of the server from its earlier runs
    * @param changes makes changes of this unit
-   * @param lease the number of the membership under which this server is told of every change, now;
-   *     0 when it may have none. Asked by commands of units that grant something: cheap
+   * @param lease returns the number of the current membership, under which this server is notified
+   *     of every change; 0 if it may have none. Must be cheap: each command calls it while the unit
+   *     has a registration or a RESERVE
    */
   public SharedUnit(String server, long process, UnitChanges changes, LongSupplier lease) {
     this.server = server;
@@ -132,7 +130,7 @@ public final class SharedUnit {
     nexuses = listener;
   }
 
-  // ---- What commands ask.
+  // ---- Queries for commands.
 
   /** Whether a nexus may begin to do what {@code access} describes. */
   public Verdict verdict(NexusId nexus, Access access) {
@@ -159,7 +157,7 @@ public final class SharedUnit {
     return refusals == now.states().size() ? Verdict.CONFLICT : Verdict.UNSURE;
   }
 
-  /** The state, if this server knows that it holds now; empty for status BUSY. */
+  /** Returns the state if this server knows that it is current; empty for status BUSY. */
   public Optional<UnitState> current() {
     View now = view;
     return now.isKnown() && now.states().size() == 1 && isSure()
@@ -172,17 +170,17 @@ public final class SharedUnit {
     return view.latest().mode();
   }
 
-  /** What is owed to a nexus that logs in. */
+  /** Returns the saved unit attentions for a nexus that logs in. */
   public Set<AdditionalSense> owedTo(NexusId nexus) {
     return view.latest().owed().getOrDefault(nexus, Set.of());
   }
 
-  /** What RESERVE makes, sent by a nexus that is logged in here. */
+  /** Returns the reservation that a RESERVE from a nexus on this server would create. */
   public SimpleReservation simpleReservation(NexusId nexus) {
     return new SimpleReservation(nexus, server, process);
   }
 
-  /** Whether RESERVE's reservation is left of a nexus that was logged in here and no longer is. */
+  /** Whether a RESERVE reservation is held by a nexus that was logged in here and has left. */
   public boolean isHolderGone(SimpleReservation held) {
     return held.server().equals(server)
         && (held.process() != process || !nexuses.isHere(held.nexus()));
@@ -193,29 +191,32 @@ public final class SharedUnit {
     changes.submit(this, change, listener);
   }
 
-  // ---- What the agreement between the servers does.
+  // ---- Steps of the agreement between the servers.
 
-  /** The newest state that this server has heard of. */
+  /** The newest state that this server has received. */
   public UnitState latest() {
     return view.latest();
   }
 
-  /** Whether this server goes by one state alone. */
+  /** Whether this server has exactly one state in force. */
   public boolean isSettled() {
     View now = view;
     return now.isKnown() && now.states().size() == 1;
   }
 
-  /** Whether this process has gone by any state of the unit yet: while one has, it has power. */
+  /**
+   * Whether this process has ever settled on a state of the unit. While any such process runs, the
+   * unit has not lost power.
+   */
   public synchronized boolean wasSettled() {
     return wasSettled;
   }
 
   /**
-   * Takes a newer state over: from now on no command begins that it refuses, and its events reach
-   * this server's nexuses. An older one is ignored.
+   * Adopts a newer state. From now on, no command begins that this state refuses, and its events
+   * reach this server's nexuses. An older state is ignored.
    *
-   * @return completes when the tasks that events have ended are quiet
+   * @return completes when the tasks that the events aborted have no I/O in flight
    */
   public synchronized CompletableFuture<Void> takeOver(UnitState next) {
     UnitState before = view.latest();
@@ -253,9 +254,9 @@ public final class SharedUnit {
   }
 
   /**
-   * All servers have taken {@code revision} over: no state before it counts here any more.
+   * Discards the states before {@code revision}, once all servers have adopted that revision.
    *
-   * @return whether that is so now; false if this server hasn't heard of it
+   * @return whether it is settled now; false if this server hasn't received the revision
    */
   public synchronized boolean settle(long revision) {
     List<UnitState> states = view.states();
@@ -270,8 +271,8 @@ public final class SharedUnit {
   }
 
   /**
-   * The copy was read, and settled, after the membership with this number began: as long as that
-   * lasts, the copy is current.
+   * Records that the copy was read and settled after the membership with this number began. The
+   * copy is current for as long as that membership lasts.
    */
   public void sureUnder(long membership) {
     refreshedUnder = membership;

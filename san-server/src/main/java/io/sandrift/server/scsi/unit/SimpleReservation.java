@@ -3,10 +3,10 @@ package io.sandrift.server.scsi.unit;
 import io.sandrift.server.scsi.task.NexusId;
 
 /**
- * RESERVE's reservation of the whole logical unit (SPC-2). It ends with its nexus, so it says where
- * that nexus is.
+ * RESERVE's reservation of the whole logical unit (SPC-2). It ends with its nexus, so it records
+ * where that nexus is.
  *
  * @param server the server that the nexus is logged in at
- * @param process tells this run of the server from its earlier ones
+ * @param process distinguishes this run of the server from its earlier runs
  */
 public record SimpleReservation(NexusId nexus, String server, long process) {}

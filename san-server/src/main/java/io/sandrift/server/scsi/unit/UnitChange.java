@@ -3,10 +3,10 @@ package io.sandrift.server.scsi.unit;
 import java.util.Optional;
 
 /**
- * What a command makes of the state: pure, for it is asked again when another server's change came
- * first.
+ * Computes a command's effect on the state. Must be pure, because it is applied again when another
+ * server's change came first.
  *
- * @param <R> what the command is answered
+ * @param <R> the command's result
  */
 @FunctionalInterface
 public interface UnitChange<R> {

@@ -4,10 +4,10 @@ package io.sandrift.server.scsi.unit;
 public interface UnitChanges {
 
   /**
-   * Makes a change. It must not block; the listener is called exactly once, on any thread, when no
-   * server goes by the state before it any more, or with {@link Outcome.Busy}.
+   * Makes a change without blocking. The listener is called exactly once, on any thread: when no
+   * server uses the previous state any more, or with {@link Outcome.Busy}.
    *
-   * @param <R> what the change is answered
+   * @param <R> the change's result
    */
   <R> void submit(SharedUnit unit, UnitChange<R> change, Listener<R> listener);
 
@@ -19,13 +19,13 @@ public interface UnitChanges {
 
   /** How a change ended. */
   sealed interface Outcome<R> {
-    /** It holds, everywhere; or nothing had to change. */
+    /** The change is in force on all servers, or nothing had to change. */
     record Made<R>(R answer) implements Outcome<R> {}
 
     /**
-     * The servers can't agree now: too many changes at once, or one of them, or what they agree
-     * through, can't be reached. Nothing has changed, or what has changed isn't known to hold
-     * everywhere yet.
+     * The servers can't agree now: there are too many concurrent changes, or a server or ZooKeeper
+     * can't be reached. Either nothing has changed, or the change isn't known to be in force on all
+     * servers yet.
      */
     record Busy<R>() implements Outcome<R> {}
   }

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a change of the state means to nexuses, wherever they are logged in.
+ * The effect of a state change on nexuses, wherever they are logged in.
  *
- * @param revision the state that it came with
- * @param attention the unit attention that they are owed, if any
- * @param to whom it concerns; empty for every nexus
- * @param aborts whether their tasks end
- * @param by the nexus that brought it about, whose own tasks go on; empty when none did
- * @param tellsBy whether that one gets the unit attention too
+ * @param revision the revision that caused the event
+ * @param attention the unit attention to establish, if any
+ * @param to the affected registrants; empty for every nexus
+ * @param aborts whether their tasks are aborted
+ * @param by the nexus that caused the event, whose own tasks go on; empty if no nexus did
+ * @param tellsBy whether {@code by} gets the unit attention too
  */
 public record UnitEvent(
     long revision,
@@ -30,7 +30,10 @@ public record UnitEvent(
     to = Collections.unmodifiableSet(new LinkedHashSet<>(to));
   }
 
-  /** For a server that has missed events: nothing that its nexuses believe can be relied on. */
+  /**
+   * Returns the event for a server that has missed events, whose nexuses can't rely on any earlier
+   * state.
+   */
   static UnitEvent missed(long revision) {
     return new UnitEvent(
         revision,

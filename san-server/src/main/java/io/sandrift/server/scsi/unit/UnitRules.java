@@ -22,10 +22,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The changes that there are of a unit's state. Pure. */
+/** The possible changes of a unit's state. Pure. */
 public final class UnitRules {
 
-  /** Of what a nexus wasn't told when it left, what it has to know when it comes again. */
+  /**
+   * The unit attentions that are saved for a nexus's next login, if it logs out while they are
+   * pending.
+   */
   private static final Set<AdditionalSense> OUTLIVE_A_LOGOUT =
       EnumSet.of(
           AdditionalSense.MODE_PARAMETERS_CHANGED,
@@ -54,7 +57,9 @@ public final class UnitRules {
     };
   }
 
-  /** One event for each kind of notice, and one for those whose tasks end. */
+  /**
+   * Returns one event for each kind of notice, and one for the registrants whose tasks are aborted.
+   */
   private static List<UnitEvent> events(UnitState now, NexusId by, Accepted accepted) {
     Map<AdditionalSense, Set<Registrant>> told = new LinkedHashMap<>();
     for (Notice notice : accepted.notices()) {
@@ -75,8 +80,8 @@ public final class UnitRules {
   }
 
   /**
-   * RESERVE (SPC-2): true if the nexus has the unit now; false for RESERVATION CONFLICT, which it
-   * is also when anybody has registered a key (SPC-4, CRH = 0).
+   * RESERVE (SPC-2): true if the nexus holds the unit now; false for RESERVATION CONFLICT. Any
+   * registered key also causes a conflict (SPC-4, CRH = 0).
    */
   public static UnitChange<Boolean> reserve(SimpleReservation wanted) {
     return now -> {
@@ -92,8 +97,7 @@ public final class UnitRules {
   }
 
   /**
-   * RELEASE: true for GOOD, which it is for a nexus that hasn't RESERVEd too; false for RESERVATION
-   * CONFLICT.
+   * RELEASE: true for GOOD, even if the nexus holds no reservation; false for RESERVATION CONFLICT.
    */
   public static UnitChange<Boolean> release(NexusId nexus) {
     return now -> {
@@ -106,7 +110,7 @@ public final class UnitRules {
     };
   }
 
-  /** A nexus, or the server that it was at, is lost: what it has RESERVEd is free. */
+  /** Releases the RESERVE reservation of a nexus, after the nexus or its server was lost. */
   public static UnitChange<Boolean> end(SimpleReservation lost) {
     return now ->
         now.reserved().equals(Optional.of(lost))
@@ -116,8 +120,8 @@ public final class UnitRules {
 
   /**
    * A reset (SAM-5 clause 6.3.3): RESERVE's reservation ends and the mode parameters return to
-   * their defaults; persistent reservations stay. All tasks end, but for those of {@code by}, which
-   * ends its own; every nexus is told, {@code by} too.
+   * their defaults; persistent reservations stay. All tasks are aborted, except those of {@code
+   * by}, which aborts its own. Every nexus gets a unit attention, including {@code by}.
    */
   public static UnitChange<Boolean> reset(NexusId by) {
     return now ->
@@ -160,7 +164,7 @@ public final class UnitRules {
     };
   }
 
-  /** The unit's power was off: only reservations that asked for it are still there (APTPL). */
+  /** Applies a power loss: only reservations with APTPL survive. */
   public static UnitChange<Boolean> loseEverythingVolatile() {
     return now -> {
       if (!now.isVolatile()) {
@@ -174,7 +178,9 @@ public final class UnitRules {
     };
   }
 
-  /** A nexus has left without having been told: it will be when it comes again, wherever. */
+  /**
+   * Saves the pending unit attentions of a nexus that has left, for its next login at any server.
+   */
   public static UnitChange<Boolean> owe(NexusId nexus, Set<AdditionalSense> untold) {
     return now -> {
       Set<AdditionalSense> kept = EnumSet.noneOf(AdditionalSense.class);
@@ -194,12 +200,12 @@ public final class UnitRules {
     };
   }
 
-  /** Whether {@link #owe} would keep any of these. */
+  /** Whether {@link #owe} would save any of these attentions. */
   public static boolean isOwed(Set<AdditionalSense> untold) {
     return untold.stream().anyMatch(OUTLIVE_A_LOGOUT::contains);
   }
 
-  /** The nexus has what it was owed. */
+  /** Removes a nexus's saved unit attentions, after their delivery. */
   public static UnitChange<Boolean> pay(NexusId nexus) {
     return now -> {
       if (!now.owed().containsKey(nexus)) {

@@ -14,16 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A logical unit's state as all of its servers share it; never changes, so it can be read on any
- * thread.
+ * A logical unit's state, which all of its servers share. Immutable, so any thread can read it.
  *
  * @param revision counts the changes; 0 is the state of a unit that was never changed
- * @param stamp tells a change from every other that was meant to become the same revision
+ * @param stamp distinguishes competing changes that were meant to become the same revision
  * @param reserved RESERVE's reservation, which excludes registrations
- * @param events what has happened, oldest first; bounded, see {@link #eventsAfter}
- * @param completeAfter {@code events} has all events of the revisions after this one
- * @param owed attentions of nexuses that left before they were told, to be told wherever they log
- *     in next; bounded, the oldest go first
+ * @param events recent events, oldest first; bounded, see {@link #eventsAfter}
+ * @param completeAfter {@code events} has all events of the revisions after this revision
+ * @param owed pending attentions of nexuses that have left, saved for their next login at any
+ *     server; bounded, the oldest are dropped first
  */
 public record UnitState(
     long revision,
@@ -35,13 +34,15 @@ public record UnitState(
     long completeAfter,
     Map<NexusId, Set<AdditionalSense>> owed) {
 
-  /** Events that are kept for servers that come late. */
+  /** The most events that are kept for servers that lag behind. */
   static final int MAX_EVENTS = 64;
 
-  /** Registrants that the kept events name together: bounds the saved state's length. */
+  /**
+   * The most registrants that the kept events name in all. This bounds the saved state's length.
+   */
   static final int MAX_NAMED = 1536;
 
-  /** Nexuses that attentions are kept for after they left. */
+  /** The most departed nexuses for which attentions are saved. */
   static final int MAX_OWED = 64;
 
   /** The state before any change. */
@@ -71,25 +72,29 @@ public record UnitState(
     return reservations.allows(nexus, access);
   }
 
-  /** Whether it grants anybody anything: then commands depend on its being current. */
+  /**
+   * Whether the state has a registration or a RESERVE. If so, commands need the state to be
+   * current.
+   */
   public boolean grants() {
     return !reservations.keys().isEmpty() || reserved.isPresent();
   }
 
-  /** Whether some of it does not outlive the loss of power. */
+  /** Whether a power loss would change the state. */
   public boolean isVolatile() {
     return reserved.isPresent()
         || !mode.equals(ModeParameters.DEFAULT)
         || (!reservations.keys().isEmpty() && !reservations.persistsThroughPowerLoss());
   }
 
-  /** Whether the change that made this state ends anybody's tasks. */
+  /** Whether the change that made this state aborts any tasks. */
   public boolean abortsTasks() {
     return events.stream().anyMatch(event -> event.revision() == revision && event.aborts());
   }
 
   /**
-   * What happened after {@code seen}; when too much did, one event that stands for all: a reset.
+   * Returns the events after revision {@code seen}. If some are no longer kept, returns a single
+   * reset event instead.
    */
   List<UnitEvent> eventsAfter(long seen) {
     if (seen < completeAfter) {
@@ -123,7 +128,7 @@ public record UnitState(
         revision + 1, 0, reservations, reserved, mode, events, completeAfter, newOwed);
   }
 
-  /** This state, marked as one writer's. */
+  /** Returns a copy with a writer's stamp. */
   public UnitState stamped(long newStamp) {
     return new UnitState(
         revision, newStamp, reservations, reserved, mode, events, completeAfter, owed);

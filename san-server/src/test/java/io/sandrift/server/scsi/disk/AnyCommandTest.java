@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever an initiator sends is answered: no exception, no endless wait, and the disk goes on. The
- * buffers are watched by the leak detector, at its strictest in these tests.
+ * Tests that any input from an initiator is answered, without an exception or a hang, and that the
+ * disk keeps working. The leak detector watches the buffers at its strictest level.
  */
 @Tag("S11")
 class AnyCommandTest {
@@ -41,7 +41,7 @@ class AnyCommandTest {
     Integer[] codes = operationCodes().toArray(Integer[]::new);
     for (int i = 0; i < COMMANDS; i++) {
       byte[] cdb = new byte[16];
-      // Sparse bytes reach further than dense ones, which fail the first check.
+      // Mostly zero bytes get further than fully random bytes, which fail the first check.
       for (int j = 1; j < cdb.length; j++) {
         cdb[j] = (byte) (random.nextInt(3) == 0 ? random.nextInt(256) : 0);
       }

@@ -41,7 +41,7 @@ class BlockCommandsTest {
   }
 
   @Test
-  void whatIsWrittenIsReadBackAcrossStripeUnits() {
+  void writtenDataAreReadBackAcrossStripeUnits() {
     byte[] data = random(300);
     assertThat(initiator.send(WRITE_10_OF_300, data).summary()).isEqualTo("GOOD");
     assertThat(initiator.send(READ_10_OF_300).data()).isEqualTo(data);
@@ -89,14 +89,14 @@ class BlockCommandsTest {
       strings = {
         "28 00 00 00 20 00 00 00 01 00", // one block after the last
         "28 00 00 00 1f ff 00 00 02 00", // the last, and one after it
-        "28 00 00 00 20 01 00 00 00 00", // none, but beyond
+        "28 00 00 00 20 01 00 00 00 00", // no blocks, but starting beyond the end
         "88 00 80 00 00 00 00 00 00 00 00 00 00 01 00 00",
         "88 00 ff ff ff ff ff ff ff ff ff ff ff ff 00 00",
         "35 00 00 00 20 01 00 00 00 00",
         "34 00 00 00 1f ff 00 00 02 00",
         "9e 12 00 00 00 00 00 00 20 00 00 00 00 20 00 00"
       })
-  void whatLiesBeyondTheLastBlockIsRefused(String cdb) {
+  void blocksBeyondTheEndAreRefused(String cdb) {
     assertThat(initiator.send(cdb).summary()).isEqualTo(LBA_OUT_OF_RANGE);
   }
 
@@ -115,7 +115,7 @@ class BlockCommandsTest {
         "28 00 00 00 00 00 00 00 01 04", // NACA
         "1b 00 00 00 02 00" // eject
       })
-  void whatTheDiskDoesNotOfferIsAnInvalidField(String cdb) {
+  void anUnsupportedOptionIsAnInvalidField(String cdb) {
     assertThat(initiator.send(cdb).summary()).isEqualTo(INVALID_FIELD);
   }
 
@@ -157,7 +157,7 @@ class BlockCommandsTest {
   }
 
   @Test
-  void fewerBlocksThanAnnouncedAreWrittenAsFarAsTheyGo() {
+  void aShortTransferWritesOnlyTheBlocksThatWereSent() {
     initiator.send("2a 00 00 00 00 00 00 00 02 00", filled(2, 'a'));
     initiator.send("2a 00 00 00 00 00 00 00 02 00", filled(1, 'b'));
     assertThat(readBlocks(0, 1)).isEqualTo(filled(1, 'b'));
@@ -165,7 +165,7 @@ class BlockCommandsTest {
   }
 
   @Test
-  void whatIsNotSentOfABlockStaysAsItWas() {
+  void theUnsentPartOfABlockIsUnchanged() {
     initiator.send("2a 00 00 00 00 00 00 00 01 00", filled(1, 'a'));
     initiator.send("2a 00 00 00 00 00 00 00 01 00", Arrays.copyOf(filled(1, 'b'), 200));
     byte[] expected = filled(1, 'a');
@@ -210,7 +210,7 @@ class BlockCommandsTest {
   }
 
   @Test
-  void whatIsAtomicAtOneServerDoesNotCrossAStripeUnit() {
+  void compareAndWriteAcrossAStripeUnitIsRefused() {
     // The last block of the first stripe unit, and the first of the second.
     String cdb = "89 00 00 00 00 00 00 00 00 7f 00 00 00 02 00 00";
     assertThat(initiator.send(cdb, new byte[4 * 512]).summary())
@@ -218,7 +218,7 @@ class BlockCommandsTest {
   }
 
   @Test
-  void orWriteAcrossAStripeUnitIsDoneInBoth() {
+  void orWriteAcrossTwoStripeUnitsChangesBoth() {
     byte[] ones = filled(2, (char) 0x0f);
     String or = "8b 00 00 00 00 00 00 00 00 7f 00 00 00 02 00 00";
     assertThat(initiator.send(or, ones).summary()).isEqualTo("GOOD");
@@ -226,14 +226,14 @@ class BlockCommandsTest {
   }
 
   @Test
-  void compareAndWriteWithOtherDataThanItsBlocksIsRefused() {
+  void compareAndWriteWithTheWrongDataLengthIsRefused() {
     Reply reply =
         initiator.send("89 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00", new byte[512 * 512]);
     assertThat(reply.summary()).isEqualTo(INVALID_FIELD);
   }
 
   @Test
-  void orWriteOrsIntoWhatIsThere() {
+  void orWriteOrsIntoTheStoredData() {
     initiator.send("2a 00 00 00 00 00 00 00 01 00", filled(1, 0x0f));
     initiator.send("8b 00 00 00 00 00 00 00 00 00 00 00 00 01 00 00", filled(1, 0xf0));
     assertThat(readBlocks(0, 1)).isEqualTo(filled(1, 0xff));
@@ -407,7 +407,7 @@ class BlockCommandsTest {
   }
 
   @Test
-  void anOwnerThatCannotBeReachedIsBusy() {
+  void anUnreachablePrimaryGivesBusy() {
     disk.replica.failWith(IoStatus.UNAVAILABLE);
     assertThat(initiator.send("28 00 00 00 00 00 00 00 01 00").summary()).isEqualTo("BUSY");
   }

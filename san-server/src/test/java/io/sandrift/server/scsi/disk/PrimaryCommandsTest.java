@@ -44,7 +44,7 @@ class PrimaryCommandsTest {
   }
 
   @Test
-  void theAllocationLengthCutsDataButNotWhatTheirLengthFieldSays() {
+  void theAllocationLengthTruncatesDataButNotTheirLengthField() {
     byte[] data = initiator.send("12 00 00 00 05 00").data();
     assertThat(data).hasSize(5);
     assertThat(data[4]).isEqualTo((byte) 91);
@@ -67,7 +67,7 @@ class PrimaryCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"12 00 01 00 ff 00", "12 01 c7 00 ff 00", "12 02 00 00 ff 00"})
-  void inquiryForWhatIsNotThereIsAnInvalidField(String cdb) {
+  void inquiryForAMissingPageIsAnInvalidField(String cdb) {
     assertThat(initiator.send(cdb).summary()).isEqualTo(INVALID_FIELD);
   }
 
@@ -183,7 +183,7 @@ class PrimaryCommandsTest {
   }
 
   @Test
-  void aChangeOfModeParametersIsToldToTheOthersOnce() {
+  void aChangeOfModeParametersIsReportedOnceToOtherNexuses() {
     initiator.send("15 10 00 00 10 00", controlPage(4, 0));
     assertThat(initiator.send(TEST_UNIT_READY).summary()).isEqualTo("GOOD");
     assertThat(other.send(TEST_UNIT_READY).status()).isEqualTo(ScsiStatus.CHECK_CONDITION);
@@ -191,7 +191,7 @@ class PrimaryCommandsTest {
   }
 
   @Test
-  void modeSelectOfWhatIsNotChangeableIsRefused() {
+  void modeSelectOfAnUnchangeableFieldIsRefused() {
     byte[] list = controlPage(0, 0);
     list[7] = 0;
     assertThat(initiator.send("15 10 00 00 10 00", list).summary())

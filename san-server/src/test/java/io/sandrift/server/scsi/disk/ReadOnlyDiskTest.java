@@ -36,12 +36,12 @@ class ReadOnlyDiskTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"28 08 00000000 00 0001", "2f 00 00000000 00 0001", "35"})
-  void itIsReadVerifiedAndFlushed(String cdb) {
+  void aReadOnlyDiskCanBeReadVerifiedAndFlushed(String cdb) {
     assertThat(initiator.send(cdb).summary()).isEqualTo("GOOD");
   }
 
   @Test
-  void modeSenseTellsOfAProtectionThatIsNotTheInitiators() {
+  void modeSenseReportsWriteProtectionWithoutSwp() {
     byte[] control = initiator.send("1a 08 0a 00 ff 00").data();
 
     assertThat(control[2] & 0x80).as("WP").isNotZero();

@@ -6,7 +6,7 @@ import io.sandrift.server.scsi.task.ScsiStatus;
 import io.sandrift.server.scsi.task.SenseKey;
 import java.nio.ByteBuffer;
 
-/** What came back for a command: its end, and its data. */
+/** A command's response and data. */
 public record Reply(Response response, byte[] data) {
 
   ScsiStatus status() {

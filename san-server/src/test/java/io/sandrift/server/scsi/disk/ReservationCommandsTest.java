@@ -112,7 +112,8 @@ class ReservationCommandsTest {
     assertThat(out(one, RESERVE, WE, 0, 0)).isEqualTo(CONFLICT);
   }
 
-  // Rows of SPC-4 table 47: what the other one may do, registered, and then not.
+  // Rows of SPC-4 table 47: the access of another nexus, first registered and then
+  // unregistered.
   @ParameterizedTest
   @CsvSource({
     "1, GOOD, RESERVATION_CONFLICT, GOOD, RESERVATION_CONFLICT",
@@ -122,7 +123,7 @@ class ReservationCommandsTest {
     "7, GOOD, GOOD, GOOD, RESERVATION_CONFLICT",
     "8, GOOD, GOOD, RESERVATION_CONFLICT, RESERVATION_CONFLICT",
   })
-  void eachTypeAdmitsWhomItShould(
+  void eachTypeAdmitsTheRightNexuses(
       int type, String registeredReads, String registeredWrites, String reads, String writes) {
     register(one, 17);
     register(two, 18);
@@ -257,7 +258,7 @@ class ReservationCommandsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2, 4, 9, 15, 0x11})
-  void aTypeOrScopeThatIsNoneIsRefused(int scopeAndType) {
+  void anInvalidTypeOrScopeIsRefused(int scopeAndType) {
     register(one, 17);
     assertThat(out(one, RESERVE, scopeAndType, 17, 0))
         .isEqualTo("ILLEGAL_REQUEST INVALID_FIELD_IN_CDB");
@@ -273,7 +274,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void releasingWhatOneDoesNotHoldIsGoodAndDoesNothing() {
+  void aReleaseByANonHolderIsGoodAndDoesNothing() {
     register(one, 17);
     register(two, 18);
     out(one, RESERVE, WE, 17, 0);
@@ -294,7 +295,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void clearEndsEverythingForEverybody() {
+  void clearRemovesAllRegistrationsAndTheReservation() {
     register(one, 17);
     register(two, 18);
     out(one, RESERVE, EA, 17, 0);
@@ -321,7 +322,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void preemptAndAbortEndsTheTasksOfTheOnesItPreempts() {
+  void preemptAndAbortEndsThePreemptedNexusesTasks() {
     register(one, 17);
     register(two, 18);
     out(one, RESERVE, EA, 17, 0);
@@ -350,7 +351,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void preemptingNoKeyTakesOverFromAllRegistrants() {
+  void preemptingKeyZeroTakesOverFromAllRegistrants() {
     register(one, 17);
     register(two, 18);
     register(three, 19);
@@ -361,7 +362,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void preemptingNoKeyWithoutAllRegistrantsIsRefused() {
+  void preemptingKeyZeroWithoutAllRegistrantsIsRefused() {
     register(one, 17);
     assertThat(out(one, PREEMPT, WE, 17, 0))
         .isEqualTo("ILLEGAL_REQUEST INVALID_FIELD_IN_PARAMETER_LIST");
@@ -475,7 +476,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void registrationsThatAskForItSurvivePowerLoss() {
+  void registrationsWithAptplSurvivePowerLoss() {
     out(one, REGISTER, 0, 0, 17, APTPL);
     out(one, RESERVE, EA, 17, 0);
     TestDisk after =
@@ -486,7 +487,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void registrationsThatDoNotAskForItAreLostWithPower() {
+  void registrationsWithoutAptplAreLostWithPower() {
     out(one, REGISTER, 0, 0, 17, APTPL);
     out(one, REGISTER, 0, 17, 18, 0);
     TestDisk after =
@@ -495,7 +496,7 @@ class ReservationCommandsTest {
   }
 
   @Test
-  void whatCannotBeAgreedOnIsBusyAndHasNotHappened() {
+  void aChangeThatServersCannotAgreeOnIsBusyAndHasNoEffect() {
     disk.unit.isCutOff(true);
     assertThat(out(one, REGISTER, 0, 0, 17, APTPL)).isEqualTo("BUSY");
     assertThat(keys()).isEmpty();

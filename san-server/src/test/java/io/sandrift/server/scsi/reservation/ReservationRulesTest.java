@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
-/** What holds whatever initiators ask for, in any order. */
+/** Tests the invariants that hold for any requests in any order. */
 @Tag("S11")
 class ReservationRulesTest {
 
@@ -44,7 +44,7 @@ class ReservationRulesTest {
   }
 
   @Property(tries = 500)
-  void whoIsNotRegisteredNeverWritesUnderAReservation(@ForAll("histories") List<Step> history) {
+  void anUnregisteredNexusNeverWritesUnderAReservation(@ForAll("histories") List<Step> history) {
     NexusId stranger = new NexusId("iqn.stranger,i,0x000000000000", 1);
     ReservationState state = ReservationState.EMPTY;
     for (Step step : history) {

@@ -54,7 +54,7 @@ class LongWorkTest {
   }
 
   @Test
-  void itGivesTheEventLoopBackAndGoesOnElsewhere() {
+  void longWorkLeavesTheEventLoopAndContinuesOnTheExecutor() {
     writeSameOfTheWholeDisk();
     assertThat(responses).isEmpty();
     assertThat(replica.allocatedUnits()).isLessThan(10);
@@ -64,7 +64,7 @@ class LongWorkTest {
   }
 
   @Test
-  void itStopsSoonWhenItsCommandIsAborted() {
+  void longWorkStopsSoonWhenItsCommandIsAborted() {
     Execution.DataSink sink = writeSameOfTheWholeDisk();
     sink.discard();
     drain();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("S11")
 class MemoryBudgetTest {
 
-  /** Of 4096 bytes, compared and written: 1 MiB. */
+  /** With 4096-byte blocks, the data to compare and to write total 1 MiB. */
   private static final int BLOCKS = 128;
 
   private final BlockUnit unit =

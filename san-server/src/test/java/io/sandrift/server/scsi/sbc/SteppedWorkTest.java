@@ -114,7 +114,7 @@ class SteppedWorkTest {
   }
 
   @Test
-  void anExecutorThatTakesNoMoreIsBusy() {
+  void workIsBusyWhenTheExecutorRejectsIt() {
     Executor full =
         task -> {
           throw new RejectedExecutionException();

@@ -17,18 +17,18 @@ class DiskIdentityTest {
   }
 
   @Test
-  void aVolumeOfTheFirstKindKeepsItsIdentifierToTheLetter() {
+  void anOlderVolumeKeepsItsExactIdentifier() {
     assertThat(naaOf("f81d4fae-7dec-4ad0-a765-00a0c91e6bf6")).isEqualTo("3f784f0eb4f22126");
   }
 
   @Test
-  void aVolumeOfTheSecondKindHasNaa6WithALocallyAdministeredCompany() {
+  void aNewVolumeHasNaa6WithALocallyAdministeredCompany() {
     assertThat(naaOf("f81d4fae-7dec-8ad0-a765-00a0c91e6bf6"))
         .isEqualTo("6025344f81d4fae7a76500a0c91e6bf6");
   }
 
   @Test
-  void newIdsOfTheSecondKindDiffer() {
+  void newNaa6IdsDiffer() {
     VolumeId one = VolumeId.randomOfSecondKind();
     VolumeId other = VolumeId.randomOfSecondKind();
     assertThat(naaOf(one.toString())).startsWith("6025344").isNotEqualTo(naaOf(other.toString()));

@@ -1,6 +1,9 @@
 package io.sandrift.server.scsi.unit;
 
-/** The unit of a server that has no others to agree with, and can be cut off from itself. */
+/**
+ * A unit on a single server, which needs no agreement. A test can make its changes fail as if the
+ * server were cut off.
+ */
 public final class LoneUnit implements UnitChanges {
 
   private final SharedUnit shared = new SharedUnit("lone", 1, this, () -> 1);
@@ -20,12 +23,12 @@ public final class LoneUnit implements UnitChanges {
     return shared;
   }
 
-  /** Whether no change can be made. */
+  /** Sets whether all changes fail. */
   public void isCutOff(boolean newValue) {
     isCutOff = newValue;
   }
 
-  /** The unit as it is when its power was off in between. */
+  /** Returns the unit after a power loss. */
   public LoneUnit afterPowerLoss() {
     UnitState now = shared.latest();
     return new LoneUnit(UnitRules.loseEverythingVolatile().from(now).next().orElse(now));

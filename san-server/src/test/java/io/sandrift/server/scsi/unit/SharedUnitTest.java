@@ -119,7 +119,7 @@ class SharedUnitTest {
   }
 
   @Test
-  void withoutALeaseWhatGrantsAnybodyAnythingIsBusyAndTheRestGoesOn() {
+  void withoutALeaseOnlyAUnitWithRegistrationsIsBusy() {
     settledOn(UnitState.INITIAL);
     lease = 0;
     assertThat(write(ONE)).isEqualTo(Verdict.ALLOWED);
@@ -155,7 +155,7 @@ class SharedUnitTest {
   }
 
   @Test
-  void whoMissedMoreThanIsKeptIsTreatedAsAfterAReset() {
+  void missingMoreEventsThanAreKeptCountsAsAReset() {
     settledOn(UnitState.INITIAL);
     UnitState now = UnitState.INITIAL;
     for (int i = 0; i <= UnitState.MAX_EVENTS; i++) {
@@ -167,7 +167,7 @@ class SharedUnitTest {
   }
 
   @Test
-  void moreChangesAtOnceThanAreKeptLeaveItBusyUntilOneIsSettled() {
+  void tooManyPendingChangesLeaveTheUnitBusyUntilOneIsSettled() {
     settledOn(ONES);
     UnitState now = ONES;
     for (int i = 0; i < SharedUnit.MAX_PENDING; i++) {

@@ -31,7 +31,7 @@ class UnitStateCodecTest {
   private static final NexusId NEXUS = new NexusId("iqn.one,i,0x000000000001", 1);
 
   @Property(tries = 200)
-  void whatIsSavedIsLoaded(@ForAll("states") UnitState state) {
+  void aSavedStateIsLoadedUnchanged(@ForAll("states") UnitState state) {
     assertThat(UnitStateCodec.decode(UnitStateCodec.encode(state))).isEqualTo(state);
   }
 
