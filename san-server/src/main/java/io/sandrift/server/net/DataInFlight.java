@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * connection gets half of the budget, two get a third each, and some always stays free.
  *
  * <p>Data that are read and sent within one turn of an event loop aren't counted. The limit leaves
- * part of Java's direct memory for them, for receive buffers and for the pools.
+ * part of Java's direct memory for such data, for receive buffers and for the pools.
  */
 public final class DataInFlight {
 
@@ -35,9 +35,9 @@ public final class DataInFlight {
   }
 
   /**
-   * The limit that a server takes.
+   * Computes a server's limit.
    *
-   * @param wanted in bytes; 0 for half of the memory that Java gives out for direct buffers
+   * @param wanted in bytes; 0 for half of Java's direct memory
    */
   public static long limit(long wanted) {
     long memory = PlatformDependent.maxDirectMemory();
@@ -56,7 +56,7 @@ public final class DataInFlight {
     return Math.max(LEAST_LIMIT, Math.min(wanted, most));
   }
 
-  /** A share for a new connection, which must give back all that it takes. */
+  /** Creates the share of a new connection, which must return all bytes that it takes. */
   public DataShare share() {
     return new DataShare(this);
   }
@@ -66,7 +66,7 @@ public final class DataInFlight {
     return bytes.get();
   }
 
-  /** How many may be. */
+  /** How many bytes may be in flight. */
   public long limit() {
     return limit;
   }

@@ -1,21 +1,21 @@
 package io.sandrift.server.net;
 
 /**
- * One connection's part in the {@linkplain DataInFlight data in flight}. Confined to the
+ * One connection's share of the {@linkplain DataInFlight data in flight}. Confined to the
  * connection's event loop.
  *
- * <p>A connection over its share waits. One with nothing under way always gets a minimum, so that
- * every command can finish.
+ * <p>A connection over its share waits. A connection with nothing in flight always gets a minimum,
+ * so that every command can finish.
  */
 public final class DataShare {
 
-  /** What a connection with nothing under way may have at the least. */
+  /** The minimum for a connection with nothing in flight. */
   public static final int LEAST_BYTES = 64 * 1024;
 
   private final DataInFlight all;
   private long held;
 
-  /** Of those held, the bytes that wait for something else to end first. */
+  /** The held bytes that wait for another task to end. */
   private long parked;
 
   DataShare(DataInFlight all) {
@@ -23,10 +23,10 @@ public final class DataShare {
   }
 
   /**
-   * How many of the bytes that are wanted may be in flight now; 0 when they have to wait.
+   * Returns how many of the wanted bytes may be in flight now; 0 if they have to wait.
    *
    * @param wanted 1 or more
-   * @param uncounted what the connection has besides, and hasn't counted yet
+   * @param uncounted further bytes that the connection holds, and hasn't charged yet
    */
   public int room(int wanted, long uncounted) {
     if (held + uncounted + wanted <= all.left() - uncounted) {
@@ -45,7 +45,7 @@ public final class DataShare {
     return held > LEAST_BYTES && held > all.left();
   }
 
-  /** How much more it may have; 0 or more. */
+  /** How many more bytes the connection may hold; 0 or more. */
   public long spare() {
     return Math.max(0, all.left() - held);
   }
@@ -56,7 +56,7 @@ public final class DataShare {
     all.add(bytes);
   }
 
-  /** Counts them out. */
+  /** Refunds charged data. */
   public void giveBack(long bytes) {
     held -= bytes;
     all.add(-bytes);
@@ -74,7 +74,7 @@ public final class DataShare {
     giveBack(bytes);
   }
 
-  /** Counts that somebody begins to wait for room. */
+  /** Counts the start of a wait for room. */
   public void countWait() {
     all.countWait();
   }

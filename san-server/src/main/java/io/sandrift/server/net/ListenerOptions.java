@@ -14,12 +14,13 @@ import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /**
- * How a part of the server listens.
+ * The options of a listening socket.
  *
- * @param loops of the listening sockets and of what they accept
- * @param type that goes with the loops
- * @param sendMarks of what they accept: when it is unwritable, and when writable again
- * @param accept given each connection, on its event loop, before anything is read
+ * @param loops the event loops of the listening sockets and of accepted connections
+ * @param type the channel type that matches the loops
+ * @param sendMarks the water marks at which an accepted connection becomes unwritable, and writable
+ *     again
+ * @param accept called with each connection, on its event loop, before anything is read
  */
 public record ListenerOptions(
     EventLoopGroup loops,
@@ -27,15 +28,18 @@ public record ListenerOptions(
     WriteBufferWaterMark sendMarks,
     Consumer<SocketChannel> accept) {
 
-  /** Room for a storm of hosts. Linux lowers it to {@code net.core.somaxconn}. */
+  /**
+   * Large enough for many hosts that connect at once. Linux lowers it to {@code
+   * net.core.somaxconn}.
+   */
   private static final int BACKLOG = 16_384;
 
   /**
-   * Begins to listen. Blocks until it does.
+   * Binds the socket, and blocks until it listens.
    *
-   * @param purpose what for, such as "portal"
-   * @param setting by which another address can be chosen
-   * @throws IOException when it can't, saying why and what to do
+   * @param purpose the socket's purpose, such as "portal"
+   * @param setting the setting that chooses another address
+   * @throws IOException if binding fails, saying why and what to do
    */
   public Channel on(InetSocketAddress address, String purpose, String setting) throws IOException {
     ChannelFuture bound =

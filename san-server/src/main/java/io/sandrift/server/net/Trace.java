@@ -6,27 +6,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The name of one thing that goes on across servers, for their logs. It is drawn where that thing
- * begins, travels with every call between servers that is part of it, and is the key {@code trace}
- * of each log line about it. iSCSI itself can't carry it: a client that is redirected brings
- * nothing along, and is known at its destination by the reservation that was made there.
+ * Identifies one operation across servers, for their logs. The id is drawn where the operation
+ * begins, travels with each of its calls between servers, and is the key {@code trace} of each log
+ * line about it. iSCSI itself can't carry the id, so a redirected client's destination finds it in
+ * the reservation that was made there.
  *
- * @param number 0 when there is none; else at random, and hardly ever the same twice
+ * @param number 0 for no trace; otherwise random, and practically unique
  */
 public record Trace(long number) {
 
-  /** What begins without one, or comes from a server that doesn't know of them. */
+  /**
+   * The trace of an operation that begins without an id, or comes from a server that doesn't
+   * support traces.
+   */
   public static final Trace NONE = new Trace(0);
 
   private static final String KEY = "trace";
   private static final int DIGITS = 16;
 
-  /** A new one. */
+  /** Starts a new trace. */
   public static Trace begin() {
     return new Trace(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
   }
 
-  /** The trace of these sixteen hexadecimal digits; {@link #NONE} if they are none. */
+  /** Parses sixteen hexadecimal digits; returns {@link #NONE} for any other text. */
   public static Trace of(@Nullable String digits) {
     if (digits == null || digits.length() != DIGITS) {
       return NONE;
@@ -42,7 +45,7 @@ public record Trace(long number) {
     return number == 0;
   }
 
-  /** Makes a log line one of this trace. */
+  /** Adds this trace to a log line. */
   public LoggingEventBuilder on(LoggingEventBuilder line) {
     return isNone() ? line : line.addKeyValue(KEY, this);
   }

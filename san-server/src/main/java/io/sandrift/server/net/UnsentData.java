@@ -6,8 +6,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 
 /**
- * Counts what a channel was given to send and its socket hasn't taken. Confined to the channel's
- * event loop.
+ * Counts the bytes that were written to a channel but that its socket hasn't accepted yet. Confined
+ * to the channel's event loop.
  *
  * <p>Usually a flush sends everything. If not, an empty buffer is queued, whose completion signals
  * that the rest was sent.
@@ -21,7 +21,7 @@ public final class UnsentData {
   private boolean isMarked;
 
   /**
-   * @param onSent told when what was counted has been sent
+   * @param onSent called when the counted bytes have been sent
    */
   public UnsentData(Channel channel, DataShare share, Runnable onSent) {
     this.channel = channel;
@@ -29,7 +29,7 @@ public final class UnsentData {
     this.onSent = onSent;
   }
 
-  /** What was given to the channel since the last flush. */
+  /** The bytes written to the channel since the last flush. */
   public long uncounted() {
     return Math.max(0, pending() - counted);
   }
@@ -49,7 +49,8 @@ public final class UnsentData {
               (ChannelFutureListener)
                   sent -> {
                     if (channel.isActive()) {
-                      // The channel counts this very buffer until its listeners have been told.
+                      // The channel still counts this buffer until its listeners have been
+                      // notified.
                       channel.eventLoop().execute(this::sent);
                     } else {
                       sent();

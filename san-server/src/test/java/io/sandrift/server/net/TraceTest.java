@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class TraceTest {
 
   @Test
-  void itsDigitsAreReadAsTheSameTrace() {
+  void aTraceIsParsedBackFromItsDigits() {
     Trace trace = Trace.begin();
     assertThat(trace.toString()).matches("[0-9a-f]{16}");
     assertThat(Trace.of(trace.toString())).isEqualTo(trace);
@@ -15,7 +15,7 @@ class TraceTest {
   }
 
   @Test
-  void whatAnOlderServerDoesNotTellIsNoTrace() {
+  void missingOrMalformedDigitsGiveNoTrace() {
     assertThat(Trace.of(null)).isEqualTo(Trace.NONE);
     assertThat(Trace.of("")).isEqualTo(Trace.NONE);
     assertThat(Trace.of("not sixteen digits")).isEqualTo(Trace.NONE);

@@ -8,18 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Answers a CALL that wasn't carried out; its data are the sentence. Version 1 hasn't got it, and
- * says the same with an ANSWER.
+ * Answers a CALL that wasn't carried out; its data are the sentence. Version 1 lacks this frame,
+ * and uses an ANSWER instead.
  *
  * <pre>
  *   1  reason
  * </pre>
  *
- * @param sentence for people
+ * @param sentence a readable explanation
  */
 record CallFailedFrame(int id, Reason reason, String sentence) implements PeerFrame {
 
-  /** By their number on the wire; the other reasons are found by the caller itself. */
+  /** Indexed by their number on the wire. The caller detects the other reasons itself. */
   static final List<Reason> REASONS =
       List.of(Reason.REFUSED, Reason.UNKNOWN_TOPIC, Reason.FAILED, Reason.OLDER_VERSION);
 
@@ -28,14 +28,14 @@ record CallFailedFrame(int id, Reason reason, String sentence) implements PeerFr
     CallFailedFrame frame =
         new CallFailedFrame(
             FrameHeader.id(header, at),
-            // One that a newer version has added says no as well.
+            // An unknown reason from a newer version counts as a refusal.
             reason < REASONS.size() ? REASONS.get(reason) : Reason.REFUSED,
             data.toString(StandardCharsets.UTF_8));
     data.release();
     return frame;
   }
 
-  /** What an ANSWER to a CALL says that isn't OK; lets its data go. */
+  /** Converts a version 1 ANSWER that reports a failed CALL, and releases its data. */
   static CallFailedFrame ofVersion1(AnswerFrame answer) {
     CallFailedFrame frame =
         new CallFailedFrame(
@@ -46,7 +46,7 @@ record CallFailedFrame(int id, Reason reason, String sentence) implements PeerFr
     return frame;
   }
 
-  /** The same for a connection of that version. */
+  /** Returns the equivalent frame for a connection of that version. */
   PeerFrame in(int version) {
     if (version >= kind().since()) {
       return this;

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.Handler;
 
 /**
- * Calls, over connections of their own: on an event loop that carries no block requests, so that
- * neither holds the other up.
+ * Makes calls over dedicated connections. Their event loop carries no block requests, so calls and
+ * block requests don't delay each other.
  */
 public final class CallLinks implements PeerCalls {
 
@@ -25,15 +25,15 @@ public final class CallLinks implements PeerCalls {
   private final int version;
 
   /**
-   * @param server where this server's handlers are kept
-   * @param loop carries the calls; the caller's to end
+   * @param server keeps this server's handlers
+   * @param loop carries the calls; the caller shuts it down
    */
   public CallLinks(PeerServer server, PeerLinks links, EventLoop loop) {
     this(server, links, loop, PeerVersions.OURS.oldest());
   }
 
   /**
-   * @param version that both servers have to speak
+   * @param version the protocol version that both servers must speak
    */
   private CallLinks(PeerServer server, PeerLinks links, EventLoop loop, int version) {
     this.server = server;

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The algorithm by which TCP sends to other servers: the TCP_CONGESTION of tcp(7). Where the system
- * hasn't got it, its own is used, and a line in the log says so once.
+ * The TCP congestion control algorithm for connections to other servers: the TCP_CONGESTION of
+ * tcp(7). If the system lacks the algorithm, the system's default is used, and that is logged once.
  */
 public final class CongestionControl {
 
-  /** The system's own. */
+  /** The system's default algorithm. */
   public static final CongestionControl OF_SYSTEM = new CongestionControl("");
 
   private static final Logger LOG = LoggerFactory.getLogger(CongestionControl.class);
@@ -33,15 +33,15 @@ public final class CongestionControl {
 
   /**
    * @param name as in net.ipv4.tcp_allowed_congestion_control, such as {@code cubic}; empty for the
-   *     system's own
+   *     system's default
    */
   public CongestionControl(String name) {
     this.name = name;
   }
 
   /**
-   * Has the channel's socket use it, on Linux. Best before it is connected, or for the socket that
-   * listens: BBR leaves its timers behind in a connection that it has begun.
+   * Sets the algorithm on the channel's socket, on Linux. Call this before connecting, or on the
+   * listening socket, because BBR leaves its timers behind in a connection that started with it.
    */
   void use(Channel channel) {
     if (name.isEmpty()
@@ -66,7 +66,7 @@ public final class CongestionControl {
     }
   }
 
-  /** The socket's option that holds a name of so many bytes. */
+  /** Returns the socket option for an algorithm name of the given length. */
   static ChannelOption<ByteBuffer> option(int length) {
     return new RawUnixChannelOption("TCP_CONGESTION", LEVEL, NAME, length);
   }

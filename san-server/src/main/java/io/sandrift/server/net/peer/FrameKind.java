@@ -18,12 +18,12 @@ enum FrameKind {
   REFUSED(10, 1, RefusedFrame::read),
   CALL_FAILED(11, 2, CallFailedFrame::read);
 
-  /** Makes a frame of its bytes. */
+  /** Decodes a frame from its bytes. */
   private interface Reader {
     PeerFrame read(ByteBuf header, int at, ByteBuf data);
   }
 
-  /** By their number on the wire. */
+  /** Indexed by their number on the wire. */
   private static final List<FrameKind> ALL = List.of(values());
 
   private final int wireValue;
@@ -42,13 +42,13 @@ enum FrameKind {
     return wireValue;
   }
 
-  /** The first version of the protocol that has it. */
+  /** The first protocol version that has this kind of frame. */
   int since() {
     return since;
   }
 
   /**
-   * @throws MalformedFrameException if that version has none of this number
+   * @throws MalformedFrameException if that version has no frame kind with this number
    */
   static FrameKind of(int wireValue, int version) {
     if (wireValue >= ALL.size() || ALL.get(wireValue).since > version) {
@@ -61,9 +61,9 @@ enum FrameKind {
   /**
    * Reads a frame.
    *
-   * @param at where its header begins
-   * @param data the frame's from now on, unless this throws
-   * @throws MalformedFrameException if no server would send it
+   * @param at the index of the frame's header
+   * @param data owned by the frame from now on, unless this throws
+   * @throws MalformedFrameException if the frame is invalid
    */
   PeerFrame read(ByteBuf header, int at, ByteBuf data) {
     return reader.read(header, at, data);

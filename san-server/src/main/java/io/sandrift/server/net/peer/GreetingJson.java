@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.function.Function;
 
 /**
- * The data of HELLO and WELCOME, which servers of all versions must be able to read: fields that
- * one doesn't know are ignored.
+ * Encodes the data of HELLO and WELCOME. Servers of all versions must be able to read them, so
+ * unknown fields are ignored.
  */
 final class GreetingJson {
 
@@ -28,10 +28,10 @@ final class GreetingJson {
   }
 
   /**
-   * Reads a frame's data and lets them go, unless it throws.
+   * Reads a frame's data and releases them, unless it throws.
    *
    * @param reader may throw IllegalArgumentException
-   * @throws MalformedFrameException if they can't be read
+   * @throws MalformedFrameException if the data can't be read
    */
   static <T> T decode(ByteBuf data, Function<JsonNode, T> reader) {
     try {

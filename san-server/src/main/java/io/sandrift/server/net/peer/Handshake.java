@@ -12,8 +12,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two servers make sure of each other before anything else is said, and agree on a version:
- * each proves with an HMAC-SHA-256 over both nonces and both names that it knows the cluster's
+ * Authenticates two servers to each other, and negotiates a version, before any other traffic. Each
+ * server proves with an HMAC-SHA-256 over both nonces and both names that it knows the cluster's
  * secret. Knows neither channels nor time.
  *
  * <pre>
@@ -43,14 +43,14 @@ final class Handshake {
 
   /**
    * @param secret at least 16 bytes
-   * @param versions that this server speaks
+   * @param versions the protocol versions that this server speaks
    */
   Handshake(ServerId self, byte[] secret, PeerVersions versions) {
     this(self, secret, versions, Handshake::draw);
   }
 
   /**
-   * @param nonces gives another one each time
+   * @param nonces supplies a new nonce each time
    */
   Handshake(ServerId self, byte[] secret, PeerVersions versions, Supplier<String> nonces) {
     if (secret.length < 16) {
@@ -70,7 +70,7 @@ final class Handshake {
   }
 
   /**
-   * Looks at what came back.
+   * Checks the accepting side's reply.
    *
    * @return why the connection can't be used; null if it can
    */
@@ -93,7 +93,7 @@ final class Handshake {
 
   // ---- The accepting side.
 
-  /** Gives a WELCOME, or a REFUSED. */
+  /** Returns a WELCOME, or a REFUSED. */
   PeerFrame answer(HelloFrame hello) {
     int version = versions.highestCommon(hello.versions());
     if (version == 0) {

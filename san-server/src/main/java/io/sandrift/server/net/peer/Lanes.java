@@ -6,41 +6,41 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Event loops that are set apart for one kind of traffic each, by name. What a server asks on one
- * of them is answered on the one of the same name at the other server, so that it holds nothing
- * else up on either side. Immutable.
+ * Named event loops, each dedicated to one kind of traffic. A request sent on a lane is served on
+ * the other server's lane of the same name, so it delays no other traffic on either side.
+ * Immutable.
  */
 public final class Lanes {
 
-  /** For calls with which servers agree. The other side's is found by this name: it stays. */
+  /** The lane for coordination calls. Peers find the lane by this name, so it must not change. */
   public static final String CALLS = "calls";
 
-  /** For what moves copy; likewise. */
+  /** The lane for the data that moves copy. This name must not change either. */
   public static final String BULK = "bulk";
 
-  /** For what replicas say to each other; likewise. */
+  /** The lane for messages between replicas. This name must not change either. */
   public static final String REPLICAS = "replicas";
 
-  /** None is set apart: what comes in is served on whichever loop accepted it. */
+  /** No lanes: a connection is served on the loop that accepted it. */
   public static final Lanes NONE = new Lanes(Map.of());
 
   private final Map<String, EventLoop> loops;
   private final Map<EventLoop, String> names = new HashMap<>();
 
   /**
-   * @param loops by name; the caller's to end
+   * @param loops by name; the caller shuts them down
    */
   public Lanes(Map<String, EventLoop> loops) {
     this.loops = Map.copyOf(loops);
     loops.forEach((name, loop) -> names.put(loop, name));
   }
 
-  /** The name under which the loop is set apart; empty if it isn't. */
+  /** Returns the loop's lane name; empty if the loop is not a lane. */
   String nameOf(EventLoop loop) {
     return names.getOrDefault(loop, "");
   }
 
-  /** The loop of that name; null if none is set apart here. */
+  /** Returns the loop of that name; null if this server has no such lane. */
   @Nullable EventLoop find(String name) {
     return loops.get(name);
   }

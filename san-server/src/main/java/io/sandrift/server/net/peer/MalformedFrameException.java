@@ -1,6 +1,6 @@
 package io.sandrift.server.net.peer;
 
-/** Bytes that no peer of ours would send; the connection they came over is closed. */
+/** A peer sent bytes that no Sandrift server would send. The connection is closed. */
 final class MalformedFrameException extends RuntimeException {
 
   MalformedFrameException(String message) {

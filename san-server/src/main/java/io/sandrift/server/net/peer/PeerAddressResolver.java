@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the addresses of peers' host names on threads of its own: the system's resolver blocks, and
- * may do so for seconds. A connection's limit of time includes it.
+ * Resolves peers' host names on its own threads, because the system's resolver can block for
+ * seconds. The connect timeout includes the lookup.
  */
 final class PeerAddressResolver extends AddressResolverGroup<InetSocketAddress> {
 

@@ -8,15 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Limits the memory of one peer's requests. Writes bring their data, so reading the socket is
- * paused. Reads wait here, and later requests pass them. Confined to the channel's event loop.
+ * Limits the memory of one peer's requests. Writes carry their data, so they are throttled by
+ * pausing the socket. Reads wait here, and later requests overtake them. Confined to the channel's
+ * event loop.
  */
 final class PeerBackpressure {
 
-  /** With more data at the store, reads wait, and more writes aren't received. */
+  /** While the store holds more data than this, reads wait and no more writes are received. */
   private static final long MAX_HELD_BYTES = 32L << 20;
 
-  /** Most waiting reads; more than a peer may have under way. */
+  /** The most waiting reads; more than a peer may have in flight. */
   private static final int MAX_WAITING = 1 << 16;
 
   /** Interval of checks for room that other connections have freed. */
@@ -39,20 +40,20 @@ final class PeerBackpressure {
     this.begin = begin;
   }
 
-  /** Counts data in, whether there is room or not. */
+  /** Charges data, even without room. */
   void take(int bytes) {
     heldBytes += bytes;
     share.take(bytes);
     updateReading();
   }
 
-  /** Counts them out; {@link #look} follows unless the connection has ended. */
+  /** Refunds data. The caller then calls {@link #look}, unless the connection has ended. */
   void giveBack(int bytes) {
     heldBytes -= bytes;
     share.giveBack(bytes);
   }
 
-  /** Whether there is no room for the read, or others came before it. */
+  /** Whether the read must wait, because there is no room or earlier reads are waiting. */
   boolean mustWait(IoFrame read) {
     return !waiting.isEmpty() || !hasRoom(read);
   }
@@ -63,9 +64,9 @@ final class PeerBackpressure {
   }
 
   /**
-   * Keeps a read until there is room for its data.
+   * Queues a read until there is room for its data.
    *
-   * @return false if too many are kept
+   * @return false if the queue is full
    */
   boolean keep(IoFrame read) {
     if (waiting.size() >= MAX_WAITING) {
@@ -77,7 +78,10 @@ final class PeerBackpressure {
     return true;
   }
 
-  /** Begins the reads that there is room for now; some may end, and call this, meanwhile. */
+  /**
+   * Starts the waiting reads for which there is room now. Reentrant: a read may complete at once
+   * and call this again.
+   */
   void look() {
     if (isLooking) {
       return;
@@ -114,7 +118,7 @@ final class PeerBackpressure {
     waiting.clear();
   }
 
-  /** Reads the socket, or stops to, as there is room. */
+  /** Pauses or resumes reading from the socket, depending on the room left. */
   void updateReading() {
     boolean reads = heldBytes < MAX_HELD_BYTES && !share.isOver() && channel.isWritable();
     if (channel.config().isAutoRead() != reads) {

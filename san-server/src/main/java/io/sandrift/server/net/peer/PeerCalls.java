@@ -19,19 +19,20 @@ public interface PeerCalls {
   int MAX_BYTES = 4 << 20;
 
   /**
-   * Asks {@code server}.
+   * Sends a request to {@code server}.
    *
    * @param topic names the handler, such as {@code master.select}
-   * @param request up to {@link #MAX_BYTES}; not changed by anyone from now on
+   * @param request up to {@link #MAX_BYTES}; must not be changed afterwards
    * @param deadline for the answer
-   * @return the answer; completed on an event loop, so what follows must not block
+   * @return the answer; completed on an event loop, so dependent actions must not block
    */
   CompletableFuture<byte[]> call(ServerId server, String topic, byte[] request, Duration deadline);
 
   /**
-   * The same for topics that came with that version of the peer protocol, or changed with it. Calls
-   * go out, and are answered, only between servers that both speak it; others fail with {@link
-   * PeerException.Reason#OLDER_VERSION}, whose message says which server is to be upgraded.
+   * Returns a transport for topics that were added or changed in that version of the peer protocol.
+   * Calls are sent and answered only between servers that both speak the version. Other calls fail
+   * with {@link PeerException.Reason#OLDER_VERSION}, whose message says which server is to be
+   * upgraded.
    */
   default PeerCalls since(int version) {
     return this;
@@ -63,7 +64,7 @@ public interface PeerCalls {
     /**
      * As {@link Handler#handle}.
      *
-     * @param request the handler's, to release
+     * @param request the handler must release it
      */
     CompletableFuture<byte[]> handle(ServerId from, ByteBuf request);
   }

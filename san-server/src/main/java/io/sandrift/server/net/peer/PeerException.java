@@ -3,13 +3,13 @@ package io.sandrift.server.net.peer;
 /** A call to another server that brought no answer. */
 public final class PeerException extends RuntimeException {
 
-  /** Why. */
+  /** Why the call failed. */
   public enum Reason {
     /** No connection; the peer has not acted. */
     UNREACHABLE,
     /** The connection was lost or the deadline passed; the peer may have acted. */
     NO_ANSWER,
-    /** The peer has understood, and says no; the message says why. */
+    /** The peer understood the request and refused it; the message says why. */
     REFUSED,
     /** The peer has no handler for the topic: another version, or it is still starting. */
     UNKNOWN_TOPIC,

@@ -5,12 +5,12 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.internal.EmptyArrays;
 
 /**
- * One message between servers: a header of fixed length, of which each kind of frame has its own
- * part, and data. What all frames have in common is in {@link FrameHeader}; the place of a frame's
- * own fields stands beside them, counted from the header's beginning.
+ * One message between servers: a header of fixed length, followed by data. {@link FrameHeader}
+ * defines the common fields of the header. Each frame documents the offsets of its own fields,
+ * counted from the header's start.
  *
- * <p>A new one is a record here, a constant of {@link FrameKind}, and a branch where it is received
- * ({@link ServingHandler} or {@link PeerConnection}).
+ * <p>A new kind of frame needs a record here, a constant of {@link FrameKind}, and a branch where
+ * it is received ({@link ServingHandler} or {@link PeerConnection}).
  */
 sealed interface PeerFrame
     permits AnswerFrame,
@@ -41,7 +41,7 @@ sealed interface PeerFrame
     return EmptyArrays.EMPTY_BYTES;
   }
 
-  /** The data behind the header. Called once; the caller releases them. */
+  /** Returns the data after the header. Called once; the caller releases them. */
   default ByteBuf takeData() {
     return Unpooled.EMPTY_BUFFER;
   }

@@ -12,29 +12,29 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes to frames. What is received holds many frames, or a part of a long one. Data are copied to
- * where they belong, into the buffer that the request brought along; where there is none, they stay
- * in the {@link ReceiveBuffers}.
+ * Decodes bytes into frames. One receive may hold many frames, or a part of a long frame. Data are
+ * copied into the buffer that the request supplied; without such a buffer, they stay in the {@link
+ * ReceiveBuffers}.
  *
- * <p>Data could be received where they belong directly, once their header has come. That takes more
- * system calls, each for less, and costs more than the copy even for data of 256 KiB.
+ * <p>Data could be received directly into their destination, once their header has arrived. But
+ * that takes more and smaller system calls, and costs more than the copy even for data of 256 KiB.
  *
- * <p>Confined to one event loop. A damaged or impossible frame ends in a {@link
- * MalformedFrameException} through the pipeline, and nothing more is decoded.
+ * <p>Confined to one event loop. A damaged or invalid frame sends a {@link MalformedFrameException}
+ * through the pipeline, and decoding stops.
  */
 final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
 
   /** Where the data of a frame go. */
   interface Destination {
     /**
-     * A retained slice, {@code length} bytes long and empty, to fill; null for a buffer of the
-     * decoder's own.
+     * Returns an empty, retained slice of {@code length} bytes to fill; null if the decoder is to
+     * use its own buffer.
      *
-     * @param header of the frame whose data they are; it begins at {@code at}
+     * @param header the frame's header, which begins at {@code at}
      */
     @Nullable ByteBuf forData(FrameKind kind, ByteBuf header, int at, int length);
 
-    /** How many bytes are to come, with headers, as far as is known; 0 or more. */
+    /** How many bytes are known to be on their way, including headers; 0 or more. */
     default long expectedBytes() {
       return 0;
     }
@@ -56,7 +56,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   private final ReceiveBuffers buffers = new ReceiveBuffers(LEAST_RECEIVE_BYTES);
   private final CRC32C crc = new CRC32C();
 
-  /** Of the next frame, as far as it has come; whole while its data are awaited. */
+  /** The received part of the next frame's header; complete while the frame's data are awaited. */
   private final ByteBuf header = Unpooled.buffer(FrameHeader.BYTES);
 
   private int version = PeerVersions.BEFORE_AGREEMENT;
@@ -68,14 +68,14 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   private @Nullable ByteBuf data;
 
   /**
-   * @param maxDataBytes the most data of a frame, at first
+   * @param maxDataBytes the initial limit of a frame's data
    */
   PeerFrameDecoder(Destination destination, int maxDataBytes) {
     this.destination = destination;
     this.maxDataBytes = maxDataBytes;
   }
 
-  /** Takes all that this version of the protocol has, from the next frame on. */
+  /** Accepts all frames of this protocol version, from the next frame on. */
   void use(int agreed) {
     version = agreed;
     maxDataBytes = FrameHeader.MAX_DATA_BYTES;
@@ -211,9 +211,9 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Has the channel's socket receive all that is to come with one system call, as far as its length
-   * is known, and up to 1 MiB. For a channel whose first handler this is: what TLS decrypts comes
-   * another way.
+   * Sizes the socket's receives so that one system call gets all expected bytes, up to 1 MiB. Only
+   * for a channel whose first handler is this decoder, because data that TLS decrypts arrive in
+   * other buffers.
    */
   void sizeReceives(Channel channel) {
     channel.config().setRecvByteBufAllocator(new FrameAllocator());

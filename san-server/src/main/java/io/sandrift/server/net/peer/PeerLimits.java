@@ -6,11 +6,11 @@ import java.time.Duration;
  * The limits of connections between servers.
  *
  * @param connectTimeout for a connection and its handshake
- * @param silence how long a peer that owes an answer may say nothing, PINGs included, before its
- *     connection is given up
- * @param requests under way on one connection; more wait and try again
- * @param bytes of data under way on one connection, likewise
- * @param congestionControl the algorithm by which TCP paces what is sent
+ * @param silence how long a peer that owes an answer may be silent, even to PINGs, before its
+ *     connection is closed
+ * @param requests the most requests in flight on one connection; further requests wait and retry
+ * @param bytes the most data in flight on one connection, likewise
+ * @param congestionControl the TCP congestion control algorithm
  */
 public record PeerLimits(
     Duration connectTimeout,
@@ -19,7 +19,7 @@ public record PeerLimits(
     long bytes,
     CongestionControl congestionControl) {
 
-  /** Usual ones. */
+  /** The default limits. */
   public static final PeerLimits DEFAULT =
       new PeerLimits(
           Duration.ofSeconds(2),

@@ -22,9 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's connections to the others: one for each event loop, lane and peer, made when it is
- * needed and again, after a pause, when it was lost. Safe for all threads; what it returns for an
- * event loop is used on that event loop only.
+ * This server's connections to other servers: one for each event loop, lane and peer. A connection
+ * is opened on demand, and reopened after a pause if it was lost. Safe for all threads; a
+ * connection that is returned for an event loop is used only on that event loop.
  */
 public final class PeerLinks implements AutoCloseable {
 
@@ -45,10 +45,10 @@ public final class PeerLinks implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * @param lanes among the event loops that will ask
-   * @param channelType that goes with the event loops that will ask
-   * @param addresses where a server listens for others, if that is known, resolved or not; asked on
-   *     event loops
+   * @param lanes the lanes among the calling event loops
+   * @param channelType the channel type that matches the calling event loops
+   * @param addresses returns a server's peer address if known, resolved or not; called on event
+   *     loops
    */
   public PeerLinks(
       ServerId self,
@@ -61,7 +61,7 @@ public final class PeerLinks implements AutoCloseable {
   }
 
   /**
-   * @param versions that it speaks
+   * @param versions the protocol versions that this server speaks
    */
   PeerLinks(
       ServerId self,
@@ -85,24 +85,24 @@ public final class PeerLinks implements AutoCloseable {
   }
 
   /**
-   * The connection of this event loop to a peer, open or on its way; null when the peer isn't known
-   * or a connection has failed a moment ago. On that event loop.
+   * Returns this event loop's connection to a peer, open or still connecting; null if the peer is
+   * unknown or a connection has just failed. Call only on that event loop.
    */
   @Nullable PeerConnection find(EventLoop loop, ServerId peer) {
     return toLane(loop, loop).find(peer);
   }
 
-  /** An event loop's connections that the peers serve on the lane of another. */
+  /** Returns an event loop's connections that the peers serve on another event loop's lane. */
   OfLoop toLane(EventLoop loop, EventLoop lane) {
     return loops.computeIfAbsent(new Way(loop, lanes.nameOf(lane)), OfLoop::new);
   }
 
-  /** A server has been taken out of a set: block requests wait less long for it. */
+  /** Shortens the timeout of block requests to a server that was removed from a replica set. */
   public void suspect(ServerId peer) {
     onEachLoop(its -> its.suspect(peer));
   }
 
-  /** Closes all connections; there will be no others. */
+  /** Closes all connections, and opens no new ones. */
   @Override
   public void close() {
     isClosed = true;
@@ -115,13 +115,13 @@ public final class PeerLinks implements AutoCloseable {
           try {
             way.loop.execute(() -> work.accept(its));
           } catch (RejectedExecutionException e) {
-            // Its connections have ended with it.
+            // The event loop has shut down, which closed its connections.
           }
         });
   }
 
   /**
-   * @param lane where the peer serves it; empty for none
+   * @param lane the lane on which the peer serves the connection; empty for none
    */
   private record Way(EventLoop loop, String lane) {}
 
@@ -167,7 +167,9 @@ public final class PeerLinks implements AutoCloseable {
       return made;
     }
 
-    /** Null if the event loop takes no connections any more, as this server stops. */
+    /**
+     * Returns null if the event loop accepts no more connections, because this server is stopping.
+     */
     private @Nullable PeerConnection connect(ServerId peer, InetSocketAddress address) {
       PeerConnection[] made = new PeerConnection[1];
       ChannelFuture connecting =
@@ -187,7 +189,7 @@ public final class PeerLinks implements AutoCloseable {
                     }
                   })
               .connect(address);
-      // Registered on this very event loop: the channel is initialised by now.
+      // The channel was registered on this same event loop, so it is already initialised.
       PeerConnection connection = made[0];
       if (connection == null) {
         return null;
@@ -202,7 +204,7 @@ public final class PeerLinks implements AutoCloseable {
       return connection;
     }
 
-    /** Netty names its system call, and the errno. */
+    /** Describes a failure in plain words; Netty's message names its system call and the errno. */
     private static String inWords(Throwable failure) {
       return String.valueOf(failure.getMessage())
           .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
@@ -223,7 +225,10 @@ public final class PeerLinks implements AutoCloseable {
       return connection;
     }
 
-    /** A guest's connection may be idle, and wouldn't notice that the peer's machine is gone. */
+    /**
+     * When a lane's own connection closes, closes other loops' connections to that lane too. They
+     * may be idle, and wouldn't notice that the peer's machine is gone.
+     */
     private void closed(ServerId peer) {
       failedNanos.put(peer, System.nanoTime());
       if (!isGuest && !lane.isEmpty()) {

@@ -16,19 +16,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One nexus's way to the partitions of a volume at another server. Confined to the nexus's event
- * loop.
+ * Sends one nexus's requests to a volume's partitions at another server. Confined to the nexus's
+ * event loop.
  *
- * <p>Before the first request over a connection the nexus is opened there. Unless this is the login
- * itself, its epoch is looked up first, and only after the connection stands: a peer that was
- * restarted has forgotten whom it had fenced, and this server may have slept through a newer login.
+ * <p>The nexus is opened at the peer before the first request over a connection. Unless this is the
+ * login itself, the nexus's epoch is looked up first, and only after the connection is established.
+ * The reason is that a restarted peer has forgotten which logins it had fenced, and this server may
+ * have missed a newer login during a pause.
  */
 public final class PeerPrimary implements RemotePrimary {
 
   /** Most requests that wait for the opening; further ones are refused and retried. */
   private static final int MAX_WAITING = 4096;
 
-  /** Requests wait so long for the opening; then they are retried, perhaps at a newer owner. */
+  /** How long requests wait for the opening. Then they are retried, perhaps at a newer primary. */
   private static final Duration WAIT_LIMIT = Duration.ofMillis(200);
 
   /** Timeout for reading the epoch from ZooKeeper. */
@@ -43,7 +44,7 @@ public final class PeerPrimary implements RemotePrimary {
   private final ArrayDeque<BlockRequest> waiting = new ArrayDeque<>();
   private final List<CompletableFuture<Void>> openings = new ArrayList<>();
 
-  /** Over which the nexus is open, or was. */
+  /** The connection over which the nexus is open, or was last open. */
   private @Nullable PeerConnection connection;
 
   private int handle;
@@ -54,7 +55,7 @@ public final class PeerPrimary implements RemotePrimary {
   private boolean isClosed;
 
   /**
-   * @param loop the nexus's own, on which all methods are called
+   * @param loop the nexus's event loop, on which all methods are called
    */
   public PeerPrimary(
       PeerLinks links,
@@ -99,7 +100,10 @@ public final class PeerPrimary implements RemotePrimary {
     }
   }
 
-  /** An opening waits for the nexus's earlier I/O, which a disk that hangs never ends. */
+  /**
+   * Limits the wait for an opening, which waits for the nexus's earlier I/O. On a hung disk, that
+   * I/O never ends.
+   */
   private void limitWait() {
     if (!isWaitTimed && !waiting.isEmpty() && !loop.isShuttingDown()) {
       isWaitTimed = true;

@@ -31,7 +31,10 @@ public final class PeerRpc {
   private final PeerCalls peers;
   private final Executor thread;
 
-  /** Questions and answers arrive on an event loop, so what follows must not block. */
+  /**
+   * Questions and answers arrive on an event loop, so handlers and dependent actions must not
+   * block.
+   */
   public PeerRpc(PeerCalls peers) {
     this(peers, Runnable::run);
   }

@@ -6,12 +6,12 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How servers know each other.
+ * How servers authenticate each other.
  *
- * @param secret the cluster's, 16 bytes or more
- * @param connecting TLS of connections that this server opens, or null for none
- * @param accepting TLS of those that it accepts, which asks for certificates; null together with
- *     the other
+ * @param secret the cluster's secret, 16 bytes or more
+ * @param connecting TLS for connections that this server opens, or null for none
+ * @param accepting TLS for connections that it accepts, which requires client certificates; null
+ *     exactly if {@code connecting} is null
  */
 public record PeerSecurity(
     byte[] secret, @Nullable SslContext connecting, @Nullable SslContext accepting) {
@@ -21,7 +21,7 @@ public record PeerSecurity(
     return failure instanceof DecoderException && failure.getCause() instanceof SSLException;
   }
 
-  /** A secret alone. */
+  /** Returns security with only a secret, and no TLS. */
   public static PeerSecurity of(byte[] secret) {
     return new PeerSecurity(secret, null, null);
   }

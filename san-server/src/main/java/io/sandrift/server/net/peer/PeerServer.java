@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens for other servers, and serves them this one's partitions and its calls. Started and
- * closed by the node; its directories are safe for all threads.
+ * Listens for other servers, and serves their block requests and calls. Started and closed by the
+ * node; its directories are safe for all threads.
  */
 public final class PeerServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
-  /** Connections of all peers together: more than twice event loops times servers. */
+  /** The most connections from all peers together: more than twice event loops times servers. */
   private static final int MAX_CONNECTIONS = 16384;
 
   private static final WriteBufferWaterMark SEND_MARKS = new WriteBufferWaterMark(4 << 20, 8 << 20);
@@ -53,9 +53,9 @@ public final class PeerServer implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * @param lanes where what other servers set apart is served
-   * @param eventLoops where everything else is; of the caller, who ends them after this is closed
-   * @param channelType that goes with them
+   * @param lanes serve the traffic that other servers send on lanes
+   * @param eventLoops serve all other traffic; the caller shuts them down after closing this server
+   * @param channelType the channel type that matches the event loops
    */
   public PeerServer(
       ServerId self,
@@ -68,7 +68,7 @@ public final class PeerServer implements AutoCloseable {
   }
 
   /**
-   * @param versions that it speaks
+   * @param versions the protocol versions that this server speaks
    */
   PeerServer(
       ServerId self,
@@ -97,16 +97,17 @@ public final class PeerServer implements AutoCloseable {
   }
 
   /**
-   * Begins to listen.
+   * Starts to listen.
    *
    * @return the address, with the port that the system chose if {@code address} has port 0
-   * @throws IOException when it can't, saying why and what to do
+   * @throws IOException if binding fails, saying why and what to do
    */
   public synchronized InetSocketAddress listen(InetSocketAddress address) throws IOException {
     listening =
         new ListenerOptions(eventLoops, channelType, SEND_MARKS, this::accept)
             .on(address, "peer address", "peer.address");
-    // What is accepted inherits it, and is never paced as the system's own would have it.
+    // Accepted connections inherit the algorithm, so they never start with the system's
+    // default.
     limits.congestionControl().use(listening);
     return (InetSocketAddress) listening.localAddress();
   }
@@ -116,15 +117,15 @@ public final class PeerServer implements AutoCloseable {
     volumes.put(id, volume);
   }
 
-  /** No longer. */
+  /** Stops serving the volume's partitions. */
   public void withdraw(VolumeId id) {
     volumes.remove(id);
   }
 
   /**
-   * Has volumes opened that another server asks for.
+   * Sets the function that opens a volume when another server asks for it.
    *
-   * @param byId doesn't block; completes soon, once the volume is published or can't be
+   * @param byId doesn't block; completes soon, once the volume is published or has failed to open
    */
   public void openBy(Function<VolumeId, CompletableFuture<?>> byId) {
     opener = byId;
@@ -150,7 +151,7 @@ public final class PeerServer implements AutoCloseable {
     return lanes;
   }
 
-  /** Stops listening, and closes what is connected. */
+  /** Stops listening, and closes all connections. */
   @Override
   public synchronized void close() {
     if (isClosed) {
@@ -167,7 +168,7 @@ public final class PeerServer implements AutoCloseable {
     if (isClosed || count.incrementAndGet() > MAX_CONNECTIONS) {
       count.decrementAndGet();
       LOG.warn(
-          "connection from {} is closed: {} of other servers are the limit",
+          "Closing the connection from {}: the limit is {} connections from other servers",
           channel.remoteAddress(),
           MAX_CONNECTIONS);
       channel.close();

@@ -3,16 +3,16 @@ package io.sandrift.server.net.peer;
 import io.netty.buffer.ByteBufUtil;
 import io.sandrift.server.block.IoStatus;
 
-/** A call under way. */
+/** A call in flight. */
 record PendingCall(Listener listener) implements PendingRequest {
 
-  /** Receives its end. */
+  /** Receives the call's result. */
   interface Listener {
 
     void answered(byte[] answer);
 
     /**
-     * @param sentence for people; may be empty
+     * @param sentence a readable explanation; may be empty
      */
     void failed(PeerException.Reason reason, String sentence);
   }

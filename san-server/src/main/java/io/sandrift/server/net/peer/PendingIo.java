@@ -7,7 +7,7 @@ import io.sandrift.server.block.IoStatus;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** A block request under way. */
+/** A block request in flight. */
 record PendingIo(BlockRequest request) implements PendingRequest {
 
   @Override
@@ -50,7 +50,7 @@ record PendingIo(BlockRequest request) implements PendingRequest {
         default -> {}
       }
     } catch (MalformedFrameException e) {
-      // The request is not among the pending any more: nobody else would end it.
+      // The request is no longer pending, so no other code would complete it.
       request.end(IoStatus.CUT_OFF);
       throw e;
     } finally {

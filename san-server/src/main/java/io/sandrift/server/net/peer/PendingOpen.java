@@ -2,14 +2,14 @@ package io.sandrift.server.net.peer;
 
 import io.sandrift.server.block.IoStatus;
 
-/** The opening of a nexus under way. */
+/** A request in flight that opens a nexus. */
 record PendingOpen(Listener listener) implements PendingRequest {
 
-  /** Receives its end. */
+  /** Receives the result of the opening. */
   interface Listener {
 
     /**
-     * @param handle of the nexus, if all went well
+     * @param handle the nexus's handle, if the opening succeeded
      */
     void done(IoStatus status, int handle);
   }

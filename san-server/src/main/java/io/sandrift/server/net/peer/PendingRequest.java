@@ -4,19 +4,19 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.server.block.BlockRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the answer to one request, or its absence. On the connection's event loop. */
+/** Receives the answer to one request, or its failure. Called on the connection's event loop. */
 interface PendingRequest {
 
-  /** Takes the frame's data. */
+  /** Handles the answer, and takes ownership of the frame's data. */
   void answered(AnswerFrame answer);
 
-  /** Only a call may fail so. */
+  /** Handles a frame that reports a failed call. For other requests, that is a protocol error. */
   default void failed(CallFailedFrame failure) {
     cutOff();
     throw new MalformedFrameException("a failed call where none was made");
   }
 
-  /** The connection was lost with the request under way. */
+  /** The connection was lost with the request in flight. */
   void cutOff();
 
   /** See {@link BlockRequest#isReplicated}. */
@@ -24,17 +24,17 @@ interface PendingRequest {
     return false;
   }
 
-  /** What it takes of the bytes that may be under way. */
+  /** The bytes that the request counts against the limit of data in flight. */
   default int cost() {
     return 0;
   }
 
-  /** How long the answer's data will be, if all goes well and if that is known. */
+  /** The expected length of a successful answer's data, if known. */
   default int answerBytes() {
     return 0;
   }
 
-  /** Where the answer's data go; null for anywhere. */
+  /** The buffer for the answer's data; null if any buffer will do. */
   default @Nullable ByteBuf destination(int length) {
     return null;
   }

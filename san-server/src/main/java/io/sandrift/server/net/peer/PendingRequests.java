@@ -19,7 +19,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
   private int lastId;
   private long cost;
 
-  /** What the answers to all that is pending will have, as far as is known. */
+  /** The total expected length of the answers to all pending requests, as far as is known. */
   private long owedBytes;
 
   /** The requests up to this number were sent by {@link #markedAt}. */
@@ -40,7 +40,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
     return pending.size() < limits.requests() && cost + request.cost() <= limits.bytes();
   }
 
-  /** Takes a request in, and gives it its number. */
+  /** Adds a request, and returns its number. */
   int add(PendingRequest request) {
     do {
       lastId++;
@@ -51,7 +51,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
     return lastId;
   }
 
-  /** The request whose answer has come; null if none of that number is under way. */
+  /** Removes and returns an answered request; null if no pending request has that number. */
   @Nullable PendingRequest take(int id) {
     PendingRequest request = pending.remove(id);
     if (request != null) {
@@ -62,8 +62,8 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
   }
 
   /**
-   * How long the oldest request of a replicated partition has waited at least. It is as exact as
-   * this is called often, and spares each request a look at the clock.
+   * Returns a lower bound on how long the oldest request of a replicated partition has waited. More
+   * frequent calls make it more exact. This avoids reading the clock for each request.
    */
   long longestWait(long now) {
     if (pending.entrySet().stream()
@@ -74,7 +74,7 @@ final class PendingRequests implements PeerFrameDecoder.Destination {
     return now - markedAt;
   }
 
-  /** All that were under way; none is any more. */
+  /** Removes and returns all pending requests. */
   List<PendingRequest> takeAll() {
     List<PendingRequest> all = new ArrayList<>(pending.values());
     pending.clear();

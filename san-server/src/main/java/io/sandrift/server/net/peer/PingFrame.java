@@ -2,7 +2,7 @@ package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
 
-/** Are you there? */
+/** Asks the peer for a sign of life. */
 record PingFrame(int id) implements PeerFrame {
 
   static PingFrame read(ByteBuf header, int at, ByteBuf data) {

@@ -6,9 +6,9 @@ import io.netty.buffer.Unpooled;
 import java.util.HexFormat;
 
 /**
- * The first side's answer to WELCOME; its data are the bytes of the proof.
+ * The connecting side's answer to WELCOME; its data are the bytes of the proof.
  *
- * @param proof that it knows the cluster's secret, in hexadecimal
+ * @param proof proves that the sender knows the cluster's secret; in hexadecimal
  */
 record ProofFrame(String proof) implements PeerFrame {
 

@@ -2,7 +2,7 @@ package io.sandrift.server.net.peer;
 
 import io.netty.buffer.ByteBuf;
 
-/** Both are who they say; requests may come. */
+/** Both sides are authenticated, and requests may follow. */
 record ReadyFrame() implements PeerFrame {
 
   static ReadyFrame read(ByteBuf header, int at, ByteBuf data) {

@@ -5,9 +5,9 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The connection is closed before it was ready.
+ * Refuses a connection during the handshake.
  *
- * @param sentence that says why, for people
+ * @param sentence a readable reason
  */
 record RefusedFrame(String sentence) implements PeerFrame {
 

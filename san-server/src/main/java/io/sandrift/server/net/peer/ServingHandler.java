@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection from another server: lets it in, and hands what it asks to {@link ServedNexuses}
- * and {@link TopicHandlers}. Confined to its event loop, which is the one of the {@linkplain Lanes
- * lane} that the peer names, from READY on; requests end on any thread and come back to it.
+ * Authenticates one connection from another server, and passes its requests to {@link
+ * ServedNexuses} and {@link TopicHandlers}. Confined to its event loop, which is that of the
+ * {@linkplain Lanes lane} that the peer names, from READY on; requests complete on any thread, and
+ * their results return to that loop.
  *
  * <pre>
  *   GREETING ──HELLO──▶ PROVING ──PROOF──▶ JOINING ──▶ SERVING ──▶ CLOSED
@@ -54,7 +55,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
   private @Nullable ScheduledFuture<?> timer;
 
   /**
-   * @param decoder in the channel's pipeline before this
+   * @param decoder precedes this handler in the channel's pipeline
    */
   ServingHandler(
       PeerServer server,
@@ -145,7 +146,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
         });
   }
 
-  /** From any thread. */
+  /** Sends a frame. May be called on any thread. */
   private void send(PeerFrame answer) {
     sender.onLoop(
         () -> {
@@ -176,24 +177,24 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (PeerSecurity.isRefusal(cause)) {
       LOG.warn(
-          "connection from {} is closed: TLS fails ({}); check peer.tls.* on both sides",
+          "Closing the connection from {}: TLS failed ({}); check peer.tls.* on both sides",
           ctx.channel().remoteAddress(),
           String.valueOf(cause.getCause()));
     } else if (cause instanceof MalformedFrameException || cause instanceof IOException) {
       LOG.warn(
-          "connection from {} ({}) is closed: {}",
+          "Closing the connection from {} ({}): {}",
           ctx.channel().remoteAddress(),
           peer == null ? "not proven" : peer,
           cause.getMessage());
     } else {
-      LOG.error("connection of {} is closed after an internal error", peer, cause);
+      LOG.error("Closing the connection of {} after an internal error", peer, cause);
     }
-    // What else was received together with it is not looked at any more.
+    // Ignore any further frames that were received together with this one.
     closed();
     ctx.close();
   }
 
-  /** Nothing is served or answered any more. */
+  /** Stops serving and answering requests. */
   private void closed() {
     state = State.CLOSED;
     nexuses.stop();
@@ -236,8 +237,8 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Goes on at another event loop. The peer waits until it is told that this side is ready, so
-   * nothing of it is being decoded meanwhile.
+   * Moves the connection to another event loop. The peer waits for READY, so none of its frames is
+   * being decoded meanwhile.
    */
   private void join(Channel channel, EventLoop lane, Runnable goOn) {
     if (timer != null) {
@@ -268,7 +269,7 @@ final class ServingHandler extends ChannelInboundHandlerAdapter {
 
   private void refuse(ChannelHandlerContext ctx, RefusedFrame refusal) {
     LOG.warn(
-        "connection from {} is refused: {}", ctx.channel().remoteAddress(), refusal.sentence());
+        "Refusing the connection from {}: {}", ctx.channel().remoteAddress(), refusal.sentence());
     closed();
     sender.send(refusal);
     ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);

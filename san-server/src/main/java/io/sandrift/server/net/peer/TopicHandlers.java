@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What this server answers to calls, its own among them. Safe for all threads. */
+/**
+ * This server's handlers for calls, including the calls that it makes to itself. Safe for all
+ * threads.
+ */
 final class TopicHandlers {
 
   private record Topic(int since, PeerCalls.BufferHandler handler) {}
@@ -32,11 +35,11 @@ final class TopicHandlers {
   }
 
   /**
-   * Has the topic's handler answer.
+   * Passes a call to the topic's handler.
    *
-   * @param version that the caller's connection uses
-   * @param request let go here, or by the handler
-   * @param listener told on any thread
+   * @param version the protocol version of the caller's connection
+   * @param request released here, or by the handler
+   * @param listener notified on any thread
    */
   void answer(
       ServerId from, int version, String name, ByteBuf request, PendingCall.Listener listener) {
@@ -60,7 +63,7 @@ final class TopicHandlers {
     }
   }
 
-  /** What the handler throws is its answer, too. */
+  /** Runs the handler. An exception that it throws becomes a failed answer. */
   private static CompletableFuture<byte[]> handle(
       PeerCalls.BufferHandler handler, ServerId from, ByteBuf request) {
     try {
@@ -86,7 +89,7 @@ final class TopicHandlers {
     }
   }
 
-  /** Why two servers don't do what only the newer one knows. */
+  /** Explains that one of two servers is too old for a feature. */
   static String tooOld(ServerId older, ServerId newer) {
     return "server " + older + " has an older version than server " + newer + "; upgrade it first";
   }

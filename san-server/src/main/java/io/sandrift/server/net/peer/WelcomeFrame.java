@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * The other side's answer to HELLO.
+ * The accepting side's answer to HELLO.
  *
- * @param version that the connection uses: the highest that both speak
+ * @param version the connection's protocol version: the highest that both sides speak
  * @param nonce in hexadecimal, like the proof
- * @param proof that it knows the cluster's secret
+ * @param proof proves that the sender knows the cluster's secret
  */
 record WelcomeFrame(int version, ServerId server, String nonce, String proof) implements PeerFrame {
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A port that leads to another, and whose connections can be cut at any moment. */
+/** A TCP proxy whose connections a test can cut at any moment. */
 final class CuttableLink implements Closeable {
 
   private final ServerSocket listening;
@@ -31,17 +31,17 @@ final class CuttableLink implements Closeable {
     return (InetSocketAddress) listening.getLocalSocketAddress();
   }
 
-  /** How many connections came about. */
+  /** How many connections were made. */
   int connections() {
     return connections.get();
   }
 
-  /** Cuts what is connected; new connections are taken. */
+  /** Cuts the current connections; new connections are accepted. */
   void cut() {
     sockets.forEach(CuttableLink::close);
   }
 
-  /** Cuts what is connected and what comes, until it is up again. */
+  /** Cuts the current connections, and all new ones until the link is up again. */
   void down() {
     isDown = true;
     cut();
@@ -74,7 +74,7 @@ final class CuttableLink implements Closeable {
         thread(() -> pump(far, near));
       }
     } catch (IOException e) {
-      // Closed.
+      // The link was closed.
     }
   }
 
@@ -87,7 +87,7 @@ final class CuttableLink implements Closeable {
         out.write(buffer, 0, n);
       }
     } catch (IOException e) {
-      // Cut.
+      // The connection was cut.
     } finally {
       close(from);
       close(into);
@@ -100,7 +100,7 @@ final class CuttableLink implements Closeable {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is closed all the same.
+      // The socket is closed anyway.
     }
   }
 

@@ -71,7 +71,7 @@ class FrameSenderTest {
   }
 
   @Test
-  void aConnectionThatIsClosedBeforeTheTurnEndsLetsAllGo() {
+  void closingBeforeTheTurnEndsReleasesAllBuffers() {
     sender.send(new PingFrame(1));
     sender.send(AnswerFrame.of(2, IoStatus.OK, copied(new byte[10], 0)));
     sender.send(new PingFrame(3));

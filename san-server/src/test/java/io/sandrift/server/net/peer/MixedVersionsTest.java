@@ -95,7 +95,7 @@ class MixedVersionsTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1", "1, 2", "2, 1", "2, 2"})
-  void whatAllVersionsHaveIsAnsweredBetweenAnyTwo(int newestOfA, int newestOfB) throws Exception {
+  void commonTopicsAreAnsweredBetweenAnyTwoVersions(int newestOfA, int newestOfB) throws Exception {
     PeerCalls calls = calls(newestOfA, newestOfB);
     assertThat(ask(calls, "echo")).isEqualTo("request");
     assertThat(ask(calls, "no")).isEqualTo("REFUSED: not today");
@@ -108,7 +108,7 @@ class MixedVersionsTest {
   }
 
   @Test
-  void whatCameWithAVersionIsAnsweredOnceBothHaveIt() throws Exception {
+  void aNewTopicIsAnsweredOnceBothServersHaveItsVersion() throws Exception {
     assertThat(ask(calls(2, 2).since(2), "new")).isEqualTo("request");
   }
 

@@ -29,7 +29,7 @@ class PeerFrameTest {
   private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
 
   @Test
-  void everyKindIsOnTheWireWhatItHasAlwaysBeen() throws Exception {
+  void everyKindKeepsItsWireFormat() throws Exception {
     List<String> lines = new ArrayList<>();
     Frames.ofEveryKind()
         .forEach(
@@ -78,7 +78,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void dataGoWhereTheRequestWantsThem() {
+  void dataAreCopiedIntoTheRequestsBuffer() {
     ByteBuf wanted = Unpooled.directBuffer(9, 9);
     PeerFrameDecoder decoder =
         new PeerFrameDecoder(
@@ -114,7 +114,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void aConnectionThatEndsInTheMiddleOfDataLetsThemGo() {
+  void aConnectionThatEndsInTheMiddleOfDataReleasesThem() {
     EmbeddedChannel channel = channel(1000);
     byte[] bytes = Frames.bytesOf(List.of(Frames.ofEveryKind().get("OPEN")));
     channel.writeInbound(Unpooled.copiedBuffer(bytes, 0, bytes.length - 1));
@@ -124,7 +124,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void asMuchDataAsTheLimitIsTakenAndNotAByteMore() {
+  void theDataLimitIsExact() {
     PeerFrame ten = new RefusedFrame("0123456789");
     byte[] bytes = Frames.bytesOf(List.of(ten));
     EmbeddedChannel enough = channel(10);
@@ -139,7 +139,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void whatAVersionHasNotGotIsNeitherSentNorTakenOverItsConnections() {
+  void framesThatAVersionLacksAreNeitherSentNorAccepted() {
     CallFailedFrame failure = new CallFailedFrame(1, PeerException.Reason.REFUSED, "no");
     byte[] bytes = Frames.bytesOf(List.of(failure));
     PeerFrameDecoder decoder = Frames.decoder();
@@ -157,7 +157,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void nothingIsDecodedBehindADamagedFrame() {
+  void nothingIsDecodedAfterADamagedFrame() {
     PeerFrame ping = new PingFrame(0);
     byte[] bytes = Frames.bytesOf(List.of(ping, ping, ping));
     bytes[FrameHeader.BYTES + 5] ^= 1;
@@ -171,7 +171,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void whateverIsDamagedEndsInAMalformedFrameAndNothingLeaks() {
+  void anyDamageEndsInAMalformedFrameAndNothingLeaks() {
     long seed = Long.getLong("sandrift.seed", System.nanoTime());
     System.out.println("PeerFrameTest: -Dsandrift.seed=" + seed);
     Random random = new Random(seed);
@@ -190,7 +190,7 @@ class PeerFrameTest {
           at += part;
         }
       } catch (MalformedFrameException e) {
-        // As it should be; whatever else is thrown fails the test.
+        // Expected; any other exception fails the test.
       }
       for (PeerFrame f = channel.readInbound(); f != null; f = channel.readInbound()) {
         f.release();

@@ -87,7 +87,7 @@ class PeerMessagesTest {
   }
 
   @Test
-  void aSessionsConnectionEndsWithTheLanes() throws Exception {
+  void aSessionsConnectionClosesWithTheLanesConnection() throws Exception {
     awaitOwnConnection();
     PeerConnection own = session.submit(() -> links.toLane(session, lane).find(B)).get();
 
@@ -97,7 +97,7 @@ class PeerMessagesTest {
   }
 
   @Test
-  void aSessionsThreadThatStandsStillDoesNotBlameThePeer() {
+  void aStalledSessionThreadDoesNotBlameThePeer() {
     awaitOwnConnection();
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     CallLinks calls = new CallLinks(server, links, session);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PeerRpcTest {
 
-  /** Refuses whatever is asked. */
+  /** Refuses every call. */
   private static final class Refusing implements PeerCalls {
     @Override
     public CompletableFuture<byte[]> call(

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is asked of Linux for a connection between servers. */
+/** Tests the Linux socket options of connections between servers. */
 @Tag("S12")
 @Timeout(120)
 class PeerSocketTest {
@@ -121,7 +121,7 @@ class PeerSocketTest {
   }
 
   @Test
-  void whatIsAcceptedInheritsItFromTheSocketThatListens() throws Exception {
+  void acceptedConnectionsInheritTheListenersCongestionControl() throws Exception {
     String[] names = available();
     String name = names[names.length - 1];
     assertThat(accepted.poll(60, TimeUnit.SECONDS)).as("the first one").isNotNull();
@@ -133,7 +133,7 @@ class PeerSocketTest {
   }
 
   @Test
-  void withOneThatTheSystemHasNotGotTheConnectionGoesOnAsItWas() throws Exception {
+  void anUnavailableCongestionControlLeavesTheConnectionUnchanged() throws Exception {
     Channel channel = accepted.poll(60, TimeUnit.SECONDS);
     String before = congestionControl(channel);
     new CongestionControl("nosuchthing").use(channel);

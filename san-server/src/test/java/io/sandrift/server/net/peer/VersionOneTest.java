@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Both sides in turn take part in a conversation that two servers of version 0.1.0 had, whose bytes
- * are on file: {@code >} of server-1, which asked, {@code <} of server-2.
+ * Replays a recorded conversation between two servers of version 0.1.0, taking each side in turn.
+ * In the file, {@code >} marks the bytes of server-1, which asked, and {@code <} those of server-2.
  */
 @Tag("S12")
 @Timeout(120)
@@ -69,7 +69,7 @@ class VersionOneTest {
         ByteBufUtil.decodeHexDump(line.substring(line.lastIndexOf(' ') + 1)));
   }
 
-  /** What was drawn at random then. */
+  /** The random nonce of the recorded conversation. */
   private String nonce(int line) {
     String json =
         bytes(recorded.get(line)).skipBytes(FrameHeader.BYTES).toString(StandardCharsets.UTF_8);
@@ -77,7 +77,7 @@ class VersionOneTest {
   }
 
   @Test
-  void anOlderServerThatAsksIsAnsweredToTheByteAsItAlwaysWas() {
+  void anOlderServerGetsExactlyTheRecordedAnswers() {
     PeerServer server =
         new PeerServer(
             ANSWERING,
@@ -132,7 +132,7 @@ class VersionOneTest {
   }
 
   @Test
-  void anOlderServerIsAskedToTheByteAsItAlwaysWasButForTheNewestVersion() {
+  void anOlderServerGetsTheRecordedRequestsExceptForTheNewestVersion() {
     EmbeddedChannel channel = new EmbeddedChannel();
     PeerConnection connection =
         new PeerConnection(
@@ -187,7 +187,7 @@ class VersionOneTest {
 
   private final List<String> outcomes = new ArrayList<>();
 
-  /** What server-1 asked then, one after the other. */
+  /** The requests of server-1 in the recording, in order. */
   private List<Runnable> requests(PeerConnection connection) {
     List<Runnable> requests = new ArrayList<>();
     requests.add(
@@ -254,7 +254,7 @@ class VersionOneTest {
     }
   }
 
-  /** What the channel has sent since this was last asked, as it is on file. */
+  /** Returns the bytes that the channel has sent since the last call, in the file's format. */
   private static List<String> sent(EmbeddedChannel channel, String direction) {
     ByteBuf all = Unpooled.buffer();
     for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
