@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server starts with a copy of ZooKeeper that is older than its store. */
+/** A server starts with a copy of ZooKeeper that is older than its store, and is recovered. */
 @Tag("S11")
 @Tag("long")
 class RestoredZooKeeperIT {
@@ -48,12 +48,20 @@ class RestoredZooKeeperIT {
     server.run("volume resize plain --size 2MiB");
     server.run("volume create test --from db:new --open");
     write("test", 3);
+    server.run("volume create private --from db:new");
+    server.run("access close private");
     server.run("snapshot rollback db:new --force");
     write("db", 4);
     server.close();
 
     Files.move(zookeeper(), directory.resolve("lost"));
     Files.move(directory.resolve("copy"), zookeeper());
+    try (RestartableNode waiting = new RestartableNode(directory.resolve("data"), "one", "")) {
+      waiting.launch();
+      waiting.eventually("cluster status", "older than the data.*sandrift cluster recover");
+      waiting.run("cluster recover --yes");
+      waiting.awaitStarted();
+    }
     start();
   }
 
@@ -79,10 +87,17 @@ class RestoredZooKeeperIT {
   }
 
   @Test
-  void aLaterCloneComesBackClosedAndWithItsData() throws Exception {
-    assertThat(server.qemu("test", "read 0 64k")).isFalse();
-    server.run("access open test");
+  void aLaterCloneComesBackWithItsData() throws Exception {
     assertThat(server.qemu("test", "read -P 3 0 64k")).isTrue();
+  }
+
+  @Test
+  void aLaterCloneKeepsItsAccessList() throws Exception {
+    assertThat(server.qemu("private", "read 0 64k")).isFalse();
+
+    server.run("access open private");
+
+    assertThat(server.qemu("private", "read -P 2 0 64k")).isTrue();
   }
 
   @Test
@@ -91,9 +106,8 @@ class RestoredZooKeeperIT {
   }
 
   @Test
-  void theAdministratorIsToldWhatToDo() {
-    server.eventually(
-        "cluster status", "(?s)lists gone again.*volume delete.*put back .* db, plain, test");
+  void theAdministratorIsToldOfTheRecovery() {
+    server.eventually("cluster status", "the catalog was rebuilt");
   }
 
   private static void start() throws Exception {

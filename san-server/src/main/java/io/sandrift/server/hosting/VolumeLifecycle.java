@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.hosting.catalog.UnconfirmedCatalogException;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CatalogException;
@@ -55,7 +56,7 @@ final class VolumeLifecycle {
 
   /** Applies a volume's catalog and lineage state at this server. Blocks on ZooKeeper. */
   void bringUpToDate(Volume volume) throws StoreException {
-    Lineage lineage = lineages.enter(volume);
+    Lineage lineage = enter(volume);
     PublishedLun disk = online.find(volume.id()).orElse(null);
     if (disk == null) {
       disk = bringOnline(volume);
@@ -68,6 +69,24 @@ final class VolumeLifecycle {
       log.info("Volume '{}' was rolled back", volume.name());
     }
     followSnapshots(lineage, disk.volume());
+  }
+
+  /**
+   * A volume that waits for other servers is presented closed. Its hosts are then told to try
+   * again; after "target not found" they would give up.
+   */
+  private Lineage enter(Volume volume) throws StoreException {
+    try {
+      return lineages.enter(volume);
+    } catch (UnconfirmedCatalogException e) {
+      if (online.find(volume.id()).isEmpty()) {
+        PublishedLun closed = new PublishedLun(new LunSpec(volume, null));
+        presentation.present(closed, onDemand);
+        online.put(closed);
+        onOnline.accept(volume);
+      }
+      throw e;
+    }
   }
 
   private PublishedLun bringOnline(Volume volume) throws StoreException {

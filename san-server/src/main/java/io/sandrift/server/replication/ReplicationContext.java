@@ -17,6 +17,7 @@ record ReplicationContext(
     ReplicaLoop loop,
     Replicas replicas,
     EntryChanges entries,
+    CatalogChecks checks,
     PeerRpc calls,
     Consumer<ServerId> suspect,
     Runnable changed) {}

@@ -61,7 +61,7 @@ public final class ZnodeWatch implements AutoCloseable {
   private final List<String> roots;
   private final Reader reader;
   private final Watcher watcher = this::hear;
-  private final Worker thread = new Worker("catalog");
+  private final Worker thread;
 
   /** The paths to read. Guarded by this, like the paced ones. */
   private final Set<String> urgent = new LinkedHashSet<>();
@@ -77,6 +77,14 @@ public final class ZnodeWatch implements AutoCloseable {
   private volatile @Nullable ZooKeeper watching;
 
   public ZnodeWatch(CuratorFramework zookeeper, List<String> roots, Reader reader) {
+    this(zookeeper, roots, reader, new Worker("catalog"));
+  }
+
+  /**
+   * @param thread runs the reader, and is closed with this watch
+   */
+  public ZnodeWatch(CuratorFramework zookeeper, List<String> roots, Reader reader, Worker thread) {
+    this.thread = thread;
     this.zookeeper = zookeeper;
     this.roots = roots;
     this.reader = reader;
@@ -96,6 +104,24 @@ public final class ZnodeWatch implements AutoCloseable {
       throw e.getCause() instanceof CatalogException explained ? explained : unavailable(e);
     } catch (Exception e) {
       throw unavailable(e);
+    }
+  }
+
+  /**
+   * The same for all znodes that aren't paced, and for one that is. Doesn't block, and has no
+   * limit.
+   */
+  public CompletableFuture<Void> catchUpWith(String pacedPath) {
+    try {
+      return sync().thenRun(() -> hasten(pacedPath)).thenRunAsync(() -> read(take(0)), thread);
+    } catch (Exception e) {
+      return CompletableFuture.failedFuture(unavailable(e));
+    }
+  }
+
+  private synchronized void hasten(String path) {
+    if (paced.remove(path)) {
+      urgent.add(path);
     }
   }
 
@@ -130,7 +156,7 @@ public final class ZnodeWatch implements AutoCloseable {
   }
 
   /** Has everything read again, in the background. */
-  void reload() {
+  public void reload() {
     isStale.set(true);
     thread.execute(() -> readInBackground(0));
   }

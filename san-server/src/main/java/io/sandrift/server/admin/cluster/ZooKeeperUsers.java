@@ -111,7 +111,7 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   }
 
   /** A user whose record can't be read has no access, which is the safe side. */
-  private static @Nullable User decode(ChildData znode) {
+  static @Nullable User decode(ChildData znode) {
     try {
       Stored stored = Json.readStored(znode.getData(), FORMAT, Stored.class);
       return new User(

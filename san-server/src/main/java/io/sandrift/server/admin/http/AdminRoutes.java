@@ -93,6 +93,18 @@ public final class AdminRoutes {
   }
 
   /**
+   * Answers, for every method, what no earlier route does; not in the OpenAPI document.
+   *
+   * @param path ends in a variable in angle brackets, which may hold slashes
+   */
+  public AdminRoutes otherwise(String path, Role role, Endpoint endpoint) {
+    for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
+      add(new Route(method, path, role, endpoint, false));
+    }
+    return this;
+  }
+
+  /**
    * A stream of server-sent events. It holds no thread, and ends when the token that it was opened
    * with does; when too many are open, there is a problem instead.
    *

@@ -1,7 +1,6 @@
 /**
  * Snapshots across servers: the cut, rollback, changed blocks and sizes, and the pass that frees
- * deleted snapshots. Each server also keeps the newest state of each lineage on its disk, in case
- * ZooKeeper is restored from an older copy.
+ * deleted snapshots.
  *
  * <p>Wired by the node. A request runs on its caller's thread, a primary's part in a cut on the
  * thread that gets the call, all else on threads of its own. Imports block, peer calls, the store

@@ -8,8 +8,13 @@ import org.jspecify.annotations.Nullable;
  * Clears the marks once in a while, when all replicas are in sync: new writes mark a second bitmap,
  * earlier ones end, all copies become durable, and the first bitmap is dropped. Done by the primary
  * alone.
+ *
+ * <p>With the sync each server raises its counter. So a disk that goes back is either recognised by
+ * its counter, or lacks only writes that the other copies still have marked.
  */
 final class MarkClearing {
+  /** The answer to a sync from a copy that is durable, but whose server can't raise its counter. */
+  static final Answer KEEP_MARKS = Answer.Standing.UNSURE;
 
   private final Replica replica;
   private final PrimaryRole leading;
@@ -70,12 +75,16 @@ final class MarkClearing {
           SecondaryLink.PATIENCE_WITH_SYNCS,
           answer -> answered(member, answer));
     }
+    if (newStep == Step.SYNC && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
+      awaited++;
+      replica.around().raiseCounter(this::ended);
+    }
     replica.copy().clear(newStep, epoch, this::doneHere);
   }
 
   /** On a volume that nobody flushes, this is where a failed sync shows. */
   private void answered(SecondaryLink member, Answer answer) {
-    if (answer != Answer.Plain.DONE) {
+    if (answer != Answer.Plain.DONE && answer != KEEP_MARKS) {
       leading.lost(member);
     }
     ended(answer == Answer.Plain.DONE);

@@ -55,7 +55,8 @@ final class LeftoverSweeper {
             .filter(partition -> !volume.owned().isPlacedHere(partition))
             .filter(partition -> units(volume, partition).findAny().isPresent())
             .toArray();
-    if (left.length > 0 && !volume.refresh().handle((newest, failure) -> failure == null).join()) {
+    if (left.length > 0
+        && !volume.refreshBeforeFreeing().handle((newest, failure) -> failure == null).join()) {
       return false;
     }
     boolean isDone = true;

@@ -9,14 +9,15 @@ import picocli.CommandLine.Spec;
 /** {@code sandrift cluster}: the servers together. */
 @Command(
     name = "cluster",
-    description = "Look at the cluster as a whole.",
+    description = "Look at the cluster as a whole, or recover its catalog.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
     subcommands = {
       ClusterStatusCommand.class,
       ClusterCapacityCommand.class,
       ClusterTrendsCommand.class,
-      ClusterAlertsCommand.class
+      ClusterAlertsCommand.class,
+      ClusterRecoverCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -35,6 +36,6 @@ public final class ClusterCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: status, capacity, trends or alerts");
+        spec.commandLine(), "say what to do: status, capacity, trends, alerts or recover");
   }
 }

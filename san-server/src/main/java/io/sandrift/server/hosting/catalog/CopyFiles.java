@@ -1,4 +1,4 @@
-package io.sandrift.server.hosting.snapshot;
+package io.sandrift.server.hosting.catalog;
 
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.FileOutputStream;
@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,8 +56,10 @@ final class CopyFiles {
   }
 
   List<VolumeId> ids() throws IOException {
-    Files.createDirectories(directory);
     List<VolumeId> ids = new ArrayList<>();
+    if (!Files.exists(directory)) {
+      return ids;
+    }
     try (Stream<Path> files = Files.list(directory)) {
       for (String name :
           files
@@ -107,12 +108,6 @@ final class CopyFiles {
     Files.move(temporary, path(id), StandardCopyOption.ATOMIC_MOVE);
     try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
       names.force(true);
-    }
-  }
-
-  void deleteIfOlder(VolumeId id, Instant limit) throws IOException {
-    if (Files.getLastModifiedTime(path(id)).toInstant().isBefore(limit)) {
-      Files.delete(path(id));
     }
   }
 

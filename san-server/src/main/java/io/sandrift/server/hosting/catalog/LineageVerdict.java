@@ -1,4 +1,4 @@
-package io.sandrift.server.hosting.snapshot;
+package io.sandrift.server.hosting.catalog;
 
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.LineageCopy;
@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** How ZooKeeper's state of a lineage relates to the one that a server has kept. Pure. */
-enum Verdict {
+enum LineageVerdict {
   /** ZooKeeper has the same or a later one. */
   CURRENT,
   /** ZooKeeper has an earlier one. */
@@ -17,7 +17,7 @@ enum Verdict {
   /** ZooKeeper has a lineage that was deleted. */
   DELETED;
 
-  static Verdict of(LineageCopy present, CopyFiles.Kept kept) {
+  static LineageVerdict of(LineageCopy present, CopyFiles.Kept kept) {
     if (kept.state() == CopyFiles.State.DELETED) {
       return DELETED;
     }

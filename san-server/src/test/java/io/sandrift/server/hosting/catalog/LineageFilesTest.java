@@ -1,4 +1,4 @@
-package io.sandrift.server.hosting.snapshot;
+package io.sandrift.server.hosting.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,8 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.LineageCopies;
+import io.sandrift.volume.lineage.LineageCopy;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -20,6 +22,7 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMaps;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Each run takes up the files of version 0.2.0, and then writes them as that version did. */
 @Tag("S11")
-class RewindGuardTest {
+class LineageFilesTest {
 
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
@@ -92,16 +96,14 @@ class RewindGuardTest {
   }
 
   @Test
-  void aRunningServerFreesNothingUntilItsRestartHasRestored() throws Exception {
-    delete("old");
-    try (RewindGuard guard = start("a")) {
-      guard.beforeCollecting(lineages.read(db.id()));
-      zookeeper.setData().forPath(LineageMembers.path(db.id()), backup);
-      assertThatThrownBy(() -> guard.beforeCollecting(lineages.read(db.id())))
-          .hasMessageContaining("stop all servers");
-    }
+  void aFileStaysUntilTheWholeCatalogIsSaved() {
     run("a");
-    assertThat(snapshots()).isEmpty();
+
+    files("a").takeUp(clone -> {}, () -> false);
+    assertThat(file()).exists();
+
+    files("a").takeUp(clone -> {}, () -> true);
+    assertThat(file()).doesNotExist();
   }
 
   @Test
@@ -144,28 +146,32 @@ class RewindGuardTest {
   }
 
   @Test
-  void aDiskThatTakesNoCopyStopsCollectingButNotServing() throws Exception {
-    Files.createDirectories(directory.resolve("a/next"));
-    try (RewindGuard guard = start("a")) {
-      guard.beforeOpening(lineages.read(db.id()));
-      assertThatThrownBy(() -> guard.beforeCollecting(lineages.read(db.id())))
-          .isInstanceOf(UncheckedIOException.class);
-    }
+  void aDeletedVolumeThatIsListedAgainIsRefused() throws Exception {
+    new CopyFiles(directory.resolve("a")).write(db.id(), CopyFiles.Kept.DELETED);
+
+    assertThatThrownBy(() -> run("a")).hasMessageContaining("repeat 'sandrift volume delete'");
   }
 
-  /** A server starts, opens the volume and stops. */
   private void run(String server) {
-    try (RewindGuard guard = start(server)) {
-      guard.beforeOpening(lineages.read(db.id()));
+    LineageFiles files = files(server);
+    files.takeUp(clone -> {}, () -> true);
+    files.requireNoObstacle(db.id());
+    mirror.catchUp();
+    LineageCopy copy = new LineageCopies(zookeeper, catalog, mirror::volumesOf).read(db.id());
+    try {
+      new CopyFiles(directory.resolve(server))
+          .write(
+              db.id(),
+              new CopyFiles.Kept(
+                  CopyFiles.State.AGREED, copy.lineage().version(), 0, copy.encode()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
-  private RewindGuard start(String server) {
+  private LineageFiles files(String server) {
     mirror.catchUp();
-    RewindGuard guard =
-        new RewindGuard(directory.resolve(server), zookeeper, catalog, mirror, clock);
-    guard.start(clone -> {});
-    return guard;
+    return new LineageFiles(directory.resolve(server), zookeeper, catalog, mirror, clock);
   }
 
   private void restoreZooKeeper() throws Exception {

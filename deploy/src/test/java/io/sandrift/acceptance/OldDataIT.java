@@ -1,0 +1,229 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.server.hosting.catalog.CatalogPaths;
+import io.sandrift.volume.cli.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two servers, whose data directories or ZooKeeper are put back from a backup, or lost. */
+@Tag("S12")
+@Tag("long")
+class OldDataIT {
+  @TempDir private Path directory;
+  private TestingServer zookeeper;
+  private RestartableNode a;
+  private RestartableNode b;
+
+  @BeforeEach
+  void startTwoServersWithData() throws Exception {
+    startZooKeeper(-1);
+    a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
+    b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
+    a.launch();
+    b.start();
+    a.awaitStarted();
+    a.eventually("server list", "(?sm)^a .*^b ");
+    a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
+    awaitTwoCopies();
+    write("db", 1);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    a.close();
+    b.close();
+    zookeeper.close();
+  }
+
+  @Test
+  void aRestoredDirectoryLeadsOnlyOnTheOperatorsWord() throws Exception {
+    a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
+    write("single", 1);
+    b.close();
+    backUp(b.data);
+    b.start();
+    awaitTwoCopies();
+    write("db", 2);
+    a.close();
+    b.close();
+    restore(b.data);
+
+    b.start();
+    a.start();
+
+    a.eventually("cluster alerts", "DiskRestored.*only copy in sync of parts of db, single");
+    a.eventually(
+        "cluster status", "(?s)volume db .*can't be reached.*volume single .*can't be reached");
+    a.eventually("volume map db --partitions", "stale");
+    assertThat(a.run(ExitCode.CONFLICT, "volume recover db --from b --accept-loss --yes"))
+        .contains("--from a");
+    a.run("volume recover db --from a --accept-loss --yes");
+    a.awaitData("db", 2);
+    assertThat(a.run("volume recover single --from b --accept-loss --yes")).contains("stale");
+    a.awaitData("single", 1);
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 2);
+  }
+
+  @Test
+  void aStaleServerWaitsWithAnOldZooKeeperAndTheRecoveryKeepsTheNewestData() throws Exception {
+    a.close();
+    b.close();
+    backUpZooKeeper();
+    a.start();
+    a.eventually("cluster alerts", "CatalogOutdated.*--is-off b");
+    a.run("cluster recover --is-off b --yes");
+    a.eventually("volume recover db --from a --is-off b --accept-loss --yes", "Recovered");
+    a.awaitData("db", 1);
+    write("db", 2);
+    a.close();
+    restoreZooKeeper();
+
+    b.start();
+    assertThat(b.qemuOutput("db", "read 0 64k")).contains("Service unavailable");
+    b.run(1, "cluster status --check");
+    a.launch();
+
+    b.eventually("cluster alerts", "CatalogOutdated.*older than the data");
+    b.eventually("cluster recover", "volume +decided +1 +db");
+    b.run("cluster recover --yes");
+    b.awaitData("db", 2);
+  }
+
+  @Test
+  void runningServersRebuildAnEmptyZooKeeper() throws Exception {
+    a.run("snapshot create db:first");
+    a.run("user create ann --role viewer");
+    write("db", 2);
+    assertThat(unsavedTrees())
+        .as("a new tree belongs in CatalogPaths, unless servers rebuild it")
+        .isSubsetOf(
+            "alerts",
+            "cluster",
+            "counters",
+            "designations",
+            "election",
+            "group-portals",
+            "intakes",
+            "load",
+            "master",
+            "nodes",
+            "servers");
+    emptyZooKeeper();
+
+    a.eventually("cluster status", "Health: failing(?s).*ZooKeeper is empty");
+    assertThat(a.run(ExitCode.FAILURE, "volume show db")).contains("sandrift cluster recover");
+    a.eventually("cluster recover", "server +answers +2");
+    a.run("cluster recover --yes");
+
+    a.awaitData("db", 2);
+    awaitTwoCopies();
+    assertThat(a.run("user list")).contains("ann");
+    a.run("volume create clone --from db:first --open");
+    a.awaitData("clone", 1);
+    assertThat(a.run("cluster recover --yes")).contains("nothing to recover");
+  }
+
+  @Test
+  void aRecoveryWithoutAServerNeedsTheOperatorsWordAndGivesItsCopiesUp() throws Exception {
+    a.close();
+    b.close();
+    emptyZooKeeper();
+    a.launch();
+    a.eventually("cluster status", "ZooKeeper is empty");
+
+    assertThat(a.run(ExitCode.CONFLICT, "cluster recover --yes")).contains("--is-off b");
+    assertThat(a.run(ExitCode.USAGE, "cluster recover --is-off b --yes")).contains("undecided");
+    a.run("cluster recover --is-off b --accept-loss --yes");
+
+    a.awaitData("db", 1);
+    write("db", 2);
+    b.start();
+    a.eventually("cluster alerts", "DiskRestored.*given up");
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 2);
+  }
+
+  private List<String> unsavedTrees() throws Exception {
+    try (CuratorFramework client =
+        Ensemble.at(zookeeper.getConnectString()).client(Duration.ofSeconds(10))) {
+      client.start();
+      return client.getChildren().forPath(Ensemble.ROOT).stream()
+          .filter(
+              name ->
+                  !CatalogPaths.SAVED.contains(Ensemble.ROOT + "/" + name)
+                      && !CatalogPaths.DROPPED.contains(Ensemble.ROOT + "/" + name))
+          .toList();
+    }
+  }
+
+  private void awaitTwoCopies() {
+    a.eventually("volume show db", "every partition has 2 copies in sync");
+  }
+
+  private void write(String volume, int pattern) throws Exception {
+    assertThat(a.qemu(volume, "write -P " + pattern + " 0 4M")).isTrue();
+  }
+
+  private void startZooKeeper(int port) throws Exception {
+    zookeeper =
+        new TestingServer(
+            new InstanceSpec(
+                Files.createDirectories(directory.resolve("zookeeper")).toFile(),
+                port,
+                -1,
+                -1,
+                false,
+                -1),
+            true);
+  }
+
+  private void backUpZooKeeper() throws Exception {
+    zookeeper.close();
+    backUp(directory.resolve("zookeeper"));
+    startZooKeeper(zookeeper.getPort());
+  }
+
+  private void restoreZooKeeper() throws Exception {
+    zookeeper.close();
+    restore(directory.resolve("zookeeper"));
+    startZooKeeper(zookeeper.getPort());
+  }
+
+  private void emptyZooKeeper() throws Exception {
+    zookeeper.close();
+    Files.move(directory.resolve("zookeeper"), directory.resolve("lost"));
+    startZooKeeper(zookeeper.getPort());
+  }
+
+  private void backUp(Path data) throws Exception {
+    Tool.run(
+            Duration.ofMinutes(1),
+            "cp",
+            "-a",
+            data.toString(),
+            directory.resolve("backup").toString())
+        .expectSuccess();
+  }
+
+  private void restore(Path data) throws IOException {
+    Files.move(data, directory.resolve("lost"));
+    Files.move(directory.resolve("backup"), data);
+  }
+}

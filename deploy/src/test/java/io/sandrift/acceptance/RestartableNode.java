@@ -1,0 +1,134 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.node.Node;
+import io.sandrift.server.node.Running;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.catalog.VolumeName;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A server inside the test's process that keeps its ports across restarts, and whose start may wait
+ * for a recovery.
+ */
+final class RestartableNode implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  final Path data;
+  private final String id;
+  private final String zookeeper;
+  private final String admin = freeAddress();
+  private final String portal = freeAddress();
+  private Node node;
+  private CompletableFuture<Running> started;
+
+  /**
+   * @param zookeeper empty for the embedded one
+   */
+  RestartableNode(Path data, String id, String zookeeper) throws IOException {
+    this.data = data;
+    this.id = id;
+    this.zookeeper = zookeeper;
+  }
+
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return "127.0.0.1:" + socket.getLocalPort();
+    }
+  }
+
+  /** Begins a start, and doesn't wait for it. */
+  void launch() throws Exception {
+    Node next =
+        new Node(
+            new SettingsReader()
+                .flag(ServerSettings.DATA_DIR, data.toString())
+                .flag(ServerSettings.SERVER_ID, id)
+                .flag(ServerSettings.PORTALS, portal)
+                .flag(ServerSettings.ADMIN_ADDRESS, admin)
+                .flag(ServerSettings.PEER_ADDRESS, "127.0.0.1:0")
+                .flag(ServerSettings.ACCESS_OPEN, "true")
+                .flag(ServerSettings.ZOOKEEPER_CONNECT, zookeeper)
+                .flag(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT, "6s")
+                .conclude(),
+            "test",
+            volume -> {});
+    node = next;
+    try (Worker thread = new Worker("start-" + id)) {
+      CountDownLatch begun = new CountDownLatch(1);
+      started =
+          thread.submit(
+              () -> {
+                begun.countDown();
+                return next.start();
+              });
+      begun.await();
+    }
+  }
+
+  void awaitStarted() throws Exception {
+    started.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  void start() throws Exception {
+    launch();
+    awaitStarted();
+  }
+
+  String run(String command) {
+    return run(0, command);
+  }
+
+  String run(int exitCode, String command) {
+    return Sandrift.runHere(admin, exitCode, command);
+  }
+
+  /** Repeats a command until it succeeds and prints that. */
+  void eventually(String command, String pattern) {
+    await()
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(250))
+        .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
+  }
+
+  /** Whether a command of qemu-io succeeds. */
+  boolean qemu(String volume, String command) throws Exception {
+    return runQemu(volume, command).exitCode() == 0;
+  }
+
+  String qemuOutput(String volume, String command) throws Exception {
+    return runQemu(volume, command).output();
+  }
+
+  private Tool.Result runQemu(String volume, String command) throws Exception {
+    String url = "iscsi://" + portal + "/" + VolumeName.TARGET_PREFIX + volume + "/0";
+    return Tool.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, url);
+  }
+
+  /** Waits until a volume's first 4 MiB can be read, and hold that byte. */
+  void awaitData(String volume, int pattern) {
+    await(volume + " holds " + pattern)
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .until(() -> qemu(volume, "read -P " + pattern + " 0 4M"));
+  }
+
+  @Override
+  public void close() {
+    if (node != null) {
+      node.close();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.hosting.catalog.recovery.CatalogRecovery;
+import io.sandrift.server.hosting.catalog.recovery.RecoveryOutlook;
+import io.sandrift.volume.text.Words;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** {@code /v1/cluster/recovery}: what a recovery of the catalog would do, and doing it. */
+public final class CatalogRecoveryResource implements AdminResource {
+  private static final String PATH = "/v1/cluster/recovery";
+
+  private final CatalogRecovery recovery;
+
+  public CatalogRecoveryResource(CatalogRecovery recovery) {
+    this.recovery = recovery;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.get(PATH, Role.VIEWER, this::preview).post(PATH, Role.ADMIN, this::recover);
+  }
+
+  private void preview(Exchange exchange) {
+    List<String> off =
+        exchange.parameter("isOff").map(list -> List.of(list.split(",", -1))).orElse(List.of());
+    exchange.answer(view(recovery.preview(servers(off))));
+  }
+
+  private void recover(Exchange exchange) {
+    RequestBody body = exchange.body("isOff", "acceptLoss");
+    boolean acceptsLoss = body.bool("acceptLoss", false);
+    RecoveryOutlook done =
+        recovery.recover(
+            servers(body.texts("isOff")),
+            outlook -> {
+              if (!outlook.obstacle().isEmpty()) {
+                throw new Problem(409, "recovery-refused", outlook.obstacle());
+              }
+              if (!acceptsLoss && !outlook.atRisk().isEmpty()) {
+                throw new Problem(
+                    409,
+                    "recovery-refused",
+                    Words.listed(outlook.atRisk())
+                        + " may lose data; to go on, repeat with --accept-loss, or send acceptLoss: true");
+              }
+            });
+    exchange.answer(view(done));
+  }
+
+  private static ObjectNode view(RecoveryOutlook outlook) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode().put("catalog", word(outlook.state()));
+    if (!outlook.reason().isEmpty()) {
+      view.put("reason", outlook.reason());
+    }
+    if (!outlook.obstacle().isEmpty()) {
+      view.put("obstacle", outlook.obstacle());
+    }
+    view.put("mayLoseData", !outlook.atRisk().isEmpty());
+    ArrayNode servers = view.putArray("servers");
+    outlook
+        .servers()
+        .forEach(
+            (server, state) ->
+                servers.addObject().put("id", server.value()).put("state", word(state)));
+    ArrayNode volumes = view.putArray("volumes");
+    outlook
+        .volumes()
+        .forEach(
+            (name, state) ->
+                volumes.addObject().put("name", name.value()).put("state", word(state)));
+    return view;
+  }
+
+  private static String word(Enum<?> state) {
+    return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static Set<ServerId> servers(List<String> names) {
+    Set<ServerId> servers = new HashSet<>();
+    for (String name : names) {
+      try {
+        servers.add(new ServerId(name));
+      } catch (IllegalArgumentException e) {
+        throw new Problem(422, "'" + Exchange.shortened(name) + "' is no server's id");
+      }
+    }
+    return servers;
+  }
+}

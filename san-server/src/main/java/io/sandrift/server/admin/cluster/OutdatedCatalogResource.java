@@ -1,0 +1,98 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.monitoring.alert.AlertType;
+import java.time.Instant;
+
+/**
+ * Stands in for the whole admin API while a server waits for the catalog's recovery. Status, alerts
+ * and metrics report the trouble. Every other request gets 503, and never 404: a program must not
+ * conclude that its volume is gone. To be the last resource of its server.
+ */
+public final class OutdatedCatalogResource implements AdminResource {
+  private final ServerId self;
+  private final String zookeeper;
+  private final String problem;
+  private final Instant since;
+
+  /**
+   * @param zookeeper the connect string
+   * @param problem what is wrong, and what to do
+   */
+  public OutdatedCatalogResource(ServerId self, String zookeeper, String problem, Instant since) {
+    this.self = self;
+    this.zookeeper = zookeeper;
+    this.problem = problem;
+    this.since = since;
+  }
+
+  /** A running server's resources describe these routes. */
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .page("/health/live", Role.ANYONE, exchange -> exchange.answer(status("live")))
+        .page("/health/ready", Role.ANYONE, exchange -> exchange.answer(503, notReady()))
+        .page("/v1/cluster", Role.VIEWER, exchange -> exchange.answer(cluster()))
+        .page("/v1/alerts", Role.VIEWER, exchange -> exchange.answer(alerts()))
+        .page(
+            "/metrics",
+            Role.VIEWER,
+            exchange ->
+                exchange.context().contentType("text/plain; version=0.0.4").result(metrics()))
+        .otherwise(
+            "/v1/<rest>",
+            Role.VIEWER,
+            exchange -> {
+              throw new Problem(503, "catalog-outdated", problem);
+            });
+  }
+
+  private static ObjectNode status(String word) {
+    return JsonNodeFactory.instance.objectNode().put("status", word);
+  }
+
+  private ObjectNode notReady() {
+    ObjectNode view = status("not ready");
+    view.putArray("reasons").add(problem);
+    view.putArray("warnings");
+    return view;
+  }
+
+  private ObjectNode cluster() {
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("health", "failing")
+            .put("answeredBy", self.value());
+    view.putArray("problems").add(problem);
+    view.putArray("warnings");
+    view.putArray("notes");
+    view.putObject("zookeeper").put("connect", zookeeper).put("connected", true);
+    view.putArray("servers").addObject().put("id", self.value()).put("health", "failed");
+    return view;
+  }
+
+  private ObjectNode alerts() {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    view.putArray("alerts")
+        .addObject()
+        .put("name", AlertType.CATALOG_OUTDATED.toString())
+        .put("severity", "critical")
+        .put("server", self.value())
+        .put("since", since.toString())
+        .put("summary", problem);
+    return view;
+  }
+
+  private static String metrics() {
+    return "# TYPE sandrift_alerts gauge\nsandrift_alerts{alert=\""
+        + AlertType.CATALOG_OUTDATED
+        + "\"} 1\n";
+  }
+}

@@ -1,0 +1,65 @@
+package io.sandrift.server.admin.cluster;
+
+import io.sandrift.server.admin.http.Tokens;
+import io.sandrift.server.admin.http.User;
+import io.sandrift.server.admin.http.Users;
+import io.sandrift.server.hosting.catalog.CatalogPaths;
+import io.sandrift.server.hosting.catalog.SavedCatalog;
+import io.sandrift.server.hosting.catalog.SavedZnode;
+import io.sandrift.volume.catalog.CatalogException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.apache.zookeeper.data.Stat;
+
+/**
+ * The users in a server's copy of the catalog, for the time in which ZooKeeper can't be believed.
+ */
+public final class SavedUsers implements Users {
+
+  private final List<User> users = new ArrayList<>();
+
+  public SavedUsers(SavedCatalog catalog) {
+    for (SavedZnode znode : catalog.beneath(CatalogPaths.USERS)) {
+      Optional.ofNullable(
+              ZooKeeperUsers.decode(new ChildData(znode.path(), new Stat(), znode.data())))
+          .ifPresent(users::add);
+    }
+  }
+
+  @Override
+  public List<User> list() {
+    return List.copyOf(users);
+  }
+
+  @Override
+  public Optional<User> ofToken(String token) {
+    String hash = Tokens.hash(token);
+    return users.stream()
+        .filter(user -> Tokens.same(hash, user.tokenHash()))
+        .reduce((first, second) -> first);
+  }
+
+  @Override
+  public boolean add(User user) {
+    throw readOnly();
+  }
+
+  @Override
+  public boolean replace(User user) {
+    throw readOnly();
+  }
+
+  @Override
+  public boolean remove(String name) {
+    throw readOnly();
+  }
+
+  @Override
+  public void onChange(Runnable listener) {}
+
+  private static CatalogException readOnly() {
+    return new CatalogException("users can't be changed until the catalog is recovered");
+  }
+}

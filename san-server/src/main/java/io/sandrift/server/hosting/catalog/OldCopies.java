@@ -1,0 +1,129 @@
+package io.sandrift.server.hosting.catalog;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Takes the copies in an old data directory out of their sets, at a start and before anything is
+ * opened. It may be cut short anywhere: the directory counts as old until its counter is raised, so
+ * the next start repeats it. Blocks on the disk and on ZooKeeper.
+ */
+public final class OldCopies {
+  private static final Duration SAVE_LIMIT = Duration.ofMinutes(1);
+  private static final int ATTEMPTS = 100;
+
+  private final ServerId self;
+  private final Ledger ledger;
+  private final Set<VolumeId> stored;
+  private final PartitionMaps maps;
+  private final CatalogMirror mirror;
+
+  /**
+   * @param stored the lineages that the store has
+   */
+  public OldCopies(
+      ServerId self,
+      Ledger ledger,
+      Set<VolumeId> stored,
+      PartitionMaps maps,
+      CatalogMirror mirror) {
+    this.self = self;
+    this.ledger = ledger;
+    this.stored = stored;
+    this.maps = maps;
+    this.mirror = mirror;
+  }
+
+  /**
+   * Returns what that means for the volumes, in words.
+   *
+   * @throws CatalogException if ZooKeeper or the disk fails
+   */
+  public String withdraw() {
+    mirror.start();
+    if (!mirror.unreadable().isEmpty()) {
+      throw new CatalogException(
+          "the data directory is old, and can't be compared with the volumes "
+              + Words.listed(mirror.unreadable().keySet())
+              + ", whose records can't be read; run the version that wrote them");
+    }
+    Set<VolumeId> done = new HashSet<>();
+    List<VolumeName> waiting = new ArrayList<>();
+    for (Volume volume : mirror.volumes()) {
+      boolean isHere =
+          stored.contains(volume.lineage())
+              || mirror.map(volume.lineage()).filter(map -> map.replicasAt(self) > 0).isPresent();
+      if (isHere && done.add(volume.lineage()) && withdraw(volume)) {
+        waiting.add(volume.name());
+      }
+    }
+    mirror.catchUp();
+    return waiting.isEmpty()
+        ? "its copies are rebuilt from the other servers"
+        : "it had the only copy in sync of parts of %s, which wait for 'sandrift volume recover NAME --from SERVER'"
+            .formatted(Words.listed(waiting));
+  }
+
+  /** Returns whether some partition has no other copy in sync. */
+  private boolean withdraw(Volume volume) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
+      if (map == null) {
+        return false;
+      }
+      if (attempt == 0 && stored.contains(map.volume())) {
+        doubtRecords(map);
+      }
+      List<PartitionEntry> entries =
+          map.entries().stream().map(entry -> Freshness.RULES.withoutOldCopy(entry, self)).toList();
+      PartitionMap after = new PartitionMap(map.volume(), map.version(), entries);
+      if (after.equals(map) || maps.replace(volume.name(), after).isPresent()) {
+        return after.servers().contains(MissingDisk.of(self));
+      }
+    }
+    throw new CatalogException(
+        "the partition map of volume '" + volume.name() + "' changes all the time; start again");
+  }
+
+  /** A single copy has no record, and gets one, so that it shows as stale and not as empty. */
+  private void doubtRecords(PartitionMap map) {
+    LineageLedger records = ledger.volume(map.volume(), map.size());
+    List<CompletableFuture<?>> saves = new ArrayList<>();
+    for (int partition = 0; partition < map.size(); partition++) {
+      if (!records.record(partition).isNone()
+          || map.entry(partition).replicas().equals(List.of(self))) {
+        CompletableFuture<Boolean> saved = new CompletableFuture<>();
+        records.partition(partition).save(Freshness.OLD_COPY, () -> saved.complete(true));
+        saves.add(saved);
+      }
+    }
+    try {
+      CompletableFuture.allOf(saves.toArray(CompletableFuture<?>[]::new))
+          .orTimeout(SAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw new CatalogException("the ledger can't be written; check the data directory's disk", e);
+    }
+    ledger.pack(map.volume());
+  }
+}

@@ -1,0 +1,100 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.catalog.CatalogCheck;
+import io.sandrift.server.hosting.catalog.OldCopies;
+import io.sandrift.server.node.setup.DataDirectory;
+import io.sandrift.server.node.setup.DataIdentity;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.PartitionMaps;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of a start that compares the data directory with ZooKeeper.
+ *
+ * @param outdated present if the server must wait for a recovery; nothing has begun then
+ * @param replacement what was lost, if this start has replaced the data directory
+ * @param oldDisk what it means for the volumes, if the data directory was old
+ */
+record CatalogStart(
+    CatalogCheck check,
+    Optional<CatalogCheck.Result.OldCatalog> outdated,
+    Optional<String> replacement,
+    Optional<String> oldDisk) {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogStart.class);
+  private static final int ATTEMPTS = 3;
+
+  static CatalogStart run(
+      NodeSettings settings,
+      DataDirectory directory,
+      ExtentStore store,
+      Ledger ledger,
+      CuratorFramework zookeeper,
+      CatalogMirror mirror,
+      OpenParts parts)
+      throws SetupException {
+    ServerId self = directory.serverId();
+    try {
+      CatalogCheck check =
+          parts.add(
+              new CatalogCheck(
+                  zookeeper,
+                  self,
+                  directory.dataId(),
+                  files(directory),
+                  () -> !store.volumes().isEmpty()));
+      CatalogCheck.Result result = compare(check);
+      if (result instanceof CatalogCheck.Result.OldCatalog outdated) {
+        return new CatalogStart(check, Optional.of(outdated), Optional.empty(), Optional.empty());
+      }
+      Optional<String> replacement =
+          DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
+      DataIdentity.noteVersion(zookeeper, self);
+      Optional<String> oldDisk = Optional.empty();
+      // An empty replacement is behind, too, but the operator has accepted that loss.
+      if (result instanceof CatalogCheck.Result.OldDisk old
+          && !(replacement.isPresent() && store.volumes().isEmpty())) {
+        String effect =
+            new OldCopies(self, ledger, store.volumes(), new PartitionMaps(zookeeper), mirror)
+                .withdraw();
+        oldDisk =
+            Optional.of("server " + self + " has started, but " + old.reason() + ": " + effect);
+        LOG.warn("{}", oldDisk.get());
+      }
+      check.begin();
+      return new CatalogStart(check, Optional.empty(), replacement, oldDisk);
+    } catch (IOException e) {
+      throw new SetupException(files(directory) + " can't be used (" + e + "); check the disk", e);
+    } catch (CatalogException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Inside the store's directory, so that the two are emptied, moved and restored together. */
+  static Path files(DataDirectory directory) {
+    return directory.store().resolve("catalog");
+  }
+
+  /** A start outlasts an election in the ensemble, which drops all connections. */
+  private static CatalogCheck.Result compare(CatalogCheck check) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return check.atStart();
+      } catch (CatalogException e) {
+        if (attempt == ATTEMPTS || e.getCause() == null) {
+          throw e;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What replicas need so that an old disk or an old ZooKeeper is recognised; see {@link Freshness}.
+ * Safe for all threads; nothing here blocks.
+ */
+public interface CatalogChecks {
+  /** Completes once this server's disk has the lineage's map as ZooKeeper has it now. */
+  CompletableFuture<?> save(VolumeId lineage);
+
+  /** Completes once every earlier copy of this server's disk would be recognised as old. */
+  CompletableFuture<?> raiseCounter();
+
+  /** Whether enough servers have checked ZooKeeper for this map's sets to be changed. */
+  boolean mayChange(PartitionMap map);
+
+  /** The same as {@link #save}, but fails unless data may be freed by this map. */
+  CompletableFuture<?> beforeFreeing(PartitionMap map);
+}

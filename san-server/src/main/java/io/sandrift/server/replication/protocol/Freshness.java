@@ -1,0 +1,104 @@
+package io.sandrift.server.replication.protocol;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The rules that keep an old data directory and an old catalog from counting as current. Pure.
+ *
+ * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. Whichever
+ * is behind was put back from a copy.
+ */
+public final class Freshness {
+  /** What servers go by. */
+  public static final Freshness RULES = new Freshness(SafetyRule.Book.ALL);
+
+  /** The record of a copy of unknown age. The next join compares all its pieces. */
+  public static final ReplicaRecord OLD_COPY = new ReplicaRecord(1, Long.MAX_VALUE, true);
+
+  /** A recovery adds this to epochs and counters, to get past all that absent servers may know. */
+  public static final long JUMP = 1_000_000;
+
+  /** The result of comparing a server's disk with ZooKeeper. */
+  public enum Age {
+    CURRENT,
+    OLD_DISK,
+    OLD_CATALOG
+  }
+
+  private final SafetyRule.Book rules;
+
+  Freshness(SafetyRule.Book rules) {
+    this.rules = rules;
+  }
+
+  /**
+   * @param confirmed the last value that the disk knows ZooKeeper to have taken
+   * @param sent the last value that was sent, which the disk had first
+   */
+  public Age compareCounters(long confirmed, long sent, long inZooKeeper) {
+    if (inZooKeeper < confirmed && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED)) {
+      return Age.OLD_CATALOG;
+    }
+    return inZooKeeper > sent && rules.has(SafetyRule.OLD_DISKS_LEAVE_THEIR_SETS)
+        ? Age.OLD_DISK
+        : Age.CURRENT;
+  }
+
+  /** Compares a number that only rises in ZooKeeper with the value that a server has saved. */
+  public boolean isBehind(long inZooKeeper, long saved) {
+    return inZooKeeper < saved && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED);
+  }
+
+  /** The entry once a server's copy has turned out to be old; the same if it isn't in the set. */
+  public PartitionEntry withoutOldCopy(PartitionEntry entry, ServerId server) {
+    if (!entry.inSync().contains(server)) {
+      return entry;
+    }
+    if (entry.inSync().size() > 1) {
+      return entry.without(Set.of(server));
+    }
+    ServerId missing = MissingDisk.of(server);
+    return new PartitionEntry(
+        entry.epoch() + 1,
+        Stream.concat(entry.replicas().stream(), Stream.of(missing)).distinct().toList(),
+        List.of(missing));
+  }
+
+  /**
+   * Whether a lineage may be opened and its sets changed. A stale server agrees with a stale
+   * catalog, so its own check is not enough.
+   *
+   * @param members the servers that hold the lineage
+   * @param cluster all servers
+   * @param isChecked whether a server has compared its disk with this ZooKeeper, and agrees
+   */
+  public boolean mayServe(
+      Collection<ServerId> members, Collection<ServerId> cluster, Predicate<ServerId> isChecked) {
+    return members.stream().allMatch(isChecked)
+        || 2 * cluster.stream().filter(isChecked).count() > cluster.size()
+        || !rules.has(SafetyRule.MEMBERS_ARE_CHECKED_FIRST);
+  }
+
+  /**
+   * Whether the newest entry that these servers have saved is the last one under which writes were
+   * acknowledged. Whoever went on from it is one of its replicas, and saved the next one first.
+   */
+  public boolean isDecided(PartitionEntry newest, Set<ServerId> answering) {
+    return answering.containsAll(MissingDisk.without(newest.replicas()))
+        || !rules.has(SafetyRule.RECOVERY_HEARS_ALL_REPLICAS);
+  }
+
+  /** The entry in a rebuilt catalog. Other servers leave the set, unless that would empty it. */
+  public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
+    List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
+    return new PartitionEntry(
+        newest.epoch() + JUMP, newest.replicas(), set.isEmpty() ? newest.inSync() : set);
+  }
+}

@@ -1,0 +1,28 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import java.util.concurrent.CompletableFuture;
+
+/** For tests in which neither disks nor ZooKeeper go back. */
+public final class TrustedCatalog implements CatalogChecks {
+  @Override
+  public CompletableFuture<?> save(VolumeId lineage) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletableFuture<?> raiseCounter() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public boolean mayChange(PartitionMap map) {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<?> beforeFreeing(PartitionMap map) {
+    return CompletableFuture.completedFuture(null);
+  }
+}

@@ -1,0 +1,147 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift cluster recover}. */
+@Command(
+    name = "recover",
+    description = {
+      "Rebuild the catalog in an empty or old ZooKeeper from the servers' disks.",
+      "",
+      "Start ZooKeeper and all servers first. Nothing is lost if all of them answer. Without --yes, this only shows what would be done.",
+      "",
+      "With --is-off, it also releases volumes that wait for an absent server after a full stop."
+    },
+    exitCodeList = {
+      ExitCode.OK_LINE + "; also if there is nothing to recover",
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE + "; or --accept-loss is missing",
+      "4:it can't be done now; the message says why",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {
+      "  sandrift cluster recover",
+      "  sandrift cluster recover --yes",
+      "  sandrift cluster recover --is-off server-3 --accept-loss --yes"
+    })
+final class ClusterRecoverCommand implements Runnable {
+  private static final String PATH = "/v1/cluster/recovery";
+
+  @Option(
+      names = "--is-off",
+      arity = "1..*",
+      split = ",",
+      paramLabel = "SERVER",
+      description = "Your word that these servers are off, and can't come back by themselves.")
+  private List<String> off = new ArrayList<>();
+
+  @Option(names = "--accept-loss", description = "Go on even if volumes may lose data.")
+  private boolean acceptsLoss;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Do it; without this, the result is only shown.")
+  private boolean yes;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    AdminClient client = shared.connect();
+    JsonNode preview =
+        client.get(
+            PATH + (off.isEmpty() ? "" : "?isOff=" + ApiPaths.encoded(String.join(",", off))));
+    boolean mayLoseData = preview.path("mayLoseData").asBoolean();
+    shared.print(preview, () -> table(preview));
+    if (!preview.has("reason")) {
+      tell("The catalog is current; there is nothing to recover.");
+      return;
+    }
+    tell(preview.path("reason").asText() + ".");
+    if (preview.has("obstacle")) {
+      throw new CommandFailure(ExitCode.CONFLICT, Visible.line(preview.path("obstacle").asText()));
+    }
+    if (!yes) {
+      tell(
+          "Nothing was changed. To go on, repeat with "
+              + (mayLoseData ? "--accept-loss --yes." : "--yes."));
+      return;
+    }
+    if (mayLoseData && !acceptsLoss) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "volumes may lose data, so nothing was changed; to go on, repeat with --accept-loss");
+    }
+    ObjectNode request = JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss);
+    off.forEach(request.putArray("isOff")::add);
+    JsonNode done = client.post(PATH, request);
+    tell(
+        done.path("catalog").asText().equals("outdated")
+            ? "Recovered "
+                + Words.counted(done.path("volumes").size(), "volume")
+                + ". The servers now start by themselves; see 'sandrift cluster status'."
+            : "No volume waits for these servers any more.");
+  }
+
+  private static TextTable table(JsonNode preview) {
+    TextTable table = TextTable.headed("KIND", "STATE", "COUNT", "NAMES", "MEANING");
+    boolean isRebuild = preview.path("catalog").asText().equals("outdated");
+    addRows(table, "server", preview.path("servers"), "id", isRebuild);
+    addRows(table, "volume", preview.path("volumes"), "name", isRebuild);
+    return table;
+  }
+
+  private static void addRows(
+      TextTable table, String kind, JsonNode all, String key, boolean isRebuild) {
+    Map<String, List<String>> byState = new TreeMap<>();
+    all.forEach(
+        each ->
+            byState
+                .computeIfAbsent(each.path("state").asText(), state -> new ArrayList<>())
+                .add(each.path(key).asText()));
+    byState.forEach(
+        (state, names) ->
+            table.row(
+                kind,
+                state,
+                Integer.toString(names.size()),
+                Words.listed(names),
+                meaning(state, isRebuild)));
+  }
+
+  private static String meaning(String state, boolean isRebuild) {
+    return switch (state) {
+      case "missing" -> "start it, or name it in --is-off";
+      case "off" -> isRebuild ? "its copies are given up" : "no longer waited for";
+      case "old-disk" -> "its copies are given up";
+      case "decided" -> "nothing is lost";
+      case "undecided" -> "a server that doesn't count may have newer data";
+      case "conflict" -> "changes made in the old ZooKeeper are lost";
+      case "waiting" -> "closed; nothing is lost unless ZooKeeper was restored";
+      default -> "-";
+    };
+  }
+
+  private void tell(String line) {
+    shared.err().println(Visible.line(line));
+    shared.err().flush();
+  }
+}

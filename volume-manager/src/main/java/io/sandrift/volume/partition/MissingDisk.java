@@ -1,0 +1,39 @@
+package io.sandrift.volume.partition;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.Collection;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A placeholder in partition maps for a data directory that an older one has replaced. A set can't
+ * be empty, so the placeholder stands in it where that directory had the only copy in sync. It
+ * never answers, and so the partition waits for {@code sandrift volume recover}.
+ */
+public final class MissingDisk {
+  private static final String PREFIX = "newer-disk-of-";
+  private static final int NAME_CHARACTERS_KEPT = 48;
+
+  private MissingDisk() {}
+
+  public static ServerId of(ServerId server) {
+    String name = server.value();
+    return new ServerId(
+        PREFIX
+            + (name.length() > NAME_CHARACTERS_KEPT
+                ? name.substring(0, NAME_CHARACTERS_KEPT) + "0"
+                : name));
+  }
+
+  public static boolean isOne(ServerId server) {
+    return server.value().startsWith(PREFIX);
+  }
+
+  /** The real servers among these. */
+  public static Set<ServerId> without(Collection<ServerId> servers) {
+    return servers.stream()
+        .filter(server -> !isOne(server))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}
