@@ -26,6 +26,11 @@ public interface HostedLineage {
   /** Looks for a newer map in ZooKeeper, and takes it up. */
   CompletableFuture<PartitionMap> refresh();
 
+  /** The same, but fails unless what the map doesn't place here may be freed. */
+  default CompletableFuture<?> refreshBeforeFreeing() {
+    return refresh();
+  }
+
   default StripeLayout layout() {
     return new StripeLayout(volume().fixed().stripeUnitBytes(), volume().fixed().partitions());
   }

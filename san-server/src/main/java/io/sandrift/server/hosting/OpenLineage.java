@@ -170,6 +170,11 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<?> refreshBeforeFreeing() {
+    return refresh().thenCompose(replicas::beforeFreeing);
+  }
+
+  @Override
   public LineageReplicas replicas() {
     return replicas;
   }

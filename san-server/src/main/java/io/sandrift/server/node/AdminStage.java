@@ -2,6 +2,7 @@ package io.sandrift.server.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
 import io.sandrift.server.admin.cluster.GoneServers;
 import io.sandrift.server.admin.cluster.OperationsResource;
@@ -53,6 +54,7 @@ import io.sandrift.server.admin.volumes.VolumeUse;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.admin.volumes.WhyResource;
 import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.hosting.catalog.recovery.CheckWaiver;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
@@ -70,6 +72,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -118,7 +121,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     ReplicaAdmission admission =
         new ReplicaAdmission(
             status,
-            mirror::holders,
+            () -> MissingDisk.without(mirror.holders()),
             distribution::isDraining,
             balance.view()::absentAndOlder,
             settings.get(ServerSettings.VOLUME_REPLICAS));
@@ -146,6 +149,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
     AuditLog audit = AdminSetup.audit(ground.directory().audit());
     ground
+        .catalog()
         .replacement()
         .ifPresent(words -> audit.trail().record(replaced(ground.self(), words, clock)));
     History history =
@@ -186,6 +190,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
         List.of(
             new VolumeMapResource(catalog, maps, shares, link, redundancies),
             new RecoveryResource(catalog, maps, redundancies, status, link, families),
+            new CatalogRecoveryResource(new CheckWaiver(volumes.guard(), cluster::servers)),
             new ServerResource(status),
             scrub.resource(status, questions),
             access,

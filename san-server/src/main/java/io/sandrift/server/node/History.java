@@ -105,7 +105,8 @@ record History(
                 .filter(
                     alert ->
                         alert.is(AlertType.CATALOG_OUTDATED)
-                            || alert.is(AlertType.CATALOG_RESTORED))
+                            || alert.is(AlertType.CATALOG_RESTORED)
+                            || alert.is(AlertType.DISK_RESTORED))
                 .map(Alert::summary),
             capacity.warnings(0).stream())
         .toList();

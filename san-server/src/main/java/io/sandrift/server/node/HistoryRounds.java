@@ -12,7 +12,6 @@ import io.sandrift.server.monitoring.alert.Finding;
 import io.sandrift.server.monitoring.alert.LoadFindings;
 import io.sandrift.server.monitoring.alert.VolumeFindings;
 import io.sandrift.server.monitoring.audit.AuditTrail;
-import io.sandrift.volume.text.Words;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +35,11 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   /** How long a stop waits to be recorded as one. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
+  /** How long an alert tells of a restored disk or catalog. */
+  private static final Duration RESTORE_TOLD = Duration.ofHours(1);
+
+  private final Clock clock;
+  private final Instant startedAt;
   private final History history;
   private final HistorySaving saving;
   private final StorageStage ground;
@@ -65,6 +69,8 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       ZooKeeperStatus zookeeper,
       VolumeFindings volumeFindings,
       Clock clock) {
+    this.clock = clock;
+    this.startedAt = clock.instant();
     this.history = history;
     this.saving = new HistorySaving(history, trail, clock);
     this.ground = ground;
@@ -156,7 +162,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
 
   private List<Finding> catalogFindings() {
     List<Finding> findings = new ArrayList<>();
-    List<String> obstacles = volumes.rewind().obstacles();
+    List<String> obstacles = volumes.guard().obstacles();
     if (!obstacles.isEmpty()) {
       findings.add(
           new Finding(
@@ -167,16 +173,16 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
                   + obstacles.get(0)
                   + (obstacles.size() > 1 ? "; its log names more" : "")));
     }
-    List<String> restored = volumes.rewind().recentlyRestored();
-    if (!restored.isEmpty()) {
-      findings.add(
-          new Finding(
-              AlertType.CATALOG_RESTORED,
-              ("ZooKeeper was older than the data, and server %s has put back the snapshots, clones and rollbacks of %s;"
-                      + " check access lists and schedules, since clones come back closed")
-                  .formatted(ground.self(), Words.listed(restored)),
-              restored));
-    }
+    Instant recently = clock.instant().minus(RESTORE_TOLD);
+    volumes
+        .guard()
+        .restoredSince(recently)
+        .ifPresent(words -> findings.add(new Finding(AlertType.CATALOG_RESTORED, words)));
+    ground
+        .catalog()
+        .oldDisk()
+        .filter(words -> startedAt.isAfter(recently))
+        .ifPresent(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
     return findings;
   }
 

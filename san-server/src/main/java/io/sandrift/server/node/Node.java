@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
+import io.sandrift.load.task.Worker;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.node.setup.SetupException;
@@ -13,8 +14,13 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.Volume;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One running server.
@@ -31,15 +37,23 @@ import java.util.function.Consumer;
  *
  * <p>Membership comes last, because other servers may send initiators here as soon as they see it.
  *
+ * <p>While ZooKeeper is empty or old, a start waits after the first stage; see {@link
+ * RecoveryWait}. A running server that finds it so closes everything and starts again, and what
+ * {@link #start} has returned is then out of date.
+ *
  * <p>{@link #start} and {@link #close} exclude each other, so that a stop in the middle of a start
  * waits for its end and then undoes all of it.
  */
 public final class Node implements AutoCloseable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final Duration RESTART_PAUSE = Duration.ofSeconds(5);
+
   private final NodeSettings settings;
   private final String version;
   private final Consumer<Volume> onOnline;
   private final Clock clock = Clock.systemUTC();
+  private final CountDownLatch stopping = new CountDownLatch(1);
 
   /** Guarded by this. */
   private final OpenParts parts = new OpenParts();
@@ -64,23 +78,56 @@ public final class Node implements AutoCloseable {
     try {
       return open();
     } catch (SetupException e) {
-      close();
+      parts.close();
       throw new StartupException(String.valueOf(e.getMessage()), e);
     } catch (RuntimeException e) {
-      close();
+      parts.close();
       throw e;
     }
   }
 
   /** Stops everything, in the reverse order. May be called twice. */
   @Override
-  public synchronized void close() {
-    parts.close();
+  public void close() {
+    stopping.countDown();
+    synchronized (this) {
+      parts.close();
+    }
+  }
+
+  /** Tries until it succeeds or the server is stopped, since the cause may be ZooKeeper's. */
+  private synchronized void restart(String reason) {
+    LOG.error("This server stops serving, and starts again: {}", reason);
+    try {
+      for (Duration pause = Duration.ZERO;
+          !stopping.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+          pause = RESTART_PAUSE) {
+        parts.close();
+        try {
+          LOG.info("Serving again; the admin API is at {}", start().self().admin());
+          return;
+        } catch (StartupException | RuntimeException e) {
+          LOG.error("Not started: {}", e.getMessage());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private StorageStage openStorage() throws SetupException {
+    StorageStage storage = StorageStage.open(settings, parts);
+    while (storage.catalog().outdated().isPresent()) {
+      RecoveryWait.await(settings, storage, stopping, clock, parts);
+      parts.close();
+      storage = StorageStage.open(settings, parts);
+    }
+    return storage;
   }
 
   private Running open() throws SetupException {
     InetSocketAddress address = AdminSetup.address(settings);
-    StorageStage ground = StorageStage.open(settings, parts);
+    StorageStage ground = openStorage();
     ClusterStage cluster = ClusterStage.open(settings, ground, parts);
     VolumeStage volumes = VolumeStage.open(settings, ground, cluster, onOnline, clock, parts);
     BalancingStage balance = BalancingStage.open(settings, ground, cluster, volumes, clock, parts);
@@ -90,6 +137,12 @@ public final class Node implements AutoCloseable {
     join(self, ground, cluster, volumes, balance);
     admin.status().registered(self, cluster.membership());
     admin.history().start();
+    Worker restarts = parts.add(new Worker("restart"));
+    ground
+        .catalog()
+        .check()
+        .contradiction()
+        .thenAccept(reason -> restarts.execute(() -> restart(reason)));
     return new Running(
         self,
         cluster.peers().address(),

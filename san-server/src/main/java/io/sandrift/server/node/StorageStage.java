@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +31,7 @@ import org.apache.curator.framework.CuratorFramework;
  * The first stage of a start: the data directory, the store and its ledger, and ZooKeeper.
  *
  * @param mirror is still loading
- * @param replacement what was lost, if this start has replaced the data directory
+ * @param catalog how the data directory and ZooKeeper compare
  */
 record StorageStage(
     DataDirectory directory,
@@ -41,7 +40,7 @@ record StorageStage(
     Ensemble ensemble,
     CuratorFramework zookeeper,
     CatalogMirror mirror,
-    Optional<String> replacement) {
+    CatalogStart catalog) {
 
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
@@ -68,18 +67,11 @@ record StorageStage(
       opening.handle((store, failure) -> store == null ? null : parts.add(store)).join();
     }
     ExtentStore store = result(opening);
-    Optional<String> replacement =
-        DataIdentity.verify(zookeeper, directory.serverId(), directory.dataId(), settings);
-    DataIdentity.noteVersion(zookeeper, directory.serverId());
+    Ledger ledger = openLedger(directory, store, parts);
+    CatalogStart catalog =
+        CatalogStart.run(settings, directory, store, ledger, zookeeper, mirror, parts);
 
-    return new StorageStage(
-        directory,
-        store,
-        openLedger(directory, store, parts),
-        ensemble,
-        zookeeper,
-        mirror,
-        replacement);
+    return new StorageStage(directory, store, ledger, ensemble, zookeeper, mirror, catalog);
   }
 
   /** Has hosts told of writes that this server has lost. Called before any volume is opened. */

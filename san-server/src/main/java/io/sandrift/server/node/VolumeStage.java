@@ -11,12 +11,13 @@ import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
 import io.sandrift.server.hosting.VolumeTargets;
+import io.sandrift.server.hosting.catalog.CatalogGuard;
+import io.sandrift.server.hosting.catalog.LineageFiles;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
-import io.sandrift.server.hosting.snapshot.RewindGuard;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
@@ -70,7 +71,7 @@ record VolumeStage(
     IdleVolumes idle,
     Replication replication,
     Snapshots snapshots,
-    RewindGuard rewind,
+    CatalogGuard guard,
     BlockRepairer mender,
     CopyComparer comparer,
     Qos qos,
@@ -115,12 +116,21 @@ record VolumeStage(
                 cluster.peers().calls(),
                 () -> cluster.servers().stream().filter(id -> !id.equals(ground.self())).toList()));
     OnlineVolumes online = new OnlineVolumes(mirror, ground.store());
+    CatalogGuard guard =
+        parts.add(
+            new CatalogGuard(
+                ground.catalog().check(),
+                mirror,
+                new LineageFiles(
+                    ground.directory().lineages(), ground.zookeeper(), catalog, mirror, clock),
+                ground.store()::activity));
     Replication replication =
         new Replication(
             ground.self(),
             ground.store(),
             ground.ledger(),
             new EntryChanges(ground.zookeeper()),
+            guard,
             cluster.peers().replicas(),
             cluster.peers().calls(),
             cluster::servers,
@@ -153,11 +163,8 @@ record VolumeStage(
             portals.server().eventLoops().next(),
             () -> weights(settings, ground.self(), cluster, load, rollCall),
             settings.get(ServerSettings.PEER_PATIENCE));
-    RewindGuard rewind =
-        parts.add(
-            new RewindGuard(
-                ground.directory().lineages(), ground.zookeeper(), catalog, mirror, clock));
-    opener.guardBy(rewind::beforeOpening);
+
+    opener.guardBy(guard::beforeOpening);
     Hosting hosting =
         parts.add(
             new Hosting(
@@ -193,7 +200,7 @@ record VolumeStage(
       mirror.start();
       access.start();
       imports.start();
-      rewind.start(clone -> access.change(clone.id(), list -> list.opened(false)));
+      guard.start(clone -> access.change(clone.id(), list -> list.opened(false)));
       portals
           .server()
           .guardBy(
@@ -205,7 +212,11 @@ record VolumeStage(
       ground.reportLoss();
       hosting.start();
       // A clone has data at once, so it must not be served before its access list is known.
-      hosting.beforeEachClone(access::catchUp);
+      hosting.beforeEachClone(
+          () -> {
+            access.catchUp();
+            guard.saveChanges();
+          });
       access.catchUp();
       idle.start();
       cluster.units().fenceOthersBy(volume -> hosting.shutOutRevoked(volume, lost));
@@ -223,9 +234,9 @@ record VolumeStage(
                 new Lineages(ground.zookeeper(), clock),
                 online,
                 ground.store(),
-                hosting::flush,
+                lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
                 cluster.peers().calls()));
-    snapshots.guardBy(rewind::beforeCollecting);
+    snapshots.guardBy(guard::beforeCollecting);
     snapshots.start();
     BlockRepairer mender =
         parts.add(new BlockRepairer(ground.store(), online, replication, catalog));
@@ -255,7 +266,7 @@ record VolumeStage(
         idle,
         replication,
         snapshots,
-        rewind,
+        guard,
         mender,
         parts.add(new CopyComparer(ground.self(), ground.store(), online, replication, catalog)),
         qos,

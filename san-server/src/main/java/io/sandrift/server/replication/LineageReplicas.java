@@ -46,6 +46,7 @@ public final class LineageReplicas {
   private final LineageGates owned;
   private final BatchedTask fences;
   private final IdleSync idleSync;
+  private final BatchedTask saves;
   private final Set<Reply> awaited = new HashSet<>();
   private volatile Volume volume;
   private volatile int minInSync;
@@ -73,6 +74,13 @@ public final class LineageReplicas {
     this.store = store;
     this.owned = owned;
     this.idleSync = new IdleSync(store);
+    this.saves =
+        new BatchedTask(
+            site.loop(),
+            then ->
+                site.checks()
+                    .save(volume.id())
+                    .whenComplete((done, failure) -> then.accept(failure == null)));
     this.fences =
         new BatchedTask(
             site.loop(),
@@ -81,6 +89,7 @@ public final class LineageReplicas {
                     .logins(volume)
                     .thenCombine(
                         owned.lineageGate().refreshForTakeover(), (logins, refreshed) -> logins)
+                    .thenCombine(site.checks().save(volume.id()), (logins, saved) -> logins)
                     .orTimeout(FENCE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                     .thenAccept(owned::admitOnly)
                     .whenComplete((done, failure) -> then.accept(failure == null)));
@@ -183,7 +192,7 @@ public final class LineageReplicas {
   /** See {@link Surroundings#change}. */
   void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
     LineageMaps through = maps;
-    if (through == null || isClosed) {
+    if (through == null || isClosed || !site.checks().mayChange(map)) {
       site.loop().soon(() -> then.accept(Optional.empty()));
       return;
     }
@@ -200,12 +209,26 @@ public final class LineageReplicas {
 
   /** See {@link Surroundings#fence}. */
   void fence(Runnable then) {
-    fences.ask(
+    repeatUntilDone(fences, then);
+  }
+
+  /** See {@link io.sandrift.server.replication.protocol.ReplicaEnvironment#saveEntry}. */
+  void saveMap(Runnable then) {
+    repeatUntilDone(saves, then);
+  }
+
+  /** Fails unless what the map doesn't place here may be freed. */
+  public CompletableFuture<?> beforeFreeing(PartitionMap newest) {
+    return site.checks().beforeFreeing(newest);
+  }
+
+  private void repeatUntilDone(BatchedTask task, Runnable then) {
+    task.ask(
         isDone -> {
           if (isDone) {
             then.run();
           } else if (!isClosed) {
-            site.loop().after(FENCE_AGAIN, () -> fence(then));
+            site.loop().after(FENCE_AGAIN, () -> repeatUntilDone(task, then));
           }
         });
   }

@@ -87,6 +87,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       ExtentStore store,
       Ledger ledger,
       EntryChanges entries,
+      CatalogChecks checks,
       PeerMessages messages,
       PeerCalls calls,
       Supplier<Set<ServerId>> servers,
@@ -100,13 +101,19 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.turns = new JoinScheduler(loop);
     this.around =
         new ServerReplicaEnvironment(
-            messages, loop, volumes, turns, new ConnectivityCheck(self, servers, this::ping, loop));
+            messages,
+            loop,
+            volumes,
+            turns,
+            checks,
+            new ConnectivityCheck(self, servers, this::ping, loop));
     this.site =
         new ReplicationContext(
             self,
             loop,
             new Replicas(self, new SecureRandom().nextLong(), around, hasLeases, unsureWait),
             entries,
+            checks,
             new PeerRpc(calls),
             suspect,
             this::changed);

@@ -28,6 +28,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final ReplicaLoop loop;
   private final Map<VolumeId, LineageReplicas> volumes;
   private final JoinScheduler turns;
+  private final CatalogChecks checks;
   private final ConnectivityCheck witness;
   private final AtomicLong takeovers = new AtomicLong();
 
@@ -36,11 +37,13 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
       JoinScheduler turns,
+      CatalogChecks checks,
       ConnectivityCheck witness) {
     this.messages = messages;
     this.loop = loop;
     this.volumes = volumes;
     this.turns = turns;
+    this.checks = checks;
     this.witness = witness;
   }
 
@@ -108,6 +111,18 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   @Override
   public void fence(PartitionId partition, Runnable then) {
     at(partition, volume -> volume.fence(then));
+  }
+
+  @Override
+  public void saveEntry(PartitionId partition, Runnable then) {
+    at(partition, volume -> volume.saveMap(then));
+  }
+
+  @Override
+  public void raiseCounter(Consumer<Boolean> then) {
+    checks
+        .raiseCounter()
+        .whenComplete((done, failure) -> loop.soon(() -> then.accept(failure == null)));
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
@@ -662,6 +663,7 @@ class HostingTest {
                 store,
                 ledger,
                 new EntryChanges(zookeeper),
+                new TrustedCatalog(),
                 new PeerMessages(peers, links, loops.next(), "replica", 2),
                 new CallLinks(peers, links, loops.next()),
                 Set::of,

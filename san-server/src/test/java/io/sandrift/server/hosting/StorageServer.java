@@ -19,6 +19,7 @@ import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
@@ -90,6 +91,7 @@ public final class StorageServer implements AutoCloseable {
             store,
             ledger,
             new EntryChanges(zookeeper),
+            new TrustedCatalog(),
             new PeerMessages(peers, links, replicaLoop.next(), "replica", ReplicaControl.PROTOCOL),
             new CallLinks(peers, links, io.next()),
             addresses::keySet,

@@ -1,6 +1,7 @@
 package io.sandrift.volume.redundancy;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.nio.charset.StandardCharsets;
@@ -69,17 +70,19 @@ public record Recovery(ServerId from, List<Step> steps) {
 
   /** The members that might still serve, unseen: a set of one has no lease that could end. */
   public Set<ServerId> mustBeOff() {
-    return Redundancy.servers(taken(), PartitionCopies::absentMembers);
+    return MissingDisk.without(Redundancy.servers(taken(), PartitionCopies::absentMembers));
   }
 
   /** The absent and failed servers whose copies are given up, whether in sync or stale. */
   public Set<ServerId> givenUp() {
-    return Redundancy.servers(
-        taken(),
-        each ->
-            Stream.concat(
-                    each.having(CopyState.AWAY).stream(), each.having(CopyState.FAILED).stream())
-                .toList());
+    return MissingDisk.without(
+        Redundancy.servers(
+            taken(),
+            each ->
+                Stream.concat(
+                        each.having(CopyState.AWAY).stream(),
+                        each.having(CopyState.FAILED).stream())
+                    .toList()));
   }
 
   /**

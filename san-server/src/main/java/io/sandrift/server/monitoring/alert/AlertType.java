@@ -22,6 +22,7 @@ public enum AlertType {
   LATENCY_HIGH("LatencyHigh", "warning", Duration.ofMinutes(10)),
   FLUSH_SLOW("FlushSlow", "warning", Duration.ofMinutes(10)),
 
+  DISK_RESTORED("DiskRestored", "warning", Duration.ZERO),
   CATALOG_RESTORED("CatalogRestored", "warning", Duration.ZERO),
   CATALOG_OUTDATED("CatalogOutdated", "critical", Duration.ZERO),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ZERO);

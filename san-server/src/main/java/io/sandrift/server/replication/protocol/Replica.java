@@ -45,6 +45,9 @@ public final class Replica {
   private final RequestIds ids = new RequestIds();
   private PartitionEntry entry;
 
+  /** The newest entry that is being saved, or was. */
+  private long savingEpoch;
+
   /** Until when this server has promised not to take over, whomever it follows now. */
   private long promisedUntil;
 
@@ -111,6 +114,24 @@ public final class Replica {
 
   /** An entry was read, or another server has told it. */
   public void learn(PartitionEntry newer) {
+    if (!mustSaveFirst(newer)) {
+      adopt(newer);
+    } else if (newer.epoch() > savingEpoch) {
+      savingEpoch = newer.epoch();
+      around().saveEntry(partition, () -> adopt(newer));
+    }
+  }
+
+  /** A primary saves its own changes before it acts on them. Adding a member needn't wait. */
+  private boolean mustSaveFirst(PartitionEntry newer) {
+    return leading != null
+        && newer.epoch() > entry.epoch()
+        && newer.primary().equals(self())
+        && !(newer.inSync().size() > entry.inSync().size() && newer.epoch() == entry.epoch() + 1)
+        && rules().has(SafetyRule.ENTRIES_ARE_SAVED_FIRST);
+  }
+
+  private void adopt(PartitionEntry newer) {
     if (newer.epoch() <= entry.epoch()) {
       return;
     }
@@ -229,7 +250,8 @@ public final class Replica {
                 around()
                     .fence(partition, step(mine, () -> lead(mine.settled(), mine.isResumed()))));
     if (copy.record().isUnsure()) {
-      copy.inSync(entry.epoch(), 0, open);
+      // The entry counts the loss, so it is saved before the record forgets it.
+      around().saveEntry(partition, step(mine, () -> copy.inSync(entry.epoch(), 0, open)));
     } else {
       copy.inSync(entry.epoch(), 0, () -> {});
       open.run();

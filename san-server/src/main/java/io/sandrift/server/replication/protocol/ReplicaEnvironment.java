@@ -53,6 +53,22 @@ public interface ReplicaEnvironment {
   void fence(PartitionId partition, Runnable then);
 
   /**
+   * Saves the partition's entry on this server's disk, as ZooKeeper has it now. {@link #fence} does
+   * that too.
+   *
+   * @param then run once that is done; it waits for ZooKeeper
+   */
+  void saveEntry(PartitionId partition, Runnable then);
+
+  /**
+   * Raises this server's counter, so that any earlier copy of its disk is recognised as old; see
+   * {@link Freshness}.
+   *
+   * @param then gets false if that failed
+   */
+  void raiseCounter(Consumer<Boolean> then);
+
+  /**
    * Has a piece of a join copied when its turn has come.
    *
    * @param inSync how many copies the partition has; the fewest go first

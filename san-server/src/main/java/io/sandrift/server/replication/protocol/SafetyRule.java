@@ -40,6 +40,24 @@ enum SafetyRule {
   LOST_MEMBERS_ARE_TAKEN_OUT_FIRST,
   /** A restarted primary can't know what it had under way. */
   A_RESTART_IS_A_TAKEOVER,
+
+  /** A data directory that was put back lacks later writes, whatever its records say. */
+  OLD_DISKS_LEAVE_THEIR_SETS,
+
+  /** Otherwise a disk can go back to before writes whose marks are gone, and nothing shows it. */
+  CLEARINGS_RAISE_THE_COUNTER,
+
+  /** A restored ZooKeeper names copies as in sync that were dropped since. */
+  OLD_CATALOGS_ARE_REFUSED,
+
+  /** A server that was away when ZooKeeper was copied can't tell that it was restored. */
+  MEMBERS_ARE_CHECKED_FIRST,
+
+  /** Otherwise no disk shows that a primary went on without a member. */
+  ENTRIES_ARE_SAVED_FIRST,
+
+  /** A replica that doesn't answer a recovery may have gone on alone. */
+  RECOVERY_HEARS_ALL_REPLICAS,
   /** A piece differs as well when only the returning replica has changed it. */
   MARKS_OF_BOTH_SIDES_COUNT,
   /** A piece that an interrupted join has copied may have changed since. */

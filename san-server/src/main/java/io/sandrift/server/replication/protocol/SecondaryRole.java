@@ -181,10 +181,25 @@ final class SecondaryRole {
       reply.accept(Answer.Plain.REFUSED);
       return;
     }
+    boolean isJoining = following != null && !following.isWhole;
     copy.clear(
         clear.step(),
         clear.epoch(),
-        isDone -> reply.accept(isDone ? Answer.Plain.DONE : Answer.Plain.FAILED));
+        isDone -> {
+          if (isDone
+              && clear.step() == Message.Clear.Step.SYNC
+              && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
+            // A join drops no marks, so it goes on either way.
+            replica
+                .around()
+                .raiseCounter(
+                    isRaised ->
+                        reply.accept(
+                            isRaised || isJoining ? Answer.Plain.DONE : MarkClearing.KEEP_MARKS));
+          } else {
+            reply.accept(isDone ? Answer.Plain.DONE : Answer.Plain.FAILED);
+          }
+        });
   }
 
   private void release(ServerId from, Message.Release release) {

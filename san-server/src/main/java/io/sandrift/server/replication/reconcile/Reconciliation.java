@@ -7,6 +7,7 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.placement.PlacementStep;
@@ -153,6 +154,7 @@ final class Reconciliation {
     Set<ServerId> away = new HashSet<>(holders);
     away.addAll(volumes.known().holders());
     away.removeAll(present.keySet());
+    away.removeIf(MissingDisk::isOne);
     Set<ServerId> draining =
         Stream.concat(present.keySet().stream(), away.stream())
             .filter(cluster::isDraining)

@@ -115,6 +115,9 @@ final class Check {
 
   /** Members have what was acknowledged or read, their disks what was flushed. */
   void lookAtData() {
+    if (world.restores.isInDoubt()) {
+      return;
+    }
     for (PartitionId partition : partitions) {
       if (world.takeTouch(partition)) {
         look(partition, registers.get(partition.number()));

@@ -130,6 +130,20 @@ final class ReplicaSimulation {
                 "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
   }
 
+  /** A schedule in which disks and ZooKeeper are also put back from backups. */
+  static Optional<String> violationWithRestores(
+      long seed, SafetyRule.Book rules, boolean isRecorded) {
+    ReplicaSimulation simulation = new ReplicaSimulation(seed, rules, isRecorded);
+    // It could take the last good copy while ZooKeeper names another.
+    simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
+    simulation.world.restores.begin(simulation.partitions, rules);
+    return simulation
+        .run()
+        .map(
+            end ->
+                "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+  }
+
   /** A schedule in which replicas are also closed and opened again. */
   static Optional<String> violationWithClosings(long seed, boolean isRecorded) {
     return violationWithClosings(seed, false, isRecorded);

@@ -59,6 +59,12 @@ class SafetyRuleTest {
       case AN_ADDITION_COUNTS_ONCE_SENT -> seed(rule, 118);
       case ONLY_MEMBERS_LEAD -> seed(rule, 17);
       case UNSURE_COPIES_WAIT -> seed(rule, 283);
+      case OLD_DISKS_LEAVE_THEIR_SETS -> seedWithRestores(rule, 9);
+      case CLEARINGS_RAISE_THE_COUNTER -> seedWithRestores(rule, 465);
+      case OLD_CATALOGS_ARE_REFUSED -> seedWithRestores(rule, 0);
+      case MEMBERS_ARE_CHECKED_FIRST -> seedWithRestores(rule, 121);
+      case ENTRIES_ARE_SAVED_FIRST -> seedWithRestores(rule, 34);
+      case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 62);
       case FLUSHES_ARE_CONFIRMED -> seed(rule, 313);
@@ -97,6 +103,20 @@ class SafetyRuleTest {
     }
     throw new AssertionError(
         "no seed needs " + rule + "; raise -Dsandrift.search, or write a scene");
+  }
+
+  private static Schedule seedWithRestores(SafetyRule rule, long recorded) {
+    for (long next = recorded; next <= recorded + SEARCH; next++) {
+      long seed = next;
+      Schedule schedule = rules -> ReplicaSimulation.violationWithRestores(seed, rules, false);
+      if (schedule.violation(SafetyRule.Book.without(rule)).isPresent()) {
+        if (seed != recorded) {
+          System.out.println("Record seed " + seed + " for " + rule);
+        }
+        return schedule;
+      }
+    }
+    throw new AssertionError("no seed with restores needs " + rule + "; raise -Dsandrift.search");
   }
 
   private static Schedule scene(int servers, Consumer<Scene> script) {

@@ -82,6 +82,9 @@ final class SimulatedCopy implements LocalCopy {
   boolean failsNextSync;
   boolean failsReads;
 
+  /** Whether it was put back from a backup, and its server hasn't started since. */
+  boolean isRestored;
+
   /** Whether a failed sync takes the ledger with it, so that no save ends. */
   boolean failsWhole;
 
@@ -108,7 +111,7 @@ final class SimulatedCopy implements LocalCopy {
 
   /** Whether nothing that it was given is missing, as far as its disk tells. */
   boolean keeps() {
-    return !record.isNone() && !record.isUnsure();
+    return !isRestored && !record.isNone() && !record.isUnsure();
   }
 
   int valueOnDisk(int piece) {
@@ -121,7 +124,9 @@ final class SimulatedCopy implements LocalCopy {
 
   /** Whether two copies were equal when the marks of both were last cleared. */
   boolean isComparable(SimulatedCopy other) {
-    return !record.isNone()
+    return !isRestored
+        && !other.isRestored
+        && !record.isNone()
         && !other.record.isNone()
         && record.cleared() <= other.record.member()
         && other.record.cleared() <= record.member();
@@ -373,6 +378,28 @@ final class SimulatedCopy implements LocalCopy {
     older = new BitSet();
     newer = new BitSet();
     regions = new BitSet();
+  }
+
+  /** Copies all that the running machine has of it; returns what puts that back. */
+  Runnable backUp() {
+    int[] values = cache.clone();
+    BitSet marked = marks();
+    BitSet markedRegions = (BitSet) regions.clone();
+    ReplicaRecord itsRecord = record;
+    return () -> {
+      replace();
+      System.arraycopy(values, 0, cache, 0, values.length);
+      System.arraycopy(values, 0, disk, 0, values.length);
+      older = marked;
+      regions = markedRegions;
+      record = itsRecord;
+      isRestored = true;
+    };
+  }
+
+  /** Its server has found that the disk is old. */
+  void doubt() {
+    record = record.isNone() ? record : Freshness.OLD_COPY;
   }
 
   /** Its replica is dropped. */

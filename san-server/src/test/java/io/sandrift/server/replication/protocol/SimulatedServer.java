@@ -144,7 +144,7 @@ final class SimulatedServer implements ReplicaEnvironment {
     if (isUp) {
       return;
     }
-    if (isCutFromZooKeeper) {
+    if (isCutFromZooKeeper || !world.restores.mayStart(this)) {
       world.after(World.SECOND / 5, this::start);
       return;
     }
@@ -287,7 +287,17 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   @Override
   public void fence(PartitionId partition, Runnable then) {
-    soon(then);
+    soon(() -> saveEntry(partition, then));
+  }
+
+  @Override
+  public void saveEntry(PartitionId partition, Runnable then) {
+    world.restores.saveEntry(this, partition, then);
+  }
+
+  @Override
+  public void raiseCounter(Consumer<Boolean> then) {
+    world.restores.raiseCounter(this, then);
   }
 
   @Override

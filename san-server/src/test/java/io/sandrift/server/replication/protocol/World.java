@@ -5,6 +5,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -40,6 +41,11 @@ final class World {
   private final List<SimulatedServer> servers = new ArrayList<>();
   private long now;
   private long order;
+
+  /** Counts the restores of ZooKeeper: news from before one is never delivered. */
+  private int history;
+
+  final Restores restores = new Restores(this);
 
   /**
    * Told of each new entry, if who wrote it had everything or had waited long enough, and of each
@@ -96,6 +102,21 @@ final class World {
 
   void create(PartitionId partition, PartitionEntry entry) {
     entries.add(partition.number(), entry);
+  }
+
+  /** Somebody other than a replica changes an entry. */
+  void replace(PartitionId partition, PartitionEntry entry) {
+    if (!entry.equals(entries.set(partition.number(), entry))) {
+      say(() -> "ZooKeeper: " + partition.number() + " is " + describe(entry));
+      touch(partition);
+      tellAll(partition, entry);
+      changed.accept(partition);
+    }
+  }
+
+  void restore(List<PartitionEntry> backup) {
+    history++;
+    Collections.copy(entries, backup);
   }
 
   /** Something has changed that the check of a partition's data depends on. */
@@ -297,9 +318,13 @@ final class World {
 
   /** Each server hears of it sooner or later. */
   private void tell(SimulatedServer server, PartitionId partition, PartitionEntry entry) {
+    int told = history;
     after(
         random(MILLI, 3 * SECOND),
         () -> {
+          if (told != history) {
+            return;
+          }
           if (server.isCutFromZooKeeper) {
             tell(server, partition, entry);
           } else {
