@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two of three servers lose power at once, and only the first comes back. The hosts, which are
- * logged in at the third, keep running.
+ * Two of three servers lose power at once, and only the first comes back. The hosts keep running.
+ * Most are logged in at the third.
  */
 @Tag("S12")
 @Tag("long")
@@ -35,6 +36,7 @@ class PowerCutIT {
 
   private static final Duration SOON = Duration.ofSeconds(120);
   private static final String FLUSH = "35 00 00 00 00 00 00 00 00 00";
+  private static final String READ_CAPACITY = "25 00 00 00 00 00 00 00 00 00";
   private static final String GOOD = "00";
   private static final String WRITES_LOST = "1400";
   private static final int PARTITIONS = 16;
@@ -50,7 +52,11 @@ class PowerCutIT {
 
   @BeforeAll
   static void cutPower() throws Exception {
-    cluster = RunningCluster.start(3, directory, "--replication-unsure-wait", "8s");
+    // No policy chooses these servers, so each serves the hosts that reach it.
+    cluster =
+        RunningCluster.start(
+            3, directory, "--replication-unsure-wait", "8s", "--server-services", "none");
+
     create("flushed", 2);
     create("unflushed", 2);
     create("single", 1);
@@ -58,6 +64,9 @@ class PowerCutIT {
     unflushed = login("unflushed", "writer");
     bystander = login("unflushed", "bystander");
     single = login("single", "writer");
+    login(1, "unflushed", "reconnects");
+    login(1, "unflushed", "restarts");
+    login(1, "single", "reconnects");
     writeEverywhere(flushed);
     assertThat(command(flushed, FLUSH)).isEqualTo(GOOD);
     assertThat(command(bystander, FLUSH)).isEqualTo(GOOD);
@@ -111,11 +120,28 @@ class PowerCutIT {
 
   @Test
   @Order(4)
+  void aHostWhoseOwnServerLostPowerIsToldOnceAfterItReconnects() {
+    assertThat(command(login("unflushed", "reconnects"), FLUSH)).isEqualTo(WRITES_LOST);
+    assertThat(command(login("unflushed", "reconnects"), FLUSH)).isEqualTo(GOOD);
+  }
+
+  @Test
+  @Order(5)
+  void aHostThatHasRestartedGetsNoError() {
+    RawLogin session = login("unflushed", "restarts");
+    command(session, READ_CAPACITY);
+
+    assertThat(command(session, FLUSH)).isEqualTo(GOOD);
+  }
+
+  @Test
+  @Order(6)
   void theHostOfASingleCopyIsToldWhenItsServersAreBack() throws Exception {
     cluster.server(2).restart();
 
     assertThat(command(single, FLUSH)).isEqualTo(WRITES_LOST);
     assertThat(command(single, FLUSH)).isEqualTo(GOOD);
+    assertThat(command(login(1, "single", "reconnects"), FLUSH)).isEqualTo(WRITES_LOST);
   }
 
   private static void create(String name, int replicas) throws Exception {
@@ -125,12 +151,23 @@ class PowerCutIT {
     cluster.awaitOutput("volume show " + name, "Copies +%d/%d".formatted(replicas, replicas), SOON);
   }
 
-  private static RawLogin login(String volume, String host) throws Exception {
+  private static RawLogin login(String volume, String host) {
+    return login(3, volume, host);
+  }
+
+  /** Repeats the login until that server takes it. */
+  private static RawLogin login(int server, String volume, String host) {
     RawLogin session =
-        RawLogin.to(
-            cluster.server(3).portal(),
-            "iqn.2026-11.io.sandrift:" + volume,
-            "iqn.2026-11.org.example:" + host);
+        Awaitility.await()
+            .atMost(SOON)
+            .ignoreExceptions()
+            .until(
+                () ->
+                    RawLogin.to(
+                        cluster.server(server).portal(),
+                        "iqn.2026-11.io.sandrift:" + volume,
+                        "iqn.2026-11.org.example:" + host),
+                Objects::nonNull);
     sessions.add(session);
     return session;
   }

@@ -6,6 +6,7 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +20,9 @@ import java.util.function.Supplier;
  * that has started in between lost nothing, and an error would shut its file system down. So a
  * session starts counting only once all primaries have answered it. Until then only its own writes
  * count.
+ *
+ * <p>A host that reconnects inherits the notice of its earlier session, see {@link OwedNotices}. A
+ * host that has restarted logs in under the same name, but differs in asking for the disk's size.
  */
 public final class LossNotice implements Stage {
 
@@ -27,6 +31,8 @@ public final class LossNotice implements Stage {
   private final Stage next;
   private final StripeLayout layout;
   private final Supplier<PartitionMap> maps;
+  private final OwedNotices owed;
+  private final String nexus;
 
   /** The losses that were noticed. Written under this object's lock, like the fields below. */
   private volatile long known = UNKNOWN;
@@ -35,20 +41,31 @@ public final class LossNotice implements Stage {
   private int notices;
 
   /** Whether the notice has only reached a write with FUA. The next real flush fails too. */
-  private boolean isOwed;
+  private boolean isOwedToAFlush;
 
   /** By partition, its losses at the first write that was acknowledged before counting began. */
   private final Map<Integer, Long> earlyWrites = new HashMap<>();
 
+  /** Whether the earlier session's notice is still to be given. Looked up when counting begins. */
+  private CompletableFuture<Boolean> inherited = CompletableFuture.completedFuture(false);
+
+  private boolean isNewHost;
   private boolean isProbing;
 
   /**
    * @param maps gives the newest map, which is at least as new as any that {@code next} has used
    */
-  public LossNotice(Stage next, StripeLayout layout, Supplier<PartitionMap> maps) {
+  public LossNotice(
+      Stage next,
+      StripeLayout layout,
+      Supplier<PartitionMap> maps,
+      OwedNotices owed,
+      String nexus) {
     this.next = next;
     this.layout = layout;
     this.maps = maps;
+    this.owed = owed;
+    this.nexus = nexus;
   }
 
   /** Asks all primaries for an answer, unless that is under way. To be called at the login. */
@@ -59,10 +76,9 @@ public final class LossNotice implements Stage {
       }
       isProbing = true;
     }
-    BlockRequest probe =
+    next.submit(
         new BlockRequest(
-            Operation.ALLOCATION, 0, 0, layout.partitions(), (same, status) -> probed(status));
-    next.submit(probe);
+            Operation.ALLOCATION, 0, 0, layout.partitions(), (same, status) -> probed(status)));
   }
 
   @Override
@@ -72,9 +88,7 @@ public final class LossNotice implements Stage {
     }
     if (request.operation() == Operation.FLUSH) {
       int noticesBefore = notices();
-      request.onEnd(
-          (same, status) ->
-              same.end(status == IoStatus.OK ? flushed(same, noticesBefore) : status));
+      request.onEnd((same, status) -> flushed(same, status, noticesBefore));
     } else if (known == UNKNOWN && request.operation().isChange()) {
       request.onEnd(this::writtenEarly);
     }
@@ -86,6 +100,21 @@ public final class LossNotice implements Stage {
     next.abandon();
   }
 
+  @Override
+  public synchronized void sizeWasRead() {
+    if (!isNewHost) {
+      isNewHost = true;
+      inherited = inherited.thenApply(this::unlessNewHost);
+    }
+  }
+
+  private synchronized boolean unlessNewHost(boolean isInherited) {
+    if (isInherited && isNewHost) {
+      owed.remove(nexus);
+    }
+    return isInherited && !isNewHost;
+  }
+
   private synchronized int notices() {
     return notices;
   }
@@ -93,8 +122,19 @@ public final class LossNotice implements Stage {
   private synchronized void probed(IoStatus status) {
     isProbing = false;
     if (status == IoStatus.OK && known == UNKNOWN) {
-      known = maps.get().losses();
+      beginCounting();
     }
+  }
+
+  private void beginCounting() {
+    known = maps.get().losses();
+    if (known > 0) {
+      lookUpInherited();
+    }
+  }
+
+  private void lookUpInherited() {
+    inherited = owed.isInheritedBy(nexus).thenApply(this::unlessNewHost);
   }
 
   private void writtenEarly(BlockRequest request, IoStatus status) {
@@ -107,14 +147,37 @@ public final class LossNotice implements Stage {
     request.end(status);
   }
 
-  private synchronized IoStatus flushed(BlockRequest flush, int noticesBefore) {
+  private void flushed(BlockRequest flush, IoStatus status, int noticesBefore) {
+    if (status != IoStatus.OK) {
+      flush.end(status);
+      return;
+    }
+    boolean isWhole = flush.length() >= layout.partitions();
+    inheritedAfterFlush(isWhole)
+        .whenComplete(
+            (isInherited, failure) ->
+                flush.end(failure == null ? judge(isWhole, noticesBefore) : IoStatus.UNAVAILABLE));
+  }
+
+  private synchronized CompletableFuture<Boolean> inheritedAfterFlush(boolean isWhole) {
+    if (isWhole && known == UNKNOWN) {
+      beginCounting();
+    } else if (inherited.isCompletedExceptionally()) {
+      lookUpInherited();
+    }
+    return isNewHost ? CompletableFuture.completedFuture(false) : inherited;
+  }
+
+  private synchronized IoStatus judge(boolean isWhole, int noticesBefore) {
     PartitionMap map = maps.get();
     long losses = map.losses();
-    boolean isWhole = flush.length() >= layout.partitions();
-    boolean isNews = (known != UNKNOWN && losses > known) || hasLostEarlyWrite(map);
-    if (isNews || (isWhole && isOwed)) {
+    boolean isInherited = !inherited.isCompletedExceptionally() && inherited.getNow(false);
+    boolean isNews = isInherited || (known != UNKNOWN && losses > known) || hasLostEarlyWrite(map);
+    if (isNews || (isWhole && isOwedToAFlush)) {
       notices++;
-      isOwed = !isWhole;
+      isOwedToAFlush = !isWhole;
+      inherited = CompletableFuture.completedFuture(false);
+      owed.remove(nexus);
     }
     if (isNews || isWhole) {
       known = losses;

@@ -25,4 +25,7 @@ public interface Stage {
 
   /** Its only user has gone: a stage that repeats requests does so no more. */
   default void abandon() {}
+
+  /** Its only user has asked for the disk's size, as a host does that has just found the disk. */
+  default void sizeWasRead() {}
 }

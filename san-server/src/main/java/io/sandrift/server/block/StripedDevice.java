@@ -62,6 +62,11 @@ public final class StripedDevice {
     stage.abandon();
   }
 
+  /** See {@link Stage#sizeWasRead}. */
+  public void sizeWasRead() {
+    stage.sizeWasRead();
+  }
+
   /** If so, the caller asks for no change, as it owes the initiator the error. */
   public boolean isReadOnly() {
     return isReadOnly;

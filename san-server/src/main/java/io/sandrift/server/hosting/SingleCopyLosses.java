@@ -2,6 +2,7 @@ package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
+import io.sandrift.server.hosting.fencing.OwedNoticesZnode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -12,6 +13,7 @@ import io.sandrift.volume.partition.PartitionMaps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 import org.slf4j.Logger;
@@ -66,6 +68,7 @@ public final class SingleCopyLosses {
       if (map == null || map.entries().stream().noneMatch(this::isOnlyHere)) {
         return false;
       }
+      listNexuses(volume);
       List<PartitionEntry> entries =
           map.entries().stream()
               .map(entry -> isOnlyHere(entry) ? entry.afterLoss(entry.inSync()) : entry)
@@ -77,6 +80,14 @@ public final class SingleCopyLosses {
     }
     throw new CatalogException(
         "the partition map of volume '" + volume.name() + "' changes all the time; start again");
+  }
+
+  private void listNexuses(Volume volume) {
+    try {
+      new OwedNoticesZnode(zookeeper, volume.lineage()).addAll().join();
+    } catch (CompletionException e) {
+      throw Znodes.unavailable(NexusEpochZnodes.path(volume.lineage()), e);
+    }
   }
 
   private boolean isOnlyHere(PartitionEntry entry) {

@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.block.OwedNotices;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.replication.protocol.Replica;
@@ -47,6 +48,8 @@ public final class LineageReplicas {
   private final BatchedTask fences;
   private final IdleSync idleSync;
   private final BatchedTask saves;
+  private final OwedNotices notices;
+  private final BatchedTask noticeListings;
   private final Set<Reply> awaited = new HashSet<>();
   private volatile Volume volume;
   private volatile int minInSync;
@@ -81,6 +84,11 @@ public final class LineageReplicas {
                 site.checks()
                     .save(volume.id())
                     .whenComplete((done, failure) -> then.accept(failure == null)));
+    this.notices = epochs.notices(volume);
+    this.noticeListings =
+        new BatchedTask(
+            site.loop(),
+            then -> notices.addAll().whenComplete((done, failure) -> then.accept(failure == null)));
     this.fences =
         new BatchedTask(
             site.loop(),
@@ -103,6 +111,11 @@ public final class LineageReplicas {
   public void use(PartitionMapFollower follower) {
     maps = new LineageMaps(site, follower);
     follow(follower.current());
+  }
+
+  /** The nexuses that are yet to hear of lost writes. */
+  public OwedNotices notices() {
+    return notices;
   }
 
   /** Where requests get the map from; after {@link #use}. */
@@ -229,6 +242,18 @@ public final class LineageReplicas {
             then.run();
           } else if (!isClosed) {
             site.loop().after(FENCE_AGAIN, () -> repeatUntilDone(task, then));
+          }
+        });
+  }
+
+  /** A change that counts a loss. It first lists who has to be told. */
+  void changeAfterLoss(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
+    noticeListings.ask(
+        isDone -> {
+          if (isDone) {
+            change(partition, to, then);
+          } else {
+            then.accept(Optional.empty());
           }
         });
   }

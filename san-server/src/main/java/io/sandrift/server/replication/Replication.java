@@ -63,6 +63,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final PeerMessages messages;
   private final ReplicaLoop loop;
   private final JoinScheduler turns;
+  private final Splits splits;
   private final ServerReplicaEnvironment around;
   private final ReplicationContext site;
   private final DiskWatch watch = new DiskWatch();
@@ -93,10 +94,12 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       Supplier<Set<ServerId>> servers,
       Consumer<ServerId> suspect,
       boolean hasLeases,
-      Duration unsureWait) {
+      Duration unsureWait,
+      Splits splits) {
     this.store = store;
     this.ledger = ledger;
     this.messages = messages;
+    this.splits = splits;
     this.loop = new ReplicaLoop(messages.loop(), messages::sessionLoop);
     this.turns = new JoinScheduler(loop);
     this.around =
@@ -105,8 +108,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             loop,
             volumes,
             turns,
-            checks,
-            new ConnectivityCheck(self, servers, this::ping, loop));
+checks, new ConnectivityCheck(self, servers, this::ping, loop), splits);
     this.site =
         new ReplicationContext(
             self,
@@ -219,6 +221,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       LOG.warn(
           isWell ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
     }
+    if (isWell && splits.standsAside()) {
+      site.replicas().handOverAll();
+    }
     site.replicas().tick(isWell);
   }
 
@@ -278,6 +283,12 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
     FaultPoint.reach(site.self(), message);
+    if ((message instanceof Message.Open || message instanceof Message.AskLease)
+        && splits.standsAside()) {
+      // So the primaries take this server out of their sets, and flushes no longer need it.
+      reply.accept(Answer.Plain.FAILED);
+      return;
+    }
     if (message instanceof Message.Open open) {
       if (!wasWell || !store.isHealthy() || !ledger.isHealthy()) {
         reply.accept(Answer.Plain.FAILED);

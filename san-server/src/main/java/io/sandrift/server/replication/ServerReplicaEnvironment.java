@@ -14,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final JoinScheduler turns;
   private final CatalogChecks checks;
   private final ConnectivityCheck witness;
+  private final Splits splits;
   private final AtomicLong takeovers = new AtomicLong();
 
   ServerReplicaEnvironment(
@@ -37,14 +39,14 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
       JoinScheduler turns,
-      CatalogChecks checks,
-      ConnectivityCheck witness) {
+CatalogChecks checks, ConnectivityCheck witness, Splits splits) {
     this.messages = messages;
     this.loop = loop;
     this.volumes = volumes;
     this.turns = turns;
     this.checks = checks;
     this.witness = witness;
+    this.splits = splits;
   }
 
   long takeovers() {
@@ -100,11 +102,27 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
           }
           then.accept(found);
         };
-    Runnable change = () -> at(partition, volume -> volume.change(partition.number(), to, counted));
+    Runnable change =
+        () ->
+            at(
+                partition,
+                volume -> {
+                  if (to.losses() > from.losses()) {
+                    volume.changeAfterLoss(partition.number(), to, counted);
+                  } else {
+                    volume.change(partition.number(), to, counted);
+                  }
+                });
     if (to.inSync().containsAll(from.inSync())) {
       change.run();
     } else {
-      witness.find(change);
+      CompletableFuture<?> allowed =
+          CompletableFuture.allOf(
+              from.inSync().stream()
+                  .filter(server -> !to.inSync().contains(server))
+                  .map(splits::beforeRemoving)
+                  .toArray(CompletableFuture<?>[]::new));
+      witness.find(() -> allowed.thenRun(() -> loop.run(change)));
     }
   }
 

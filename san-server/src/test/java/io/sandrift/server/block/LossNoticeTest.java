@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,11 @@ class LossNoticeTest {
   /** Requests for all partitions wait while one of them is away. */
   private boolean isAPartitionAway;
 
-  private final LossNotice notice = new LossNotice(this::route, LAYOUT, () -> map);
+  private boolean isListed;
+  private boolean isZooKeeperDown;
+
+  private final LossNotice notice =
+      new LossNotice(this::route, LAYOUT, () -> map, new Listed(), "host");
   private final StripedDevice device = new StripedDevice(LAYOUT, 16 * UNIT, notice);
 
   @Test
@@ -104,6 +109,61 @@ class LossNoticeTest {
 
     assertThat(refused).isCompletedWithValue(IoStatus.UNAVAILABLE);
     assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+  }
+
+  @Test
+  void aHostThatReconnectsInheritsTheNoticeOnce() {
+    isListed = true;
+    lose(2);
+    notice.start();
+
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+    assertThat(flush()).isCompletedWithValue(IoStatus.OK);
+    assertThat(isListed).isFalse();
+  }
+
+  @Test
+  void aHostThatHasRestartedInheritsNothing() {
+    isListed = true;
+    lose(2);
+    notice.start();
+
+    device.sizeWasRead();
+
+    assertThat(isListed).isFalse();
+    assertThat(flush()).isCompletedWithValue(IoStatus.OK);
+  }
+
+  @Test
+  void aFlushIsRefusedWhileTheInheritanceIsUnknown() {
+    isListed = true;
+    isZooKeeperDown = true;
+    lose(2);
+    notice.start();
+    assertThat(flush()).isCompletedWithValue(IoStatus.UNAVAILABLE);
+
+    isZooKeeperDown = false;
+
+    assertThat(flush()).isCompletedWithValue(IoStatus.WRITES_LOST);
+  }
+
+  private final class Listed implements OwedNotices {
+    @Override
+    public CompletableFuture<?> addAll() {
+      throw new AssertionError("a session lists nobody");
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isInheritedBy(String nexus) {
+      return isZooKeeperDown
+          ? CompletableFuture.failedFuture(new TimeoutException())
+          : CompletableFuture.completedFuture(isListed);
+    }
+
+    @Override
+    public void remove(String nexus) {
+      isListed = false;
+    }
   }
 
   private void route(BlockRequest request) {

@@ -26,6 +26,7 @@ import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.TrustedCatalog;
+import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
@@ -669,7 +670,8 @@ class HostingTest {
                 Set::of,
                 id -> {},
                 true,
-                Duration.ofMinutes(5)),
+                Duration.ofMinutes(5),
+                Splits.NONE),
             loops.next(),
             () -> Map.of(SELF, 1.0),
             Duration.ofMillis(200)),

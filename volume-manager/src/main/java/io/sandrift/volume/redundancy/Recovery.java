@@ -2,9 +2,11 @@ package io.sandrift.volume.redundancy;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.text.Words;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -133,13 +135,15 @@ public record Recovery(ServerId from, List<Step> steps) {
 
   /** The map after it; empty if one of its partitions has changed since it was worked out. */
   public Optional<PartitionMap> appliedTo(PartitionMap map) {
-    PartitionMap after = map;
+    List<PartitionEntry> entries = new ArrayList<>(map.entries());
     for (PartitionCopies partition : taken()) {
       if (!map.entry(partition.number()).equals(partition.entry())) {
         return Optional.empty();
       }
-      after = after.moved(partition.number(), List.of(from), List.of(from));
+      PartitionEntry alone =
+          new PartitionEntry(partition.entry().epoch(), List.of(from), List.of(from));
+      entries.set(partition.number(), alone.afterLoss(List.of(from)));
     }
-    return Optional.of(after);
+    return Optional.of(new PartitionMap(map.volume(), map.version(), entries));
   }
 }

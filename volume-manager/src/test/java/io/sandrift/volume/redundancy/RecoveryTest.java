@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,19 @@ class RecoveryTest {
   void onlyPartitionsThatNobodyCanLeadChange() {
     scene.partition("ac", "ac");
     assertThat(from("b").appliedTo(scene.map()).orElseThrow().entries())
-        .containsExactly(new PartitionEntry(10, ids("b"), ids("b")), scene.map().entry(1));
+        .containsExactly(
+            new PartitionEntry(1_000_000_010, ids("b"), ids("b")), scene.map().entry(1));
+  }
+
+  @Test
+  void theAdviceSaysThatAnUnsureCopyGoesOnByItself() {
+    Scene cut = new Scene(2, 1).partition("ab", "ab").waiting("b", 9, true).away("a");
+
+    assertThat(RedundancyWords.advice(cut.judged(), Duration.ofMinutes(15)).orElseThrow())
+        .startsWith("start a;")
+        .contains("replication.unsure-wait");
+    assertThat(RedundancyWords.advice(scene.judged(), Duration.ofMinutes(15)).orElseThrow())
+        .doesNotContain("replication.unsure-wait");
   }
 
   @Test

@@ -40,7 +40,9 @@ final class Isolation {
     /** It reaches neither the other members of its sets, nor ZooKeeper to take them out. */
     REACHES_NOBODY,
     /** The others go on without it, and what its sessions have begun at the disk doesn't end. */
-    DISK_HANGS
+    DISK_HANGS,
+    /** It has lost to a server that it can't reach; see {@link SplitRule}. */
+    SPLIT
   }
 
   private final ServerId self;

@@ -12,6 +12,7 @@ import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns initiators away for as long as {@link Isolation} says so. Any thread may ask it. */
+/**
+ * Turns initiators away for as long as {@link Isolation} or {@link SplitRule} says so. Any thread
+ * may ask it.
+ */
 public final class IsolationWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(IsolationWatch.class);
@@ -32,6 +36,7 @@ public final class IsolationWatch implements AutoCloseable {
 
   private final Isolation rule;
   private final PeerProbes probes;
+  private final SplitWatch splits;
   private final Supplier<Set<ServerId>> servers;
   private final OnlineVolumes volumes;
   private final TargetServer targets;
@@ -42,6 +47,8 @@ public final class IsolationWatch implements AutoCloseable {
   private volatile boolean hasHungForLong;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
+  private volatile Set<ServerId> splitFrom = Set.of();
+  private boolean isTurningAway;
 
   /** They are listed until their I/O has ended. */
   private Set<Session> dropped = Set.of();
@@ -55,16 +62,19 @@ public final class IsolationWatch implements AutoCloseable {
       PeerCalls peers,
       CuratorFramework zookeeper,
       OnlineVolumes volumes,
-      TargetServer targets) {
+      TargetServer targets,
+      SplitWatch splits) {
     this.rule = new Isolation(self);
     this.probes = new PeerProbes(self, peers, zookeeper);
     this.servers = servers;
     this.volumes = volumes;
     this.targets = targets;
+    this.splits = splits;
   }
 
   public void start() {
     probes.answer();
+    splits.answer();
     isStarted = true;
     wake();
   }
@@ -106,6 +116,9 @@ public final class IsolationWatch implements AutoCloseable {
       case LEFT_BEHIND ->
           Optional.of(advice("no other server answers, and they go on without this one"));
       case REACHES_NOBODY -> Optional.of(advice("neither another server nor ZooKeeper answers"));
+      case SPLIT ->
+          Optional.of(
+              advice("it can't reach " + Words.listed(splitFrom) + ", although other servers can"));
       case DISK_HANGS ->
           Optional.of("its disk doesn't answer: replicated volumes aren't served here; check it");
     };
@@ -126,11 +139,15 @@ public final class IsolationWatch implements AutoCloseable {
     rule.endRound(
         needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, isDiskHung.getAsBoolean());
     hasHungForLong = rule.isHung();
-    transition(rule.judge(partitions(), registered));
-    if (standsAside()) {
+    followSplits(splits.nextRound(!volumes.allHosted().isEmpty()));
+    Verdict alone = rule.judge(partitions(), registered);
+    transition(alone == Verdict.SERVES && splits.standsAside() ? Verdict.SPLIT : alone);
+    boolean wasTurningAway = isTurningAway;
+    isTurningAway = standsAside() || !splitFrom.isEmpty();
+    if (isTurningAway || wasTurningAway) {
       turnAway();
     }
-    return needsOthers || hasHungForLong || !isAlone.getAsBoolean();
+    return needsOthers || hasHungForLong || isTurningAway || !isAlone.getAsBoolean();
   }
 
   private Stream<PartitionEntry> partitions() {
@@ -146,21 +163,32 @@ public final class IsolationWatch implements AutoCloseable {
     if (to != verdict) {
       verdict = to;
       obstacle()
-          .ifPresentOrElse(why -> LOG.warn("This server steps aside, as {}", why), this::comeBack);
+          .ifPresentOrElse(
+              why -> LOG.warn("This server steps aside, as {}", why),
+              () -> LOG.info("This server serves replicated volumes again"));
     }
   }
 
-  private void comeBack() {
-    targets.refuseLogins(Set.of(), CUT_OFF);
-    dropped = Set.of();
-    LOG.info("This server serves replicated volumes again");
+  private void followSplits(Set<ServerId> now) {
+    if (!splitFrom.containsAll(now)) {
+      LOG.warn(
+          "This server can't reach {}, although other servers can; check the network at peer.address",
+          Words.listed(now));
+    }
+    splitFrom = now;
+  }
+
+  /** Either side of a split gives up a volume that needs a copy which only the other has. */
+  private boolean givesUp(HostedLineage volume) {
+    return (standsAside() && rule.givesUp(entries(volume)))
+        || volume.map().entries().stream().anyMatch(entry -> splitFrom.containsAll(entry.inSync()));
   }
 
   /** In every round, since a login may have been under way in the last. */
   private void turnAway() {
     Set<VolumeId> lineages =
         volumes.allHosted().stream()
-            .filter(hosted -> rule.givesUp(entries(hosted)))
+            .filter(this::givesUp)
             .map(hosted -> hosted.volume().id())
             .collect(Collectors.toSet());
     Set<String> names = volumes.targetsOf(lineages);

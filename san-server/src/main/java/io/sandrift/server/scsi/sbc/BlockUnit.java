@@ -311,6 +311,7 @@ public final class BlockUnit {
 
   /** READ CAPACITY(10). */
   public Execution readCapacity10() {
+    device().sizeWasRead();
     return new ParameterData()
         .u32(Math.min(blocks() - 1, 0xffff_ffffL))
         .u32(blockBytes())
@@ -319,6 +320,7 @@ public final class BlockUnit {
 
   /** READ CAPACITY(16): a thin unit whose deallocated blocks read as zeros. */
   public Execution readCapacity16(long allocationLength) {
+    device().sizeWasRead();
     return new ParameterData()
         .u64(blocks() - 1)
         .u32(blockBytes())

@@ -1,0 +1,130 @@
+package io.sandrift.server.hosting.fencing;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sandrift.server.block.OwedNotices;
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.data.Stat;
+
+/**
+ * {@link OwedNotices} in the data of the parent of a lineage's nexus znodes: a line with the name
+ * of each. Earlier versions leave those data empty, and don't read them.
+ */
+public final class OwedNoticesZnode implements OwedNotices {
+
+  /** Keeps the znode well below ZooKeeper's limit of 1 MB. */
+  private static final int MAX_NEXUSES = 8192;
+
+  private static final int ATTEMPTS = 20;
+  private static final long LIMIT_SECONDS = 5;
+
+  private final CuratorFramework zookeeper;
+  private final VolumeId lineage;
+
+  public OwedNoticesZnode(CuratorFramework zookeeper, VolumeId lineage) {
+    this.zookeeper = zookeeper;
+    this.lineage = lineage;
+  }
+
+  @Override
+  public CompletableFuture<?> addAll() {
+    return LoginZnodes.ask(zookeeper.sync(), path())
+        .thenCompose(synced -> LoginZnodes.ask(zookeeper.getChildren(), path()))
+        .thenCompose(
+            list ->
+                list.getStat() == null
+                    ? completedFuture(list)
+                    : write(list.getChildren().stream().limit(MAX_NEXUSES), -1))
+        .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isInheritedBy(String nexus) {
+    return LoginZnodes.ask(zookeeper.sync(), path())
+        .thenCompose(synced -> LoginZnodes.ask(zookeeper.getData(), path()))
+        .thenCompose(
+            owed ->
+                names(owed).contains(NexusEpochZnodes.name(nexus))
+                    ? replacesALogin(nexus)
+                    : completedFuture(false))
+        .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private CompletableFuture<Boolean> replacesALogin(String nexus) {
+    return LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage, nexus))
+        .thenApply(
+            login -> {
+              Stat stat = login.getStat();
+              boolean replaces = stat != null && stat.getVersion() > 0;
+              if (!replaces) {
+                remove(nexus);
+              }
+              return replaces;
+            });
+  }
+
+  @Override
+  public void remove(String nexus) {
+    remove(NexusEpochZnodes.name(nexus), ATTEMPTS);
+  }
+
+  private void remove(String name, int attempts) {
+    LoginZnodes.ask(zookeeper.getData(), path())
+        .thenCompose(
+            owed ->
+                names(owed).contains(name)
+                    ? write(
+                        names(owed).stream().filter(other -> !other.equals(name)),
+                        owed.getStat().getVersion())
+                    : completedFuture(owed))
+        .whenComplete(
+            (written, failure) -> {
+              if (failure != null && attempts > 1) {
+                remove(name, attempts - 1);
+              }
+            });
+  }
+
+  private CompletableFuture<CuratorEvent> write(Stream<String> names, int version) {
+    byte[] data = names.collect(Collectors.joining("\n")).getBytes(US_ASCII);
+    CompletableFuture<CuratorEvent> written = new CompletableFuture<>();
+    try {
+      zookeeper
+          .setData()
+          .withVersion(version)
+          .inBackground(
+              (client, event) -> {
+                Code code = Code.get(event.getResultCode());
+                if (code == Code.OK || code == Code.NONODE) {
+                  written.complete(event);
+                } else {
+                  written.completeExceptionally(KeeperException.create(code, path()));
+                }
+              })
+          .forPath(path(), data);
+    } catch (Exception e) {
+      written.completeExceptionally(e);
+    }
+    return written;
+  }
+
+  private static List<String> names(CuratorEvent read) {
+    return read.getData() == null
+        ? List.of()
+        : new String(read.getData(), US_ASCII).lines().toList();
+  }
+
+  private String path() {
+    return NexusEpochZnodes.path(lineage);
+  }
+}

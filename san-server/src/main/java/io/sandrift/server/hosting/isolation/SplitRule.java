@@ -1,0 +1,105 @@
+package io.sandrift.server.hosting.isolation;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which of two split servers steps aside. Both get each other's {@link Standing} through a
+ * third server, and so reach the same answer. In this order, the one steps aside that
+ *
+ * <ol>
+ *   <li>doesn't reach ZooKeeper, as it couldn't take over;
+ *   <li>stands aside already;
+ *   <li>is split from more servers, so that one bad network card costs one server;
+ *   <li>has the greater id.
+ * </ol>
+ *
+ * <p>Time is counted in rounds, as in {@link Isolation}. Pure; for one thread.
+ */
+final class SplitRule {
+
+  /** A split has ended after so many rounds without a report. */
+  static final int ENDING_ROUNDS = 5;
+
+  /**
+   * What a server says of itself.
+   *
+   * @param splits how many servers it is split from
+   */
+  record Standing(boolean hasZooKeeper, boolean isAside, int splits) {}
+
+  private static final class Split {
+    Standing other;
+    boolean isConfirmed;
+    int quietRounds;
+
+    Split(Standing other) {
+      this.other = other;
+    }
+  }
+
+  private final ServerId self;
+  private final Map<ServerId, Split> splits = new TreeMap<>();
+  private boolean hasZooKeeper = true;
+  private boolean isAside;
+
+  SplitRule(ServerId self) {
+    this.self = self;
+  }
+
+  /** This server's standing, counting its split from that server. */
+  Standing standingAgainst(ServerId server) {
+    return new Standing(
+        hasZooKeeper, isAside, splits.size() + (splits.containsKey(server) ? 0 : 1));
+  }
+
+  /**
+   * A third server has brought word from one that this one can't reach, or the other way round.
+   *
+   * @param isConfirmed whether the split has lasted; a server that starts or wakes has brief ones
+   */
+  void report(ServerId server, Standing standing, boolean isConfirmed) {
+    Split split = splits.computeIfAbsent(server, first -> new Split(standing));
+    split.other = standing;
+    split.isConfirmed |= isConfirmed;
+    split.quietRounds = 0;
+  }
+
+  void endRound(boolean reachesZooKeeper) {
+    hasZooKeeper = reachesZooKeeper;
+    splits.values().forEach(split -> split.quietRounds++);
+    splits.values().removeIf(split -> split.quietRounds > ENDING_ROUNDS);
+    isAside = confirmed().stream().anyMatch(this::yieldsTo);
+  }
+
+  boolean isAside() {
+    return isAside;
+  }
+
+  /** The servers that this one is surely split from. */
+  Set<ServerId> confirmed() {
+    return splits.entrySet().stream()
+        .filter(split -> split.getValue().isConfirmed)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether this server steps aside for that one, if their split lasts. */
+  boolean yieldsTo(ServerId server) {
+    Split split = splits.get(server);
+    if (split == null || !split.other.hasZooKeeper()) {
+      return false;
+    }
+    if (!hasZooKeeper) {
+      return true;
+    }
+    if (isAside != split.other.isAside()) {
+      return isAside;
+    }
+    int more = splits.size() - split.other.splits();
+    return more != 0 ? more > 0 : self.compareTo(server) > 0;
+  }
+}

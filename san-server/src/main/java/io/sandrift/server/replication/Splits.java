@@ -1,0 +1,35 @@
+package io.sandrift.server.replication;
+
+import io.sandrift.load.membership.ServerId;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What replication needs to know about splits. Two servers are split if they can't reach each
+ * other, but a third reaches both. One of them then steps aside. Safe for all threads; never
+ * blocks.
+ */
+public interface Splits {
+
+  /** For a server that never steps aside. */
+  Splits NONE =
+      new Splits() {
+        @Override
+        public boolean standsAside() {
+          return false;
+        }
+
+        @Override
+        public CompletableFuture<?> beforeRemoving(ServerId server) {
+          return CompletableFuture.completedFuture(null);
+        }
+      };
+
+  /** Whether this server should leave its sets to the others. */
+  boolean standsAside();
+
+  /**
+   * Completes when this server may take another out of a set. If this one has to step aside, that
+   * is only after the other has had time to do so first. Never fails.
+   */
+  CompletableFuture<?> beforeRemoving(ServerId server);
+}
