@@ -184,7 +184,13 @@ final class OpenLun implements AutoCloseable {
     AtomicBoolean isReleased = new AtomicBoolean();
     logins.put(nexus, login);
     endIfRolledBack(login);
-    LossNotice notice = new LossNotice(login.way().route(), lineage.layout(), lineage::map);
+    LossNotice notice =
+        new LossNotice(
+            login.way().route(),
+            lineage.layout(),
+            lineage::map,
+            lineage.replicas().notices(),
+            disk().nexuses().name(nexus));
     notice.start();
     return new NexusDevice(
         unrouted.by(notice),

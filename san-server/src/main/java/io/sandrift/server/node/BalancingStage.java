@@ -98,7 +98,8 @@ record BalancingStage(
                 cluster.peers().calls(),
                 ground.zookeeper(),
                 volumes.online(),
-                cluster.portals().server()));
+                cluster.portals().server(),
+                volumes.splits()));
     Set<ServerId> self = Set.of(ground.self());
     isolation.sleepWhile(
         () ->

@@ -17,6 +17,7 @@ import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.idle.IdleVolumes;
+import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.AccessLists;
@@ -76,7 +77,8 @@ record VolumeStage(
     CopyComparer comparer,
     Qos qos,
     LostLogins lost,
-    Disconnects disconnects) {
+    Disconnects disconnects,
+    SplitWatch splits) {
 
   static VolumeStage open(
       NodeSettings settings,
@@ -124,6 +126,12 @@ record VolumeStage(
                 new LineageFiles(
                     ground.directory().lineages(), ground.zookeeper(), catalog, mirror, clock),
                 ground.store()::activity));
+    SplitWatch splits =
+        new SplitWatch(
+            ground.self(),
+            cluster::servers,
+            cluster.peers().calls(),
+            ground.zookeeper().getZookeeperClient()::isConnected);
     Replication replication =
         new Replication(
             ground.self(),
@@ -136,7 +144,8 @@ record VolumeStage(
             cluster::servers,
             cluster.peers().links()::suspect,
             LeaseSetting.isOn(settings.get(ServerSettings.REPLICATION_LEASE)),
-            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT));
+            settings.get(ServerSettings.REPLICATION_UNSURE_WAIT),
+            splits);
     NodeLoad load =
         parts.add(
             new NodeLoad(
@@ -271,7 +280,8 @@ record VolumeStage(
         parts.add(new CopyComparer(ground.self(), ground.store(), online, replication, catalog)),
         qos,
         lost,
-        disconnects);
+        disconnects,
+        splits);
   }
 
   /**

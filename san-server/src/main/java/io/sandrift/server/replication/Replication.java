@@ -108,7 +108,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             loop,
             volumes,
             turns,
-checks, new ConnectivityCheck(self, servers, this::ping, loop), splits);
+            checks,
+            new ConnectivityCheck(self, servers, this::ping, loop),
+            splits);
     this.site =
         new ReplicationContext(
             self,

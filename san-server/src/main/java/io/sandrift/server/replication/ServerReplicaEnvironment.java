@@ -39,7 +39,9 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       ReplicaLoop loop,
       Map<VolumeId, LineageReplicas> volumes,
       JoinScheduler turns,
-CatalogChecks checks, ConnectivityCheck witness, Splits splits) {
+      CatalogChecks checks,
+      ConnectivityCheck witness,
+      Splits splits) {
     this.messages = messages;
     this.loop = loop;
     this.volumes = volumes;

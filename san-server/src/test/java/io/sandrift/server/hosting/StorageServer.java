@@ -19,6 +19,7 @@ import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
@@ -97,7 +98,8 @@ public final class StorageServer implements AutoCloseable {
             addresses::keySet,
             links::suspect,
             hasLeases,
-            Duration.ofMinutes(5));
+            Duration.ofMinutes(5),
+            Splits.NONE);
     replication.start();
     opener =
         new VolumeOpener(

@@ -74,6 +74,13 @@ public final class RedundancyWords {
     if (volume.state() == Redundancy.State.UNREACHABLE) {
       String recover =
           "'sandrift volume recover " + name + " --from SERVER' shows what would be lost";
+      if (!volume.awaited().isEmpty()
+          && volume.partitions().stream()
+              .allMatch(each -> each.canBeLed() || each.count(CopyState.UNSURE) > 0)) {
+        return Optional.of(
+            "start %s; otherwise the volume goes on without its unflushed writes after replication.unsure-wait, and %s"
+                .formatted(Words.listed(volume.awaited()), recover));
+      }
       return Optional.of(
           volume.awaited().isEmpty()
               ? recover

@@ -2,6 +2,7 @@ package io.sandrift.server.hosting.fencing;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
+import io.sandrift.server.block.OwedNotices;
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
@@ -100,6 +101,11 @@ public final class NexusEpochZnodes implements NexusEpochs {
   @Override
   public CompletableFuture<ValidLogins> logins(Volume volume) {
     return LoginZnodes.read(zookeeper, NEXUSES + "/" + volume.id());
+  }
+
+  @Override
+  public OwedNotices notices(Volume volume) {
+    return new OwedNoticesZnode(zookeeper, volume.id());
   }
 
   private void compare(String path, long epoch, CompletableFuture<Boolean> known) {
