@@ -44,7 +44,7 @@ groups:
           runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftRebuildStalled
-        expr: max by (job) (sandrift_volumes{state=~"degraded|rebuilding"}) > 0 and sum by (job) (rate(sandrift_replica_copied_bytes_total[5m])) == 0
+        expr: max by (job) (sandrift_volumes{state=~"degraded|rebuilding|writes-waiting"}) > 0 and sum by (job) (rate(sandrift_replica_copied_bytes_total[5m])) == 0
         for: 30m
         labels:
           severity: critical

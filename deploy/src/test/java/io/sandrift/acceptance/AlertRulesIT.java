@@ -242,9 +242,12 @@ class AlertRulesIT {
     awaitSilence(SERVER_LOST);
     Server lost = holderOf("only");
     lost.kill();
-    run("snapshot schedule only --every 1h --keep 1");
-    awaitFiring(SERVER_LOST);
-    lost.restart();
+    try {
+      run("snapshot schedule only --every 1h --keep 1");
+      awaitFiring(SERVER_LOST);
+    } finally {
+      lost.restart();
+    }
   }
 
   @Test

@@ -43,6 +43,7 @@ class SlowCallersTest {
     public void routes(AdminRoutes routes) {
       routes
           .page("/wait", Role.ANYONE, exchange -> awaitRelease())
+          .page("/health/ready", Role.ANYONE, exchange -> awaitRelease())
           .page(
               "/quick",
               Role.ANYONE,
@@ -118,6 +119,14 @@ class SlowCallersTest {
   void healthIsAnsweredWhenEveryThreadWaits() throws Exception {
     for (int i = 0; i < MANY; i++) {
       send(get("/wait"));
+    }
+    assertThat(answer(send(get("/health")))).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void healthIsAnsweredWhileReadinessChecksWait() throws Exception {
+    for (int i = 0; i < MANY; i++) {
+      send(get("/health/ready"));
     }
     assertThat(answer(send(get("/health")))).startsWith("HTTP/1.1 200");
   }
