@@ -42,7 +42,10 @@ record CatalogComparison(Verdict verdict, String reason) {
     ClusterIdentity theirs = zookeeper.identity();
     if (!ours.equals(ClusterIdentity.NONE) && !ours.id().equals(theirs.id())) {
       if (!disk.isUsed()) {
-        return new CatalogComparison(Verdict.UNUSED_DISK, "this server has no volumes");
+        // A catalog with a higher counter may count on data that this disk has lost.
+        return counters == Freshness.Age.OLD_DISK
+            ? new CatalogComparison(Verdict.OLD_DISK, "its store is empty")
+            : new CatalogComparison(Verdict.UNUSED_DISK, "this server has no volumes");
       }
       if (!zookeeper.hasVolumes()) {
         return oldCatalog("ZooKeeper is empty");

@@ -150,6 +150,19 @@ class CatalogCheckTest {
   }
 
   @Test
+  void anEmptiedDiskThatRanWithAnotherZooKeeperInBetweenIsOld() throws Exception {
+    start(A).raiseCounter();
+    stopZooKeeper();
+    Files.move(directory.resolve("zookeeper"), directory.resolve("backup"));
+    Files.move(directory.resolve("a"), directory.resolve("newer"));
+    startZooKeeper();
+    start(A);
+    restoreZooKeeper();
+
+    assertThat(open(A).atStart()).isInstanceOf(Result.OldDisk.class);
+  }
+
+  @Test
   void anEmptyZooKeeperLeavesTheSavedCatalogAlone() throws Exception {
     start(A);
     emptyZooKeeper();
