@@ -170,6 +170,20 @@ class DashboardIT {
     dashboard.awaitText(".feed", "512MiB");
   }
 
+  @Test
+  void anIncompleteVolumeIsMarkedUntilItsImportIsGivenUp() throws Exception {
+    createVolume("half", 1 << 20);
+    Map<String, Object> mark = Map.of("source", "/backup/half", "initiator", "iqn.2026-11.a.b:c");
+    cluster.send(cluster.server(2), "PUT", "/v1/volumes/half/import", mark).get();
+
+    dashboard.open("/volumes/half");
+    dashboard.awaitText("main", "/backup/half");
+    dashboard.run(dashboard.act("give-up-import").command());
+
+    assertThat(get("/v1/volumes/half/import").path("incomplete").asBoolean(true)).isFalse();
+    Sandrift.runHere(cluster.server(2).admin(), 0, "volume delete half --yes");
+  }
+
   /** Acts on the volume "clicked", runs the command on "typed", and finds both changed alike. */
   private static Dashboard.Done doBoth(String action, String... fields) throws Exception {
     List<String> before = stateOf("clicked");
