@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     })
 final class CompletionCommand implements Runnable {
 
-  /** The shells that it can complete in. */
+  /** The shells for which completion is available. */
   enum Shell {
     bash,
     zsh
@@ -36,7 +36,7 @@ final class CompletionCommand implements Runnable {
   public void run() {
     PrintWriter out = spec.commandLine().getOut();
     if (shell == Shell.zsh) {
-      // The script is one for bash, which zsh's compatibility layer runs.
+      // The script is written for bash; zsh's compatibility layer runs it.
       out.println("autoload -U +X compinit && compinit");
       out.println("autoload -U +X bashcompinit && bashcompinit");
     }

@@ -22,12 +22,16 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help;
 
 /**
- * What the distribution has that only the program knows: the commented settings file, the manual
- * page, and the completion script. The build runs {@link #main} when it packs the distribution.
+ * Generates the distribution's files that derive from the program: the commented settings file, the
+ * manual page, and the completion script. The build runs {@link #main} when it packs the
+ * distribution.
  */
 final class DistributionPages {
 
-  /** Where packages and units keep the data, unlike a server that somebody tries out. */
+  /**
+   * The data directory of packaged servers and their service units. A server that is only tried out
+   * uses another.
+   */
   private static final String DATA_DIRECTORY = "/var/lib/sandrift";
 
   private static final int LINE = 100;
@@ -97,7 +101,9 @@ final class DistributionPages {
     return text.matches("[A-Za-z0-9][\\w./,:-]*") ? text : "'" + text.replace("'", "''") + "'";
   }
 
-  /** One manual page: what each command's {@code --help} says, under a heading of its own. */
+  /**
+   * Returns one manual page with each command's {@code --help} text, under a heading of its own.
+   */
   static String manual(String version, String date) {
     StringBuilder page = new StringBuilder();
     page.append(
@@ -124,7 +130,7 @@ final class DistributionPages {
     return page.toString();
   }
 
-  /** A command with all words that lead to it. */
+  /** A command with its full name, including its parent commands. */
   private record Named(String name, CommandLine line) {}
 
   private static void collect(List<Named> commands, CommandLine command, String name) {
@@ -140,7 +146,7 @@ final class DistributionPages {
             });
   }
 
-  /** A line of text, so that roff takes nothing in it for a request or a hyphen to break at. */
+  /** Escapes a line of text, so that roff sees no request in it and doesn't break at a hyphen. */
   private static String roff(String line) {
     String escaped = line.stripTrailing().replace("\\", "\\e").replace("-", "\\-");
     boolean request = escaped.startsWith(".") || escaped.startsWith("'");
@@ -150,7 +156,8 @@ final class DistributionPages {
   /** Completion for bash, as bash-completion loads it. */
   static String completion() {
     String script = AutoComplete.bash("sandrift", Sandrift.commandLine(Map.of()));
-    // The header has the time of its making, and two builds of one commit are to be the same bytes.
+    // The header contains the time of generation, but two builds of one commit must be
+    // identical.
     Matcher date = Pattern.compile("(?m)^# Date: .*\\R").matcher(script);
     return date.replaceAll("").replaceFirst("^#!/usr/bin/env bash", "# shellcheck shell=bash");
   }

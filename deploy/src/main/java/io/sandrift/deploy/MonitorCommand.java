@@ -114,7 +114,7 @@ final class MonitorCommand implements Runnable {
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()), e);
     } finally {
-      // Its session's end takes the node's report away.
+      // Ending the ZooKeeper session removes the node's report.
       client.close();
       stopped.countDown();
     }
@@ -144,7 +144,7 @@ final class MonitorCommand implements Runnable {
     }
   }
 
-  /** Waits for the end of the process, and has it wait for us. */
+  /** Waits for the JVM's shutdown, and makes the shutdown wait for this command's cleanup. */
   private void awaitStop() {
     Thread waiting = Thread.currentThread();
     Runtime.getRuntime()
@@ -164,7 +164,7 @@ final class MonitorCommand implements Runnable {
     try {
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
-      // What the shutdown hook does.
+      // The shutdown hook interrupts this thread.
     }
   }
 
@@ -188,7 +188,7 @@ final class MonitorCommand implements Runnable {
         return new InetSocketAddress(InetAddress.getByName(listen.substring(0, colon)), port);
       }
     } catch (NumberFormatException | UnknownHostException e) {
-      // Told below, like an address without a colon.
+      // Reported below, like an address without a colon.
     }
     throw new ParameterException(
         spec.commandLine(), "--listen " + listen + " is no HOST:PORT, such as 127.0.0.1:8490");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What access lists and CHAP users are worth, through two servers. */
+/** Tests that two servers enforce access lists and CHAP users. */
 @Tag("security")
 class AccessIT {
 
@@ -113,7 +113,7 @@ class AccessIT {
   }
 
   @Test
-  void whoInsistsOnChapInDiscoveryIsToldWhatThereIsIfTheProofIsRight() throws Exception {
+  void discoveryWithChapListsTargetsOnlyForTheRightSecret() throws Exception {
     String portal = cluster.server(2).portal();
     try (RawLogin right = RawLogin.discovery(portal, HOST, ALICE);
         RawLogin wrong =
@@ -126,7 +126,7 @@ class AccessIT {
   }
 
   @Test
-  void aDenialNamesWhoIsStillThereAndEndsTheirSessionsIfAsked() throws Exception {
+  void aDenialListsTheRemainingSessionsAndEndsThemIfAsked() throws Exception {
     String denied = "iqn.2026-11.com.example:leaver";
     try (RawLogin leaver = RawLogin.to(cluster.server(2).portal(), TARGET, denied, 9, ALICE);
         RawLogin other = login(1, 10, ALICE)) {

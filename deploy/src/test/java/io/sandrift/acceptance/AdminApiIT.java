@@ -44,9 +44,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What an administrator is promised of two servers, each a process: the API as it is described,
- * work that can be watched anywhere, who did what, who may mount what, and one trace through all
- * logs.
+ * Tests the admin API of two server processes: conformance to its description, operations that can
+ * be watched through any server, the audit log, access rules, and one trace through all logs.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
@@ -71,7 +70,7 @@ class AdminApiIT {
             "json",
             "--access-open",
             "false",
-            // A busy machine is no reason to decide otherwise.
+            // Long timeouts keep a busy machine from changing the decisions.
             "--distribution-reservation-answer",
             "4s");
     for (Server server : cluster.servers()) {
@@ -129,7 +128,7 @@ class AdminApiIT {
 
   @Test
   @Order(2)
-  void oneTraceLeadsThroughTheLogsOfAMove() throws Exception {
+  void aMoveHasTheSameTraceInAllLogs() throws Exception {
     try (Initiator initiator = initiator("traced");
         BlockDevice device = open(initiator, cluster.server(1), "api")) {
       String id = session("traced").path("id").asText();
@@ -140,7 +139,7 @@ class AdminApiIT {
       assertThat(moved.statusCode()).as(moved.body()).isEqualTo(200);
       device.read(0, ByteBuffer.allocate(4096));
       String trace = moved.headers().firstValue("Trace-Id").orElseThrow();
-      // The client logs in where it always does: at the server that it leaves.
+      // The client logs in at its usual portal, which is the server that it is leaving.
       awaitTraced(
           cluster.server(1),
           trace,
@@ -149,7 +148,7 @@ class AdminApiIT {
           "is sent to " + cluster.server(2).portal(),
           "is open here for server-2",
           "has arrived at server-2");
-      // iSCSI carries no trace: here it comes out of the reservation.
+      // iSCSI carries no trace, so this server takes it from the reservation.
       awaitTraced(cluster.server(2), trace, "is expected here", "logged in to");
       awaitSaid(trace, "session", "show", id);
       awaitSaid(trace, "audit", "--action", "move");
@@ -181,11 +180,11 @@ class AdminApiIT {
 
   @Test
   @Order(4)
-  void everyServerTellsWhoChangedWhatAtAnyServer() throws Exception {
+  void everyServerListsTheChangesMadeAtAnyServer() throws Exception {
     send(1, "PUT", "/v1/policies/audited", "{\"policy\":\"round-robin\"}");
     send(2, "PUT", "/v1/policies/audited", "{\"policy\":\"nonsense\"}");
     for (Server server : cluster.servers()) {
-      // A server that is too busy to answer for once is missing.
+      // A busy server may miss one request, and is then left out of the answer.
       Awaitility.await()
           .atMost(PATIENCE)
           .untilAsserted(
@@ -207,7 +206,7 @@ class AdminApiIT {
   @Test
   @Order(5)
   @Tag("security")
-  void sendTargetsHidesWhatTheInitiatorMayNotUseAndItsLoginIsRefused() throws Exception {
+  void sendTargetsHidesAForbiddenVolumeAndItsLoginIsRefused() throws Exception {
     volume("guarded", "standard", false);
     cluster.sandrift("access", "allow", "guarded", "--initiator", PREFIX + "friend");
     awaitRules("guarded", 1);
@@ -254,7 +253,8 @@ class AdminApiIT {
         opened.add(0, device);
         device.read(0, ByteBuffer.allocate(4096));
       }
-      // Some of them are served by the other server, which sees them come from this one.
+      // Some logins are served by the other server, which sees them come from the relaying
+      // server.
       Awaitility.await()
           .atMost(PATIENCE)
           .untilAsserted(
@@ -379,7 +379,7 @@ class AdminApiIT {
     assertThat(wrong).isEmpty();
   }
 
-  /** Path, its template, what is sent, and the status that is expected. */
+  /** Each row has a path, its template, the request body, and the expected status. */
   private static void writes(OpenApiCheck check, List<String> wrong) throws Exception {
     String volumes = "/v1/volumes";
     String volume = "{\"name\":\"described\",\"sizeBytes\":8388608}";
@@ -464,7 +464,7 @@ class AdminApiIT {
         JSON.readTree(response.body()));
   }
 
-  // ---- What the tests are made of.
+  // ---- Helpers.
 
   private static void volume(String name, String service, boolean isOpen) throws Exception {
     HttpResponse<String> made =
@@ -521,7 +521,7 @@ class AdminApiIT {
         .toList();
   }
 
-  /** The session of that initiator, once all know of it. */
+  /** Returns that initiator's session, once all servers know of it. */
   private static JsonNode session(String name) {
     return Awaitility.await()
         .atMost(PATIENCE)
@@ -534,14 +534,17 @@ class AdminApiIT {
     return send(1, "POST", "/v1/sessions/" + session + "/move", "{\"to\":\"" + to + "\"}");
   }
 
-  /** Waits until a command says that: what servers are asked for together may lack one at first. */
+  /**
+   * Waits until a command prints the text. A result gathered from all servers may lack one server
+   * at first.
+   */
   private static void awaitSaid(String words, String... command) {
     Awaitility.await()
         .atMost(PATIENCE)
         .untilAsserted(() -> assertThat(cluster.sandrift(command)).contains(words));
   }
 
-  /** Waits until lines of a server's log about this trace say all of that. */
+  /** Waits until a server's log lines with this trace contain all the given texts. */
   private static void awaitTraced(Server server, String trace, String... words) {
     Awaitility.await()
         .atMost(PATIENCE)

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backups as administrators make them: of volumes that are closed to all, and through pipes. */
+/**
+ * Tests backups as administrators make them: of volumes that are closed to all initiators, and
+ * through pipes.
+ */
 @Tag("S11")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("long")
@@ -43,7 +46,7 @@ class BackupIT {
     original = files.resolve("original");
     byte[] content = new byte[SIZE_MIB * MIB];
     new Random(7).nextBytes(content);
-    // Zeros in between, which a pipe has to be given as well.
+    // The image has zeros in between, which must also be written to a pipe.
     Arrays.fill(content, 3 * MIB, 9 * MIB, (byte) 0);
     Files.write(original, content);
     create("db");
@@ -85,7 +88,7 @@ class BackupIT {
   /** A failed backup leaves an empty file, and a failed program an empty pipe. */
   @ParameterizedTest
   @ValueSource(strings = {"-", "nothing", "directory", "missing"})
-  void whatIsNoImageLeavesTheVolumeAsItIs(String from) throws Exception {
+  void anInvalidImageLeavesTheVolumeUnchanged(String from) throws Exception {
     Path nothing = Files.write(files.resolve("nothing"), new byte[0]);
     Files.createDirectories(files.resolve("directory"));
     String source = from.equals("-") ? from : files.resolve(from).toString();
@@ -135,9 +138,7 @@ class BackupIT {
         .expectSuccess();
   }
 
-  /**
-   * Runs {@code sandrift volume ...} to its good end, and returns what it said on standard error.
-   */
+  /** Runs {@code sandrift volume ...}, which must succeed, and returns its standard error. */
   private static String run(Path in, Path out, String... arguments) throws Exception {
     Process process =
         start(

@@ -39,7 +39,7 @@ final class Browser implements AutoCloseable {
 
   static Browser start(Path directory) throws Exception {
     Path log = directory.resolve("chromedriver.log");
-    // Port 0 is any free one; the log tells which.
+    // Port 0 picks a free port, which the driver's log then names.
     Process driver =
         new ProcessBuilder("chromedriver", "--port=0")
             .redirectErrorStream(true)
@@ -90,7 +90,7 @@ final class Browser implements AutoCloseable {
     call("POST", session + "/url", JSON.createObjectNode().put("url", url));
   }
 
-  /** Makes the page as wide as a screen is, down to a telephone's. */
+  /** Sets the page's width to that of a screen, down to a phone's. */
   void resize(int width, int height) throws Exception {
     ObjectNode body = JSON.createObjectNode().put("cmd", "Emulation.setDeviceMetricsOverride");
     body.putObject("params")
@@ -123,7 +123,7 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** Clicks what a selector finds, as a user would, once it is there. */
+  /** Waits for the element that a selector finds, and clicks it as a user would. */
   void click(String css) {
     Awaitility.await(css)
         .atMost(SOON)
@@ -143,7 +143,7 @@ final class Browser implements AutoCloseable {
             });
   }
 
-  /** Gives a field of the page a value, once it is there, as choosing or typing it does. */
+  /** Waits for a field of the page, and sets its value as choosing or typing would. */
   void choose(String id, String value) throws Exception {
     await("return document.getElementById('" + id + "') !== null");
     script(
@@ -183,7 +183,7 @@ final class Browser implements AutoCloseable {
         call("DELETE", session, null);
       }
     } catch (IOException e) {
-      // It ends with its driver.
+      // The browser ends with its driver anyway.
     } finally {
       driver.descendants().forEach(ProcessHandle::destroyForcibly);
       driver.destroyForcibly();

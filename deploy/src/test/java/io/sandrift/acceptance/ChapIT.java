@@ -77,7 +77,7 @@ class ChapIT {
   }
 
   @Test
-  void ourClientLeavesATargetThatCannotProveItself() throws Exception {
+  void ourClientRejectsATargetThatFailsMutualChap() throws Exception {
     Tool.Result result =
         Sandrift.run(
             "client",

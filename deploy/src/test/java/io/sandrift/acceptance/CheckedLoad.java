@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Writes and reads blocks all over a device, in a thread of its own, for as long as it is open: a
- * read finds what was written last, and no request may fail. Now and then a unit is given back.
+ * Writes and reads blocks all over a device, on its own thread, until it is closed. Each read must
+ * return the last written data, and no request may fail. Now and then a unit is unmapped.
  */
 final class CheckedLoad implements AutoCloseable {
 
@@ -28,7 +28,8 @@ final class CheckedLoad implements AutoCloseable {
   private final long seed = Long.getLong("sandrift.seed", System.nanoTime());
 
   /**
-   * What was written last to each place; 0 for zeros. Touched by the thread only, till it ended.
+   * The last version written to each place; 0 for zeros. Only the thread uses it until the thread
+   * has ended.
    */
   private final long[] versions = new long[PLACES];
 
@@ -37,7 +38,7 @@ final class CheckedLoad implements AutoCloseable {
   private final Thread thread = new Thread(this::run, "checked-load");
   private volatile boolean isClosed;
 
-  /** Begins; the device and its initiator are closed with it. */
+  /** Starts the load. Closing the load also closes the device and its initiator. */
   CheckedLoad(Initiator initiator, BlockDevice device, long bytes) {
     this.initiator = initiator;
     this.device = device;
@@ -58,7 +59,7 @@ final class CheckedLoad implements AutoCloseable {
         CompletableFuture<?>[] writes = new CompletableFuture<?>[DEPTH];
         int first = random.nextInt(PLACES / DEPTH);
         for (int i = 0; i < DEPTH; i++) {
-          // Places that are far apart, and none twice.
+          // Pick distinct places that are far apart.
           writes[i] = write(first + i * (PLACES / DEPTH), ++version);
         }
         CompletableFuture.allOf(writes).get();
@@ -102,7 +103,7 @@ final class CheckedLoad implements AutoCloseable {
     return block.flip();
   }
 
-  /** Returns when so many more rounds of writes and reads have succeeded. */
+  /** Returns when this many more rounds of writes and reads have succeeded. */
   void awaitRounds(int more) throws Exception {
     long until = rounds.get() + more + 1;
     long deadline = System.nanoTime() + PATIENCE_NANOS;
@@ -116,7 +117,7 @@ final class CheckedLoad implements AutoCloseable {
     }
   }
 
-  /** Ends the load, and looks at every place once more. */
+  /** Stops the load, and checks every place once more. */
   void verify() throws Exception {
     isClosed = true;
     thread.join(TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));

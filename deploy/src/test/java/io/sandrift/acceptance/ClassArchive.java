@@ -16,10 +16,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The classes of Sandrift and of what it uses, in the form in which Java maps them into memory.
- * Loading and checking them is most of what a short-lived process costs, and the tests start
- * hundreds, so the first one to be started leaves this archive to the others. Without it they start
- * all the same, only later.
+ * A class data sharing archive of Sandrift and its libraries, which Java maps into memory. Loading
+ * and verifying classes is most of a short-lived process's cost, and the tests start hundreds of
+ * processes. So the first process writes this archive for the others. Without the archive they
+ * still start, only more slowly.
  */
 public final class ClassArchive {
 
@@ -27,7 +27,7 @@ public final class ClassArchive {
 
   private ClassArchive() {}
 
-  /** The options of {@code java} that give it the class path of the tests, out of the archive. */
+  /** The options of {@code java} for using the tests' class path with the archive. */
   public static List<String> options() {
     return OPTIONS;
   }
@@ -54,7 +54,10 @@ public final class ClassArchive {
     }
   }
 
-  /** The tests' own class path; an archive admits no directories in it, so these become jars. */
+  /**
+   * The tests' own class path. Directories are packed into jars, because an archive doesn't allow
+   * them.
+   */
   private static String jarsOnly(Path directory) throws IOException {
     List<String> jars = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients are distributed over three servers, each a process. Every test has a volume in a service
- * class of its own, so that none disturbs another; what ends a server comes last.
+ * Tests client distribution over three server processes. Every test has a volume in its own service
+ * class, so that tests don't disturb each other. Tests that stop a server run last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
@@ -55,7 +55,7 @@ class ClientDistributionIT {
   @TempDir static Path directory;
   private static RunningCluster cluster;
 
-  /** Of the node that server-1 and server-3 are on. */
+  /** The control process of the node that server-1 and server-3 are on. */
   private static MonitorProcess monitor;
 
   @BeforeAll
@@ -65,7 +65,7 @@ class ClientDistributionIT {
             directory,
             "--zookeeper-session-timeout",
             "4s",
-            // A busy machine is no reason to decide otherwise.
+            // Long timeouts keep a busy machine from changing the decisions.
             "--distribution-master-answer",
             "4s",
             "--distribution-reservation-answer",
@@ -76,7 +76,7 @@ class ClientDistributionIT {
             "3s",
             "--distribution-arrival-limit",
             "60s",
-            // So that a single client is a load.
+            // This makes a single client a noticeable load.
             "--load-knee",
             "1");
     monitor = MonitorProcess.start(cluster.zookeeper().getConnectString(), "host-1");
@@ -131,7 +131,7 @@ class ClientDistributionIT {
         .atMost(PATIENCE)
         .until(() -> !get(cluster.server(1), "/v1/policies").path("master").isMissingNode());
     try (Clients clients = new Clients("turns")) {
-      // A turn of each server's own would have two of them meet at one server.
+      // If each server had its own rotation, two of these clients would meet at one server.
       clients.openOnlyAt(cluster.server(1));
       clients.openOnlyAt(cluster.server(1));
       clients.openOnlyAt(cluster.server(2));
@@ -168,7 +168,7 @@ class ClientDistributionIT {
     volume("stubborn", "stubborn", "round-robin", "auto");
     Server reached = cluster.server(1);
     try (Clients clients = new Clients("stubborn")) {
-      // In turn each server is selected, so that some are to go elsewhere.
+      // Each server is selected in turn, so some clients must go to another server.
       for (int i = 0; i < 4; i++) {
         BlockDevice device =
             clients.open(
@@ -225,7 +225,7 @@ class ClientDistributionIT {
   @Tag("S8")
   void aSessionThatIgnoresTheRequestToLogOutIsDroppedAndGoesOnElsewhere() throws Exception {
     volume("deaf", "deaf", "round-robin", "redirect");
-    // It ends at its first error, and otherwise when this test is over.
+    // The program stops at its first error, and otherwise when this test is over.
     Process client =
         Sandrift.start("client", "bench", cluster.server(1).url("deaf"), "--seconds", "600");
     try {
@@ -253,7 +253,8 @@ class ClientDistributionIT {
       assertThat(answer.statusCode()).as("%s", answer.body()).isEqualTo(200);
       JsonNode arrived = JSON.readTree(answer.body());
       assertThat(arrived.path("server").asText()).isEqualTo(to);
-      // More than what was under way and came again: it has begun new reads since.
+      // Wait for more commands than could have been resent, which shows that new reads have
+      // begun.
       long many = arrived.path("commands").asLong() + 1000;
       Awaitility.await()
           .atMost(PATIENCE)
@@ -369,11 +370,12 @@ class ClientDistributionIT {
   @Test
   @Order(5)
   @Tag("M2")
-  void whatADrainedServerRelaysIsSentWhereItIsServed() throws Exception {
+  void aDrainedServerRedirectsItsRelayedClientsToTheirServers() throws Exception {
     volume("carried", "carried", "round-robin", "relay");
     Server drained = cluster.server(3);
     try (Clients clients = new Clients("carried")) {
-      // In turn, but a server that is too busy to answer for once is passed over.
+      // Servers are selected in turn, but a server that is too busy to answer once is
+      // skipped.
       Set<String> used = Set.of();
       for (int count = 1; count <= 12 && used.size() < 3; count++) {
         clients.open(clients.options(), drained.portal());
@@ -412,7 +414,7 @@ class ClientDistributionIT {
             .until(() -> sessionsAt(reached, "orphaned").size() == 1);
         assertThat(sessionsAt(reached, "orphaned").get(0).path("why").path("by").asText())
             .isNotEqualTo(master.id());
-        // Another takes over, with a higher epoch.
+        // Another server takes over, with a higher epoch.
         Awaitility.await()
             .atMost(PATIENCE)
             .ignoreExceptions()
@@ -432,7 +434,8 @@ class ClientDistributionIT {
                       > before.path("epoch").asLong());
       awaitReadable(clients.devices.get(0));
       clients.open(reached);
-      // Whoever was the master decides no more, unless it has been elected again meanwhile.
+      // The former master makes no more decisions, unless it has been elected again
+      // meanwhile.
       String now = get(reached, "/v1/policies").path("master").path("server").asText();
       assertThat(sessions("orphaned", 2))
           .extracting(session -> session.path("why").path("by").asText())
@@ -467,7 +470,7 @@ class ClientDistributionIT {
                   cluster
                       .get(cluster.server(1), "/v1/assignments?designations=true")
                       .contains("above 0.10"));
-      // Those that came earlier stay where they are.
+      // Earlier clients stay where they are.
       assertThat(sessions("brimful", 4))
           .extracting(session -> session.path("server"))
           .containsExactlyInAnyOrderElementsOf(
@@ -494,7 +497,7 @@ class ClientDistributionIT {
           .until(() -> get(server, "/v1/load").at("/nodes/0/instances").size() == 2);
     }
     try (Clients clients = new Clients("neighbours")) {
-      // Each server is to have a part in this class before it is decided about.
+      // Every server must take part in this class before the intake changes.
       for (Server server : cluster.servers()) {
         clients.open(server);
       }
@@ -526,7 +529,7 @@ class ClientDistributionIT {
   @Order(8)
   @Tag("I3")
   @Tag("I7")
-  void anIntakeThatWasStoppedIsNoSecondOneWhenItGoesOn() throws Exception {
+  void aPausedIntakeDoesNotBecomeASecondIntakeWhenItResumes() throws Exception {
     volume(
         "stopped",
         "stopped",
@@ -548,7 +551,7 @@ class ClientDistributionIT {
       } finally {
         stopped.resume();
       }
-      // It takes over what the others have; one epoch has one intake.
+      // The resumed server adopts the other servers' state; one epoch has one intake.
       confirmedIntake("stopped", cluster.servers(), intake.path("epoch").asLong());
       for (BlockDevice device : clients.devices) {
         awaitReadable(device);
@@ -568,7 +571,7 @@ class ClientDistributionIT {
         cluster.servers().stream().filter(each -> each != holder).findFirst().orElseThrow();
     assertThat(other.stop()).isZero();
     other.restart();
-    // It takes part, and has heard of the intake by its samples.
+    // Wait until the restarted server takes part, and has received the intake's samples.
     Awaitility.await()
         .atMost(PATIENCE)
         .ignoreExceptions()
@@ -600,7 +603,7 @@ class ClientDistributionIT {
   @Tag("I10")
   @Tag("I11")
   @Tag("I12")
-  void anIntakeThatDiesIsFollowedByAnotherAndItsClientsComeToThatOne() throws Exception {
+  void anIntakeThatDiesIsReplacedAndItsClientsGoToTheSuccessor() throws Exception {
     String patient = "{\"silence\":\"15\",\"threshold\":\"9\",\"hysteresis\":\"1\"}";
     volume("golden", "gold", "intake", "redirect", patient);
     volume("archived", "archive", "intake", "relay", patient);
@@ -626,14 +629,14 @@ class ClientDistributionIT {
       dying.kill();
       JsonNode next = confirmedIntake("gold", others, intake.path("epoch").asLong());
       assertThat(next.path("server").asText()).isNotEqualTo(first);
-      // Who came back while nobody had followed yet is served where there was room; who comes now,
-      // at the new intake, unless that is too busy to answer for once.
+      // Clients that came back before there was a successor are served wherever there was
+      // room. New clients go to the new intake, unless it is too busy to answer once.
       String asIntake = next.path("server").asText() + " is the intake of gold";
       List<JsonNode> newcomers = new ArrayList<>();
       for (int i = 6; i < 10 && newcomers.isEmpty(); i++) {
         String name = ":golden-" + i;
         gold.open(others.get(0));
-        // The clients have the addresses of all servers, and find their way by themselves.
+        // The clients have the addresses of all servers, and reconnect by themselves.
         List<JsonNode> found = sessions(others.get(0), "golden", i + 1);
         assertThat(servers(found)).doesNotContain(first);
         found.stream()
@@ -642,7 +645,7 @@ class ClientDistributionIT {
             .forEach(newcomers::add);
       }
       assertThat(servers(newcomers)).containsExactly(next.path("server").asText());
-      // What it stored comes back with it: until then, the clients wait.
+      // The dead server's data return only with the server, so the clients wait until then.
       dying.restart();
       for (BlockDevice device : gold.devices) {
         awaitReadable(device);
@@ -650,9 +653,9 @@ class ClientDistributionIT {
     }
   }
 
-  // ---- What the tests are made of.
+  // ---- Helpers.
 
-  /** As an initiator's host does: what is told to come again comes again. */
+  /** Retries a read until it succeeds, as a host does after a retryable error. */
   private static void awaitReadable(BlockDevice device) {
     Awaitility.await()
         .atMost(PATIENCE)
@@ -664,7 +667,7 @@ class ClientDistributionIT {
             });
   }
 
-  /** All servers but one, and {@code master} in any case. */
+  /** Returns all servers except {@code one}, but always includes {@code master}. */
   private static List<String> others(Server one, String master) {
     return cluster.servers().stream()
         .map(Server::id)
@@ -693,7 +696,7 @@ class ClientDistributionIT {
     }
 
     /**
-     * @param kind what their names begin with
+     * @param kind the prefix of the clients' names
      */
     Clients(String volume, String kind) {
       this.volume = volume;
@@ -710,12 +713,14 @@ class ClientDistributionIT {
       return open(options(), portals.toString());
     }
 
-    /** Of one that knows no other way when it is told to come again. */
+    /**
+     * Opens a client that knows only this server's portal, so it has no other address to retry at.
+     */
     BlockDevice openOnlyAt(Server reached) throws Exception {
       return open(options(), reached.portal());
     }
 
-    /** How the next one behaves, unless it is told otherwise. */
+    /** The default options of the next client. */
     InitiatorOptions options() {
       return InitiatorOptions.DEFAULT
           .withInitiatorName(new IscsiName(kind + volume + "-" + initiators.size()))
@@ -736,7 +741,7 @@ class ClientDistributionIT {
       return device;
     }
 
-    /** Has one read and write until all are closed, in a part of the volume of its own. */
+    /** Makes a client read and write its own part of the volume, until all clients are closed. */
     void work(BlockDevice device, int part) {
       loads.add(VerifiedLoad.start(device, part, part));
     }
@@ -775,7 +780,7 @@ class ClientDistributionIT {
   private static void policy(String service, String policy, String link, String parameters)
       throws Exception {
     for (Server server : cluster.servers()) {
-      // All see it at once, as each has its own watch.
+      // All servers see the change at once, because each has its own watch.
       send(
           server,
           "PUT",
@@ -790,7 +795,7 @@ class ClientDistributionIT {
     }
   }
 
-  /** Begins to drain servers; returns when all know it. */
+  /** Starts to drain servers; returns when all servers know of the drains. */
   private static void drain(String... ids) throws Exception {
     setDraining(true, ids);
   }
@@ -820,7 +825,7 @@ class ClientDistributionIT {
     }
   }
 
-  /** The intake that all servers' lists have, once it is such a one. */
+  /** Waits until all servers list the same intake and it meets the condition, and returns it. */
   private static String awaitIntake(String service, Predicate<String> wanted) {
     return Awaitility.await()
         .atMost(PATIENCE)
@@ -830,7 +835,7 @@ class ClientDistributionIT {
             wanted::test);
   }
 
-  /** The intake of a class as the list of the one node has it that has a control process. */
+  /** Returns a class's intake as listed by the only node that has a control process. */
   private static String namedByItsNode(Server asked, String service) throws Exception {
     for (JsonNode intake : get(asked, "/v1/load").at("/nodes/0/intakes")) {
       if (intake.path("serviceClass").asText().equals(service)) {
@@ -844,7 +849,7 @@ class ClientDistributionIT {
     Tool.run(PATIENCE, "kill", "-" + name, Long.toString(process.pid()));
   }
 
-  /** The volume's sessions, once there are so many. */
+  /** Waits for the given number of sessions of the volume, and returns them. */
   private static List<JsonNode> sessions(String volume, int count) {
     return sessions(cluster.server(1), volume, count);
   }
@@ -868,7 +873,7 @@ class ClientDistributionIT {
     return servers;
   }
 
-  /** The intake of a service, once the lists of all these servers have the same, confirmed. */
+  /** Waits until all these servers list the same confirmed intake of a service, and returns it. */
   private static JsonNode confirmedIntake(String service, List<Server> asked, long afterEpoch) {
     return Awaitility.await()
         .atMost(PATIENCE)

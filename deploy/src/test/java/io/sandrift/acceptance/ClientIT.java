@@ -40,7 +40,7 @@ class ClientIT {
   }
 
   @Test
-  void infoTellsTheSizeAndTheTerms() throws Exception {
+  void infoReportsSizeAndThinProvisioning() throws Exception {
     assertThat(Sandrift.run("client", "info", server.url(), "-o", "json").expectSuccess().output())
         .contains("\"sizeBytes\" : 1073741824")
         .contains("\"thin\" : true");
@@ -64,14 +64,14 @@ class ClientIT {
 
   @Test
   @Tag("I11")
-  void aDeadPortalInTheListIsPassedOver() throws Exception {
+  void aDeadPortalInTheListIsSkipped() throws Exception {
     String url = server.url().replace("iscsi://", "iscsi://127.0.0.1:1,");
     assertThat(Sandrift.run("client", "info", url).expectSuccess().output())
         .contains(server.portal());
   }
 
   @Test
-  void aTargetThatIsNotThereIsSaidToBeMissing() throws Exception {
+  void anUnknownTargetIsReportedAsMissing() throws Exception {
     Tool.Result result = Sandrift.run("client", "info", server.url() + "x/0");
     assertThat(result.exitCode()).isEqualTo(2);
     result = Sandrift.run("client", "info", server.url("nothing"));

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Repairs, moves and recoveries of volumes that are closed, as most are in a large cluster. Each
- * test begins with all closed, and goes on from the state of the one before.
+ * Tests repairs, moves and recoveries of closed volumes; most volumes of a large cluster are
+ * closed. Each test begins with all volumes closed, and continues from the state of the previous
+ * test.
  */
 @Tag("S11")
 @Timeout(300)
@@ -76,8 +77,8 @@ class ClosedVolumesIT {
 
   @Test
   @Order(1)
-  void aScrubMendsAPrimaryAndASecondary() throws Exception {
-    // Each server leads one of the two units.
+  void aScrubRepairsAPrimaryAndASecondary() throws Exception {
+    // Each server is the primary of one of the two units.
     Path data = cluster.dataOf(cluster.server(2));
     assertThat(Rot.flip(data, image(1), 0)).isTrue();
     assertThat(Rot.flip(data, image(1), UNIT_BYTES)).isTrue();
@@ -90,7 +91,7 @@ class ClosedVolumesIT {
 
   @Test
   @Order(2)
-  void aDrainMovesOnlyCopies() throws Exception {
+  void aDrainMovesUnreplicatedPartitions() throws Exception {
     run("server drain server-2 --move-data");
     eventually("server drain server-2", "its stop takes no data away");
     cluster.server(2).stop();
@@ -102,7 +103,7 @@ class ClosedVolumesIT {
 
   @Test
   @Order(3)
-  void aNewCopyAndAnOldOneServeAfterAKill() throws Exception {
+  void newAndOldReplicasServeAfterAKill() throws Exception {
     assertThat(run("volume replicas once 2")).containsPattern("Copies +2/2");
     eventually("volume show twice", "Copies +2/2");
     awaitAllClosed();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One demo of three servers, from its banner over the loss of a server to its end. */
+/** Tests one demo of three servers: its banner, the loss of a server, and its end. */
 @Tag("S12")
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -63,7 +63,7 @@ class ClusterDemoIT {
   @Test
   @Order(2)
   @Tag("S7")
-  void loginsAreRedirectedByThePolicyAndNeverServedOrCarriedThere() throws Exception {
+  void theGroupPortalRedirectsByThePolicyAndNeverServesOrRelays() throws Exception {
     Sandrift.run("policy", "set", "default", "round-robin", "--link", "relay", "--admin", admin())
         .expectSuccess();
     List<String> own = printed("pid \\d+  portal (\\S+),");

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three servers, of which one is killed, paused or left without ZooKeeper; each test leaves them
- * all well. Each unit of the volume is a partition of its own.
+ * Tests three servers, of which one is killed, paused or cut off from ZooKeeper. Each test leaves
+ * all servers healthy. Each unit of the volume is a partition of its own.
  */
 @Tag("S1")
 @Timeout(300)
@@ -52,7 +52,7 @@ class ClusterFailuresIT {
   @TempDir static Path directory;
   private static RunningCluster cluster;
 
-  /** For each server's number, the offset of a unit that it owns. */
+  /** For each server's number, the offset of a unit of which it is the primary. */
   private static final Map<Integer, Long> OFFSETS = new HashMap<>();
 
   @BeforeAll
@@ -67,7 +67,7 @@ class ClusterFailuresIT {
             "1s",
             "--zookeeper-session-timeout",
             "4s");
-    // It moves no session, and comes round to each server; see openAt.
+    // Round robin moves no session, and selects each server in turn; see openAt.
     cluster.sandrift("policy", "set", "default", "round-robin");
     cluster.createVolume(VOLUME, 64L * UNIT);
     try (CuratorFramework zookeeper = zookeeper()) {
@@ -120,7 +120,7 @@ class ClusterFailuresIT {
 
   @Test
   @Tag("S12")
-  void aPausedServersPartitionsAreBusyTheOthersGoOnAndSoDoAllOnceItIsBack() throws Exception {
+  void onlyAPausedServersPartitionsAreBusyAndTheyRecoverWhenItResumes() throws Exception {
     Duration limit = Duration.ofSeconds(12);
     try (Initiator initiator =
             new Initiator(InitiatorOptions.DEFAULT.withTimeouts(limit, limit, limit, SOON));
@@ -150,7 +150,7 @@ class ClusterFailuresIT {
 
   @Test
   @Tag("S12")
-  void aKilledServerComesBackWithWhatItAcknowledgedAndTheOthersNeedNoRestart() throws Exception {
+  void aKilledServerComesBackWithItsAcknowledgedWritesAndTheOthersNeedNoRestart() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = openAt(initiator, 1)) {
       writeAll(device, 4);
@@ -169,7 +169,7 @@ class ClusterFailuresIT {
 
   @Test
   @Tag("S11")
-  void withoutZooKeeperMountedVolumesGoOnAndLoginsAreToldToComeAgain() throws Exception {
+  void withoutZooKeeperMountedVolumesGoOnAndLoginsAreToldToRetry() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = open(initiator, 1)) {
       writeAll(device, 7);
@@ -204,12 +204,13 @@ class ClusterFailuresIT {
   }
 
   /**
-   * The initiator's writes lie in a paused server's sockets. It goes on at another server, under
-   * the same name, and writes newer values; then the paused one, long taken for dead, wakes up.
+   * The initiator's writes are stuck in a paused server's sockets. The initiator continues at
+   * another server, under the same name, and writes newer values. Then the paused server, long
+   * considered dead, resumes.
    */
   @Test
   @Tag("S8")
-  void aServerThatWakesUpAfterItsSessionCantUndoWhatWasWrittenElsewhere() throws Exception {
+  void aServerThatResumesAfterItsSessionExpiredCannotUndoNewerWrites() throws Exception {
     InitiatorOptions alert =
         new InitiatorOptions(
             InitiatorOptions.DEFAULT.initiatorName(),
@@ -254,7 +255,8 @@ class ClusterFailuresIT {
       Awaitility.await()
           .atMost(SOON)
           .until(() -> zookeeper.checkExists().forPath("/sandrift/servers/server-1") != null);
-      // the device may still be trying the old value for server 1; two writes at once have no order
+      // The device may still be retrying the old value at server 1, and concurrent writes
+      // have no order.
       awaitEnd(stuck.get(0));
       write(device, 1, 52);
       for (int server = 1; server <= 3; server++) {
@@ -338,7 +340,7 @@ class ClusterFailuresIT {
     }
   }
 
-  /** At that very server, as the volume is set to multipath. */
+  /** Logs in at exactly that server, which works because the volume is multipath. */
   private static RawLogin login(int server, String host) {
     return Awaitility.await()
         .atMost(Duration.ofSeconds(30))
@@ -375,7 +377,7 @@ class ClusterFailuresIT {
     return value;
   }
 
-  /** Waits for a write that may succeed or be told to come again. */
+  /** Waits for a write that may succeed or fail with a retryable error. */
   private static void awaitEnd(CompletableFuture<Void> write) throws Exception {
     write.handle((done, failure) -> done).get(SOON.toSeconds(), TimeUnit.SECONDS);
   }
@@ -392,7 +394,7 @@ class ClusterFailuresIT {
     void run() throws Exception;
   }
 
-  /** As an initiator's host does: what is told to come again comes again. */
+  /** Retries until the action succeeds, as a host does after a retryable error. */
   private static void eventually(Work work) {
     Awaitility.await()
         .atMost(SOON)
@@ -406,7 +408,7 @@ class ClusterFailuresIT {
     return openAt(initiator, server, cluster.server(server).url(VOLUME));
   }
 
-  /** A login may be redirected: it is repeated until the session is at that very server. */
+  /** A login may be redirected, so it is repeated until the session is at that server. */
   private static BlockDevice openAt(Initiator initiator, int server, String url) {
     return Awaitility.await()
         .atMost(SOON)

@@ -34,8 +34,8 @@ class ConformanceIT {
           Pattern.MULTILINE | Pattern.DOTALL);
 
   /**
-   * The suite's verdict stands alone at a line's end; its log says "[FAILED]" of what it expects to
-   * fail.
+   * The suite's verdict stands alone at a line's end. Its log also prints "[FAILED]" for commands
+   * that it expects to fail.
    */
   private static final Pattern FAILED = Pattern.compile("(?<!\\[)FAILED\\s*$", Pattern.MULTILINE);
 

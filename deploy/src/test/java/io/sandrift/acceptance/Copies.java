@@ -35,7 +35,10 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.awaitility.Awaitility;
 
-/** Small replicated volumes of a running cluster: where their copies are, and what those hold. */
+/**
+ * Inspects small replicated volumes of a running cluster: where their replicas are, and what the
+ * replicas hold.
+ */
 final class Copies implements AutoCloseable {
 
   static final int UNIT_BYTES = 256 << 10;
@@ -74,7 +77,7 @@ final class Copies implements AutoCloseable {
     return wanted.keySet().stream().sorted().toList();
   }
 
-  /** Those of all volumes, always in the same order. */
+  /** Returns the partition entries of all volumes, always in the same order. */
   List<PartitionEntry> entries() {
     return volumes().stream().flatMap(volume -> map(volume).entries().stream()).toList();
   }
@@ -94,7 +97,7 @@ final class Copies implements AutoCloseable {
         .until(() -> zookeeper.checkExists().forPath("/sandrift/servers/" + server.id()) == null);
   }
 
-  /** That of a volume's first partition. */
+  /** Returns the primary of a volume's first partition. */
   Server primaryOf(String volume) {
     String id = map(volume).entry(0).primary().value();
     return cluster.servers().stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
@@ -109,7 +112,10 @@ final class Copies implements AutoCloseable {
     return entries().stream().anyMatch(entry -> entry.inSync().equals(List.of(server)));
   }
 
-  /** Returns false if it has taken others out instead. */
+  /**
+   * Waits until the server shares no replica set with others. Returns false if the server has
+   * removed the others instead.
+   */
   boolean awaitTakenOut(Server server) {
     ServerId id = new ServerId(server.id());
     Awaitility.await(id + " is taken out")
@@ -125,7 +131,8 @@ final class Copies implements AutoCloseable {
   }
 
   /**
-   * Looks into the servers' files: each copy in sync has these bytes. Nobody may write meanwhile.
+   * Asserts, from the servers' files, that each in-sync replica has these bytes. No writes may run
+   * meanwhile.
    *
    * @param images by the name of a volume or of a snapshot
    */
@@ -192,8 +199,8 @@ final class Copies implements AutoCloseable {
   }
 
   /**
-   * In reverse order of names, which copies a file before those it speaks of: synced, index,
-   * extents.
+   * Copies a store in reverse order of names, so that a file is copied before the files that it
+   * refers to: synced, index, extents.
    */
   private static Path snapshot(Path data) throws IOException {
     Path store = data.resolve("store");

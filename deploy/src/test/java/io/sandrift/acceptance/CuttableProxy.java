@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A way to a port of this machine that can be cut, for all who use it or for some of them: then
- * nothing comes through in either direction.
+ * A proxy to a local port that can be cut, for all its clients or only some. Nothing passes a cut
+ * in either direction.
  */
 final class CuttableProxy implements AutoCloseable {
 
@@ -26,7 +26,7 @@ final class CuttableProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  /** What each connection began with, as far as anything has come, by its client's socket. */
+  /** The first bytes received on each connection, by its client's socket. */
   private final Map<Socket, String> greetings = new ConcurrentHashMap<>();
 
   private volatile boolean isCut;
@@ -39,7 +39,7 @@ final class CuttableProxy implements AutoCloseable {
   }
 
   /**
-   * @param from the loopback address that its own connections come from
+   * @param from the loopback address that the proxy's outgoing connections come from
    */
   CuttableProxy(int target, InetAddress from) throws IOException {
     leadTo(target);
@@ -48,12 +48,12 @@ final class CuttableProxy implements AutoCloseable {
     run("proxy-accept", this::accept);
   }
 
-  /** Leads to another port from now on; the first may be 0, which is nowhere. */
+  /** Forwards to another port from now on. The initial port may be 0, which leads nowhere. */
   void leadTo(int port) {
     leadTo(() -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
   }
 
-  /** Asks for each new connection where it leads. */
+  /** Looks up the destination for each new connection. */
   void leadTo(Supplier<InetSocketAddress> address) {
     target = address;
   }
@@ -62,15 +62,15 @@ final class CuttableProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Ends all connections, and every one that is tried from now on. */
+  /** Closes all connections, and every new connection from now on. */
   void cut() {
     isCut = true;
     sockets.forEach(CuttableProxy::end);
   }
 
   /**
-   * The same for those connections alone whose first bytes have this text in them, as servers name
-   * themselves to each other.
+   * Cuts only the connections whose first bytes contain this text. Servers send their names in
+   * those bytes.
    */
   void cut(String caller) {
     unwanted.add(caller);
@@ -83,7 +83,8 @@ final class CuttableProxy implements AutoCloseable {
   }
 
   /**
-   * Holds back what connections carry, as a pulled cable does: nobody is told, and it arrives late.
+   * Holds back the connections' data, like a pulled cable: neither side is notified, and the data
+   * arrive late.
    *
    * @param caller as for {@link #cut(String)}; empty for all
    */
@@ -91,7 +92,7 @@ final class CuttableProxy implements AutoCloseable {
     stalled.add(caller);
   }
 
-  /** Has all bytes arrive so much later. */
+  /** Delays all bytes by the given time. */
   void delay(Duration time) {
     delay = time;
   }
@@ -115,7 +116,7 @@ final class CuttableProxy implements AutoCloseable {
       try {
         lead(listener.accept());
       } catch (IOException e) {
-        // This is closed.
+        // The proxy was closed.
       }
     }
   }
@@ -137,7 +138,7 @@ final class CuttableProxy implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      // The target is away; whoever connected learns it by the connection's end.
+      // The target is down; the client learns that when its connection closes.
     }
     forget(client, to);
   }
@@ -162,7 +163,7 @@ final class CuttableProxy implements AutoCloseable {
       }
       awaitPassage(greetings.getOrDefault(isFirstToSpeak ? from : to, ""));
     } catch (IOException | InterruptedException e) {
-      // Either side has ended; so does the other.
+      // One side has closed, so the other side is closed too.
     }
     forget(from, to);
     greetings.remove(from);

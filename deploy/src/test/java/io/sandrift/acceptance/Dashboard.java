@@ -35,7 +35,7 @@ final class Dashboard {
     browser.await("return " + all(css) + ".length === " + count);
   }
 
-  /** Of all that the selector finds, with single spaces between words. */
+  /** Returns the text of all elements that the selector finds, with single spaces between words. */
   String text(String css) throws Exception {
     return browser.script("return " + textOf(css)).asText();
   }

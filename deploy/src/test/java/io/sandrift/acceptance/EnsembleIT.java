@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two servers and the control process of their machine around three real ZooKeepers, by TLS, known
- * by name and password. About 45 s.
+ * Tests two servers and their machine's control process with three real ZooKeepers, using TLS and
+ * password authentication. About 45 s.
  */
 @Tag("S1")
 @Timeout(300)
@@ -105,7 +105,7 @@ class EnsembleIT {
   }
 
   @Test
-  void nobodyButTheClusterReadsWhatItKeeps() throws Exception {
+  void onlyTheClusterCanReadItsZnodes() throws Exception {
     try (CuratorFramework ours = client(ensemble.as(us()));
         CuratorFramework stranger = client(ensemble.as(null))) {
       List<String> paths = paths(ours);
@@ -115,7 +115,7 @@ class EnsembleIT {
         try {
           assertThat(ours.getACL().forPath(path)).as(path).isEqualTo(THE_CLUSTER_ALONE);
         } catch (KeeperException.NoNodeException e) {
-          // It went in between.
+          // The znode was deleted in the meantime.
         }
         assertThatThrownBy(() -> stranger.getData().forPath(path))
             .as(path)
@@ -128,7 +128,7 @@ class EnsembleIT {
   }
 
   @Test
-  void whoHasNoCertificateIsNotEvenAnswered() {
+  void aClientWithoutACertificateGetsNoAnswer() {
     int member = ensemble.leader().orElseThrow();
     assertThat(ensemble.srvr(member, ensemble.identity())).contains("Mode:");
     assertThat(ensemble.srvr(member, null)).isEmpty();
@@ -197,7 +197,7 @@ class EnsembleIT {
       try {
         client.getChildren().forPath(path).forEach(child -> left.push(path + "/" + child));
       } catch (KeeperException.NoNodeException e) {
-        // It went in between.
+        // The znode was deleted in the meantime.
       }
     }
     return paths;

@@ -55,7 +55,7 @@ final class FaultyDisk {
     return library;
   }
 
-  /** What puts a process on this disk. */
+  /** Returns the environment variables that make a process use this disk. */
   Map<String, String> environment() {
     return Map.of(
         "LD_PRELOAD",
@@ -89,7 +89,10 @@ final class FaultyDisk {
     Files.deleteIfExists(control.resolve("failed"));
   }
 
-  /** Deletes all; returns what {@code store.replaces} must say from now on. */
+  /**
+   * Deletes the data directory, and returns the value that {@code store.replaces} needs from now
+   * on.
+   */
   String empty() throws IOException {
     String dataId =
         new ObjectMapper()
@@ -114,10 +117,10 @@ final class FaultyDisk {
   }
 
   /**
-   * Puts pages that weren't synced back, and wipes the mapped marks. The server must be dead.
+   * Reverts pages that weren't synced, and wipes the mapped marks. The server must be dead.
    *
    * @param share of those pages, 0 to 1
-   * @return how many were put back
+   * @return how many pages were reverted
    */
   int losePower(double share, Random random) throws IOException {
     int pages = 0;

@@ -16,7 +16,7 @@ record FragileCluster(
     RunningCluster running, Map<String, FaultyDisk> disks, GroupAddress group, Copies copies)
     implements AutoCloseable {
 
-  /** Flags of Java that have a server log its replicas' roles. */
+  /** Java flags that make a server log its replicas' roles. */
   static final List<String> LOG_ROLES = List.of("-Dlogback.configurationFile=logback-roles.xml");
 
   private static final int SERVERS = 3;
@@ -49,7 +49,7 @@ record FragileCluster(
   }
 
   /**
-   * @param isSilent whether bytes just don't arrive, or connections end
+   * @param isSilent true to withhold the bytes silently, false to close the connections
    */
   void cutFromPeers(Server server, boolean isSilent) {
     for (Server other : others(server)) {

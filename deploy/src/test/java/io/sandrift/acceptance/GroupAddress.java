@@ -10,8 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 
 /**
- * A group portal on one machine. Each server's hook notes that it has taken the address, and a
- * proxy leads to the one that did so last, as a switch would.
+ * Simulates a group portal on one machine. Each server's hook records that it has taken the
+ * address, and a proxy forwards to the server that did so last, as a switch would.
  */
 final class GroupAddress implements AutoCloseable {
 
@@ -46,7 +46,7 @@ final class GroupAddress implements AutoCloseable {
         hook.toString());
   }
 
-  /** A volume by way of the group portal alone. */
+  /** Returns a volume's URL with only the group portal. */
   DeviceUrl url(String volume) {
     return DeviceUrl.parse(
         "iscsi://127.0.0.1:" + proxy.port() + "/iqn.2026-11.io.sandrift:" + volume + "/0");

@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether what initiators have read of one block can be explained by what was written to it. Pure.
+ * Checks whether the initiators' reads of one block can be explained by the writes to it. Pure.
  *
- * <p>Every write has a value of its own. It takes effect between its call and its end, once or more
- * often, as initiators send again what was not answered; one that never ended may take effect at
- * any time after its call. A read is explained when its value
+ * <p>Every write has a unique value. It takes effect between its call and its end, once or more
+ * often, because initiators resend unanswered commands. A write that never ended may take effect at
+ * any time after its call. A read is explained if its value
  *
  * <ul>
  *   <li>was written by a write that was called before the read ended;
- *   <li>was not overwritten for certain before the read was called: no write that was called after
- *       this value's last chance to take effect had ended by then, and none had been read by then
- *       after that last chance.
+ *   <li>was not certainly overwritten before the read was called. That is, no write that was called
+ *       after this value's last chance to take effect had ended by then, and no other value had
+ *       been read between that last chance and then.
  * </ul>
  *
- * These are necessary conditions: each read is held against every other operation, not all reads
- * against each other at once.
+ * These are necessary conditions: each read is checked against every other operation, but not all
+ * reads against each other at once.
  */
 final class HistoryChecker {
 
-  /** The end of an operation that has none. */
+  /** The end time of an operation that never ended. */
   static final long NEVER = Long.MAX_VALUE;
 
   /**
@@ -45,7 +45,7 @@ final class HistoryChecker {
 
   private HistoryChecker() {}
 
-  /** What can't be explained, in words; empty when all can. */
+  /** Describes the reads that can't be explained; empty if there are none. */
   static List<String> check(List<Write> writes, List<Read> reads) {
     HistoryChecker checker = new HistoryChecker();
     for (Write write : writes) {
@@ -75,7 +75,7 @@ final class HistoryChecker {
     return false;
   }
 
-  /** Something that shows that a value was in the block at some time from {@code since} on. */
+  /** Evidence that a value was in the block at some time from {@code since} on. */
   private record Proof(long value, long since, long until, Object what) {}
 
   private void lookForOverwritten(List<Write> all, List<Read> reads) {
@@ -93,7 +93,7 @@ final class HistoryChecker {
     proofs.sort(Comparator.comparingLong(Proof::until));
     List<Read> inOrder = new ArrayList<>(reads);
     inOrder.sort(Comparator.comparingLong(Read::called));
-    // Of the proofs that lie wholly before a read, the two latest of different values.
+    // Keep the two latest proofs with different values that lie wholly before a read.
     Proof latest = null;
     Proof latestOfAnother = null;
     int next = 0;

@@ -35,7 +35,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aReadBesideAWriteMaySeeBothValues() {
+  void aReadConcurrentWithAWriteMaySeeEitherValue() {
     write(1, 10, 20);
     read(0, 15, 25);
     read(1, 16, 20);
@@ -120,7 +120,7 @@ class HistoryCheckerTest {
     assertThat(HistoryChecker.valueOf(new long[] {5, 6, 5})).isEqualTo(-1);
   }
 
-  /** A register that is really atomic is never accused; one that forgets now and then is. */
+  /** An atomic register always passes; a register that sometimes loses writes fails. */
   @Test
   void randomHistoriesOfAnAtomicRegisterAreExplainedAndThoseOfAForgetfulOneAreNot() {
     int accused = 0;

@@ -52,7 +52,7 @@ class HistoryIT {
 
   @Test
   @Order(2)
-  void aChangeIsToldWithFromAndTo() {
+  void aChangeIsLoggedWithOldAndNewValues() {
     assertThat(server.run("audit --since Yesterday --volume DB"))
         .contains("size 100MiB -> 600MiB")
         .doesNotContain("name log");
@@ -61,7 +61,7 @@ class HistoryIT {
 
   @Test
   @Order(3)
-  void aRefusedLoginIsTold() throws Exception {
+  void aRefusedLoginIsLogged() throws Exception {
     assertThat(server.qemu("db", "read 0 4k")).isFalse();
     assertThat(server.run("audit --kind logins"))
         .containsPattern("127.0.0.1 .* of iqn.* to db refused");

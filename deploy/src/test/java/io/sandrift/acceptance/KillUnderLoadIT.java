@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code kill -9} in the middle of writing, a hundred times over one data directory: whatever was
- * acknowledged is there after the restart.
+ * Runs {@code kill -9} in the middle of writing, a hundred times on one data directory. Every
+ * acknowledged write must be there after the restart.
  */
 @Tag("S11")
 @Tag("long")
@@ -115,7 +115,7 @@ class KillUnderLoadIT {
       assertThat(answered.get())
           .as("of %s writes", begun)
           .isGreaterThanOrEqualTo(begun.get() - DEPTH);
-      // Up to DEPTH writes are under way at this moment.
+      // Up to DEPTH writes are in flight at this moment.
       server.kill();
     }
   }

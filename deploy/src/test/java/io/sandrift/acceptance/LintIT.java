@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What deploys and watches a cluster, judged by the tools that it is written for. */
+/** Checks the deployment and monitoring files with the tools that they are written for. */
 class LintIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -25,7 +25,7 @@ class LintIT {
     promtool("check", "config", "--syntax-only", "prometheus.yaml");
   }
 
-  /** The last word is a file. */
+  /** Runs promtool; the last argument is a file. */
   private static void promtool(String... words) throws Exception {
     List<String> command = new ArrayList<>(List.of(words));
     command.add(0, "promtool");

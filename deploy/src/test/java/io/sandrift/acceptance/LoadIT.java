@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The load of a running server, by every way in which a user meets it. About 25 s. */
+/** Tests every way in which a user sees a running server's load. About 25 s. */
 @Timeout(240)
 class LoadIT {
 
@@ -47,7 +47,7 @@ class LoadIT {
   @TempDir private static Path data;
   private static RunningServer server;
 
-  /** One that reports to the control process of its node, and logs JSON. */
+  /** A server that reports to the control process of its node, and logs JSON. */
   private static RunningServer onNode;
 
   private static MonitorProcess monitor;
@@ -92,14 +92,14 @@ class LoadIT {
     }
   }
 
-  /** Below the ports that the system gives out, so that nobody else gets it meanwhile. */
+  /** Finds a free port below the ephemeral range, so that no other program gets it meanwhile. */
   private static int freePort() throws Exception {
     for (int attempt = 0; attempt < 100; attempt++) {
       int port = 20_000 + new Random().nextInt(10_000);
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (IOException e) {
-        // Somebody has it: another one.
+        // The port is taken; try another.
       }
     }
     throw new AssertionError("no port from 20000 to 30000 is free");

@@ -18,7 +18,10 @@ final class LoadSession {
   private static final int UNIT = Copies.UNIT_BYTES / Sectors.BYTES;
   private static final int[] SECTOR_COUNTS = {1, 7, 8, 8, 8, 32, 128, 128, UNIT + 8};
 
-  /** Changes that wait keep other sessions off their sectors. */
+  /**
+   * A change starts only below this many requests in flight, because waiting changes keep other
+   * sessions off their sectors.
+   */
   private static final int CHANGES_BELOW = 8;
 
   private static final int READS_BELOW = 100;
@@ -69,7 +72,7 @@ final class LoadSession {
       read(random.nextInt(Copies.UNITS * UNIT - count + 1), count);
       return;
     }
-    // Partitions in turn, so that a few requests meet every server.
+    // Take the partitions in turn, so that a few requests reach every server.
     int unit =
         random.nextInt(Copies.UNITS / Copies.PARTITIONS) * Copies.PARTITIONS
             + changes++ % Copies.PARTITIONS;
@@ -83,7 +86,7 @@ final class LoadSession {
     }
   }
 
-  /** Returns where the bytes will be. */
+  /** Starts a read, and returns the array that it will fill. */
   synchronized byte[] read(int first, int count) {
     Sectors.Read read = sectors.beginRead(first, count);
     follow(
@@ -147,7 +150,7 @@ final class LoadSession {
     return begun;
   }
 
-  /** So many of the first requests have all ended. */
+  /** Returns how many requests have completed, counted from the first without a gap. */
   synchronized long answered() {
     return underWay.isEmpty() ? begun : underWay.firstKey();
   }
@@ -156,7 +159,7 @@ final class LoadSession {
     return underWay.isEmpty();
   }
 
-  /** The longest that a request has waited since this was asked last. */
+  /** Returns the longest wait of a request since the last call. */
   synchronized Duration takePause() {
     long longest = Math.max(longestNanos, isIdle() ? 0 : waited(underWay.firstEntry().getValue()));
     longestNanos = 0;

@@ -42,13 +42,13 @@ enum Loss {
       case CUT_FROM_PEERS, CUT_FROM_PEERS_AND_ZOOKEEPER -> cluster.reconnect(server);
       case FULL_DISK, HUNG_DISK -> cluster.disk(server).mend();
       case FAILED_DISK -> {
-        // A failed sync is final for its process.
+        // A process never recovers from a failed sync.
         server.kill();
         cluster.disk(server).mend();
         server.restart();
       }
       case EMPTIED_DISK -> {
-        // Until then its id is taken by the old directory.
+        // Until its registration ends, the server's id belongs to the old directory.
         cluster.copies().awaitUnregistered(server);
         server.setVariable("SANDRIFT_STORE_REPLACES", cluster.disk(server).empty());
         server.restart();

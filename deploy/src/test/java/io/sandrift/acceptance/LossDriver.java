@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Takes one server after the other away from a cluster under load. Each stays away until it is out
- * of all sets and I/O goes on without it; the next follows when all copies are in sync again. The
- * seed chooses kinds and servers; the timing is the machine's.
+ * Fails one server after the other in a cluster under load. Each server stays down until it is out
+ * of all replica sets and I/O goes on without it. The next loss follows when all replicas are in
+ * sync again. The seed chooses kinds and servers; the timing depends on the machine.
  */
 final class LossDriver {
 
-  /** So many requests of a session meet about every partition. */
+  /** This many requests of a session reach about every partition. */
   private static final int ROUND = 2 * Copies.PARTITIONS;
 
   private final FragileCluster cluster;
@@ -37,10 +37,14 @@ final class LossDriver {
     this.victim = cluster.servers().get(random.nextInt(cluster.servers().size()));
   }
 
-  /** One loss and the return; then the copies are compared, before a later join can mend them. */
+  /**
+   * Fails one server and brings it back. Then compares the replicas, before a later resync can
+   * repair them.
+   */
   void loseOne() throws Exception {
     Loss loss = draw();
-    // Not the same twice: the lead hasn't returned to it yet.
+    // Don't pick the same server twice in a row, because it hasn't become a primary again
+    // yet.
     List<Server> candidates = cluster.others(victim);
     victim = candidates.get(random.nextInt(candidates.size()));
     load.resume();
@@ -97,8 +101,8 @@ final class LossDriver {
   }
 
   /**
-   * Returns false if it has taken the others out instead: a machine that stalls makes a second
-   * loss.
+   * Returns false if the server has removed the others from the replica sets instead. A stall of
+   * the machine can cause such a second loss.
    */
   private boolean awaitTakenOut(ServerId id) {
     load.await(id + " is taken out", () -> cluster.copies().sharesNoSet(id));
@@ -118,7 +122,7 @@ final class LossDriver {
         .formatted(losses, lastCopies, load.requests(), pauses, MixedLoad.DETECTION.toMillis());
   }
 
-  /** With the time as the servers' logs have it. */
+  /** Prints a message with the time, in the format of the servers' logs. */
   private static void say(String format, Object... values) {
     System.out.printf("%1$tT.%1$tL %2$s%n", LocalTime.now(), format.formatted(values));
   }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many hosts that want three times the memory that a server has for data, while another server
- * hangs that half of the data are at.
+ * Many hosts request three times a server's memory for data, while another server, which holds half
+ * of the data, hangs.
  */
 @Tag("S1")
 @Timeout(300)
@@ -50,7 +50,7 @@ class MemoryIT {
         RunningCluster.startWith(
             List.of(
                 "-XX:MaxDirectMemorySize=" + DIRECT_MEMORY,
-                // As the sandrift script has it: Netty allocates past Java's own count.
+                // Same flags as in the sandrift script: Netty allocates outside Java's own count.
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "-Dio.netty.tryReflectionSetAccessible=true"),
             2,
@@ -63,7 +63,7 @@ class MemoryIT {
     }
   }
 
-  /** One that gives a connection up whose pings aren't answered. */
+  /** Options of an initiator that drops a connection whose pings aren't answered. */
   private static InitiatorOptions options(int host) {
     InitiatorOptions usual = InitiatorOptions.DEFAULT;
     return new InitiatorOptions(
@@ -91,7 +91,7 @@ class MemoryIT {
   }
 
   @Test
-  void readsThatPileUpBehindAServerThatHangsCostNobodyHisConnection() throws Exception {
+  void readsThatPileUpBehindAHungServerDropNoConnection() throws Exception {
     whileTheOtherServerHangs(BlockDevice::readAsync);
   }
 
@@ -129,7 +129,7 @@ class MemoryIT {
       cluster.server(2).resume();
     }
     CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get(120, TimeUnit.SECONDS);
-    // The last answer may be here before the server has heard that it is sent.
+    // The last answer may arrive before the server has been notified that it was sent.
     await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> metric("sandrift_data_in_flight_bytes"), bytes -> bytes == 0);

@@ -26,7 +26,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class MixedLoad implements AutoCloseable {
 
-  /** After so long a silence an initiator gives its connection up. */
+  /** An initiator drops its connection after this long a silence. */
   static final Duration DETECTION = Duration.ofSeconds(2);
 
   private static final Duration PATIENCE =
@@ -113,7 +113,7 @@ final class MixedLoad implements AutoCloseable {
     maySync = false;
   }
 
-  /** Begins nothing more, and waits for what is under way. */
+  /** Starts no more requests, and waits for the requests in flight. */
   void hold() {
     setRunning(false);
     await("all requests end", () -> sessions.stream().allMatch(LoadSession::isIdle));
@@ -130,7 +130,7 @@ final class MixedLoad implements AutoCloseable {
     setRunning(true);
   }
 
-  /** Holds the load, and reads and judges all; returns each volume's bytes. */
+  /** Holds the load, reads and checks all sectors, and returns each volume's bytes. */
   Map<String, byte[]> readAll() {
     hold();
     Map<String, byte[]> images = new HashMap<>();
@@ -140,7 +140,7 @@ final class MixedLoad implements AutoCloseable {
     return images;
   }
 
-  /** The hosts go down, too, and repeat nothing. */
+  /** The hosts lose power too, and resend nothing. */
   void losePower() {
     setRunning(false);
     sessions.forEach(LoadSession::check);
@@ -157,7 +157,10 @@ final class MixedLoad implements AutoCloseable {
     return requestsOfClosed + sessions.stream().mapToLong(LoadSession::begun).sum();
   }
 
-  /** Waits until each of them has the answers to all its requests so far, and to so many more. */
+  /**
+   * Waits until each session has the answers to all its requests so far, and to the given number of
+   * further requests.
+   */
   void awaitRequests(List<LoadSession> which, int more) {
     Map<LoadSession, Long> goals = new HashMap<>();
     which.forEach(session -> goals.put(session, session.begun() + more));
@@ -166,7 +169,7 @@ final class MixedLoad implements AutoCloseable {
         () -> which.stream().allMatch(session -> session.answered() >= goals.get(session)));
   }
 
-  /** Waits for something, but throws an I/O error or a wrong read at once. */
+  /** Waits for a condition, but throws an I/O error or a wrong read at once. */
   void await(String what, Callable<Boolean> condition) {
     try {
       Awaitility.await(what)

@@ -27,15 +27,15 @@ final class MonitorProcess implements AutoCloseable {
     this.address = address;
   }
 
-  /** Starts one, on any port; ZooKeeper need not run yet. */
+  /** Starts a control process on a free port; ZooKeeper need not run yet. */
   static MonitorProcess start(String zookeeper, String node) throws Exception {
     return start(zookeeper, node, Map.of());
   }
 
   /**
-   * As the other.
+   * Starts a control process with further settings.
    *
-   * @param settings more of zookeeper.*, as variables
+   * @param settings further zookeeper.* settings, as environment variables
    */
   static MonitorProcess start(String zookeeper, String node, Map<String, String> settings)
       throws Exception {

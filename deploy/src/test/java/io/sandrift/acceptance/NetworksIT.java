@@ -101,7 +101,7 @@ class NetworksIT {
 
   @Test
   @Tag("S7")
-  void everyPathToAMultipathVolumeIsToldAndServedWhereTheHostChooses() throws Exception {
+  void everyPathToAMultipathVolumeIsAdvertisedAndServedWhereTheHostChooses() throws Exception {
     cluster.sandrift("volume", "create", "paths", "--size", "1MiB", "--open");
     String asked = portals(cluster.server(1)).get(0).get(0);
     assertThat(paths(asked)).containsExactly(asked + ",1");
@@ -120,7 +120,7 @@ class NetworksIT {
                 DeviceUrl.parse("iscsi://" + portal + "/iqn.2026-11.io.sandrift:paths/0")));
         assertThat(sessions.get(sessions.size() - 1).info().portal()).isEqualTo(portal);
       }
-      // All at once: none has taken another's place.
+      // All sessions are open at once: none has replaced another.
       ByteBuffer block = ByteBuffer.allocate(4096);
       for (BlockDevice session : sessions) {
         session.write(0, block.clear());
@@ -129,7 +129,7 @@ class NetworksIT {
     }
   }
 
-  /** The addresses, with their tags, that a portal's discovery has for the volume of that test. */
+  /** Returns the addresses and tags that a portal's discovery lists for that test's volume. */
   private static List<String> paths(String portal) throws Exception {
     String found = Sandrift.run("client", "ls", portal, "-o", "json").expectSuccess().output();
     for (JsonNode target : JSON.readTree(found).path("targets")) {
@@ -148,7 +148,7 @@ class NetworksIT {
     }
   }
 
-  /** The portals of every server, as this one tells them. */
+  /** Returns the portals of every server, as this server reports them. */
   private static List<List<String>> portals(RunningCluster.Server server) throws Exception {
     List<List<String>> all = new ArrayList<>();
     for (JsonNode one : JSON.readTree(cluster.get(server, "/v1/servers")).path("servers")) {
@@ -159,7 +159,7 @@ class NetworksIT {
     return all;
   }
 
-  /** Where a client ends up that logs in at a portal. */
+  /** Returns where a client that logs in at a portal ends up. */
   private static String served(String portal, String volume) throws Exception {
     String url = "iscsi://" + portal + "/iqn.2026-11.io.sandrift:" + volume + "/0";
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);

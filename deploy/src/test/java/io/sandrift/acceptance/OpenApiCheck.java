@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds values against the schemas of an OpenAPI document: as much of JSON Schema as that document
- * uses, and stricter in one thing, so that nothing is answered that isn't described: an object has
- * no properties but those that its schema names, unless that says {@code additionalProperties}.
+ * Validates values against the schemas of an OpenAPI document. Supports as much of JSON Schema as
+ * that document uses. It is stricter in one point, so that no undocumented field is returned: an
+ * object may have only the properties that its schema names, unless the schema says {@code
+ * additionalProperties}.
  */
 final class OpenApiCheck {
 
@@ -27,7 +28,7 @@ final class OpenApiCheck {
     return document.path("paths").path(path).path(method);
   }
 
-  /** What is wrong with an answer, a line each. */
+  /** Returns the violations in an answer, one line each. */
   List<String> answer(String method, String path, int status, String contentType, JsonNode body) {
     JsonNode responses = operation(method, path).path("responses");
     JsonNode response =
@@ -46,7 +47,7 @@ final class OpenApiCheck {
     return wrong;
   }
 
-  /** What is wrong with the document's own examples. */
+  /** Returns the violations in the document's own examples. */
   List<String> examples() {
     List<String> wrong = new ArrayList<>();
     examples(document, "", wrong);
@@ -139,7 +140,7 @@ final class OpenApiCheck {
     return found.has("allOf") ? together(found.path("allOf")) : found;
   }
 
-  /** One object that has the properties of all. */
+  /** Merges the schemas into one object schema with all their properties. */
   private JsonNode together(JsonNode schemas) {
     ObjectNode whole = JsonNodeFactory.instance.objectNode().put("type", "object");
     for (JsonNode each : schemas) {

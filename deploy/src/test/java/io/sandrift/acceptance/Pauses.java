@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** The longest wait of each session in each loss, as a table. */
 final class Pauses {
 
-  /** Who waited, and when. */
+  /** Which sessions waited, and in which phase. */
   enum Seen {
     AT_SURVIVORS,
     AT_THE_LOST_SERVER,

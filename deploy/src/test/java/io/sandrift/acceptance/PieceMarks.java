@@ -30,7 +30,7 @@ final class PieceMarks {
     ByteBuffer words = ByteBuffer.wrap(Files.readAllBytes(data.resolve(FILE)));
     for (int at = PAGE; at < words.limit(); at += Long.BYTES) {
       if (words.getLong(at) != UNUSED) {
-        // The check of an empty word is its page's number.
+        // The check value of an empty word is its page's number.
         words.putInt(at, at / PAGE).putInt(at + Integer.BYTES, 0);
       }
     }

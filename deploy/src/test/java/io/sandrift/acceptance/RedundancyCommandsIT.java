@@ -50,7 +50,7 @@ class RedundancyCommandsIT {
 
   @Test
   @Order(2)
-  void aDrainNamesOnlyCopiesAndMovesThem() {
+  void aDrainNamesUnreplicatedVolumesAndMovesThem() {
     run(0, "volume create moved --size 3MiB --partitions 3 --replicas 1");
     assertThat(run(0, "server drain server-3")).contains("would take away, in: moved\n");
     run(0, "server drain server-3 --move-data");
@@ -66,7 +66,7 @@ class RedundancyCommandsIT {
 
   @Test
   @Order(4)
-  void aVolumeWhoseOnlyCopyIsAwayIsNotOnline() throws Exception {
+  void aVolumeWhoseOnlyCopyIsDownIsNotOnline() throws Exception {
     run(0, "volume create lone --size 3MiB --partitions 3 --replicas 1");
     cluster.server(3).stop();
     eventually(

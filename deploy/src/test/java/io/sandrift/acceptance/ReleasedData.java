@@ -18,8 +18,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What a released version stored, as {@code released/<commit>.zip} among the tests' resources: the
- * data directory of a demo of one server. To keep another version's:
+ * The data that a released version stored: the data directory of a one-server demo, as {@code
+ * released/<commit>.zip} among the tests' resources. To add another version's data:
  *
  * <ol>
  *   <li>start that version: {@code sandrift demo --servers 1 --data-dir kept}
@@ -36,7 +36,7 @@ final class ReleasedData {
   private static final int BLOCK = 4096;
   private static final int MEBIBYTE = 1 << 20;
 
-  /** A volume and which of its 4 KiB blocks were written: every so many, up to its end. */
+  /** A volume, and the stride at which its 4 KiB blocks were written, up to its end. */
   private record Written(String volume, int sizeBytes, int every) {}
 
   private static final List<Written> WRITTEN =
@@ -82,7 +82,10 @@ final class ReleasedData {
     }
   }
 
-  /** Which blocks don't hold what was written, or hold something where nothing should be. */
+  /**
+   * Lists the blocks that don't hold the written data, or that hold data where there should be
+   * none.
+   */
   static List<String> differences(String portal) throws Exception {
     List<String> differences = new ArrayList<>();
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT)) {

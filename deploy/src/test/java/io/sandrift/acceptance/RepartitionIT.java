@@ -54,11 +54,14 @@ class RepartitionIT {
               Duration.ofMinutes(3),
               Duration.ofMinutes(3));
 
-  /** Where the giving server dies. A capital names a message that has just come. */
+  /**
+   * The steps at which the source server dies. A capitalised step names a message that has just
+   * arrived.
+   */
   private static final List<String> SOURCE_STEPS =
       List.of("growing", "placed", "leading", "handing-over", "Open", "retired");
 
-  /** Where the taking server dies. */
+  /** The steps at which the destination server dies. */
   private static final List<String> DESTINATION_STEPS =
       List.of("placed", "Write", "Complete", "Release", "leading", "giving-back");
 
@@ -150,9 +153,7 @@ class RepartitionIT {
     }
   }
 
-  /**
-   * One session's durable writes to a few units, all of partitions of the server that serves it.
-   */
+  /** One session writes durably to a few units, all in partitions of the session's own server. */
   private void spreadHotPartitions(RunningCluster cluster) throws Exception {
     InitiatorOptions options = PATIENT.withQueueDepth(HOT_DEPTH);
     try (Initiator initiator = new Initiator(options);
@@ -195,7 +196,7 @@ class RepartitionIT {
                     : writeOn(device, offset, isOver));
   }
 
-  /** What earlier load has left in the averages may be worth a move, too, at first. */
+  /** At first, earlier load that is still in the averages may justify a move too. */
   private ObjectNode awaitPlanThatMoves(RunningCluster cluster, List<Integer> hot) {
     String request = "{\"rebalance\":\"load\",\"volumes\":[\"v\"]}";
     return await()
@@ -217,7 +218,7 @@ class RepartitionIT {
     try (RunningCluster cluster =
         RunningCluster.startWith(
             List.of("-Dsandrift.fault.file=" + fault), 2, directory, "--peer-patience", "60s")) {
-      // Few partitions: what is asked is what becomes of the one that is under way.
+      // Few partitions suffice, because only the partition that is being moved matters.
       cluster.createVolume("v", FEW_BYTES, FEW_PARTITIONS);
       try (CheckedLoad load = load(cluster, FEW_BYTES)) {
         load.awaitRounds(1);
@@ -237,9 +238,10 @@ class RepartitionIT {
   }
 
   /**
-   * Has a server give all its partitions to the other, and starts the one again that dies of it.
+   * Moves all of a server's partitions to the other server, and restarts the server that dies
+   * during the move.
    *
-   * @return the one that has them now
+   * @return the server that has the partitions now
    */
   private String moveAll(
       RunningCluster cluster, Path fault, String step, String source, String victim)
@@ -278,7 +280,7 @@ class RepartitionIT {
         .orElseThrow();
   }
 
-  /** What a server has of partitions that others own is freed after a while. */
+  /** Waits until servers have freed their data of partitions that moved to other servers. */
   private void awaitNoLeftovers(RunningCluster cluster) {
     await()
         .atMost(PATIENCE)
@@ -376,7 +378,7 @@ class RepartitionIT {
     }
   }
 
-  /** The newest plan once it is one that this user began. */
+  /** Waits until the newest plan is a plan that this user began, and returns it. */
   private String awaitPlan(RunningCluster cluster, String by) {
     return await()
         .atMost(PATIENCE)
@@ -399,7 +401,10 @@ class RepartitionIT {
         .get(0);
   }
 
-  /** Waits until a server owns so many partitions of "v": maps take a moment to get about. */
+  /**
+   * Waits until a server is the primary of the given number of partitions of "v". Maps take a
+   * moment to propagate.
+   */
   private void awaitPartitions(RunningCluster cluster, String server, int least, int most) {
     await()
         .atMost(PATIENCE)
@@ -414,7 +419,7 @@ class RepartitionIT {
     return partitions(cluster.server(1));
   }
 
-  /** Whose each partition of "v" is. */
+  /** Returns the primary of each partition of "v". */
   private Map<Integer, String> partitions(RunningCluster.Server asked) throws Exception {
     Map<Integer, String> owners = new TreeMap<>();
     for (JsonNode partition : JSON.readTree(body(asked, "/v1/volumes/v/load")).path("partitions")) {

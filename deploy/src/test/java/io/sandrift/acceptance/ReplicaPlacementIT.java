@@ -29,8 +29,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One volume's replicas come, move and go while it is written and read. Each test goes on from the
- * one before.
+ * Adds, moves and removes one volume's replicas while it is written and read. Each test continues
+ * from the previous test.
  */
 @Tag("S12")
 @Tag("S3")
@@ -80,14 +80,14 @@ class ReplicaPlacementIT {
 
   @Test
   @Order(2)
-  void aServerThatIsNeededForThemIsNotRemoved() throws Exception {
+  void aServerThatIsNeededForThreeReplicasIsNotRemoved() throws Exception {
     assertThat(send("POST", "/v1/servers/server-3/remove", "{}").body())
         .contains("sandrift volume replicas v 2");
   }
 
   @Test
   @Order(3)
-  void itShrinksToTwo() throws Exception {
+  void theVolumeShrinksToTwoReplicas() throws Exception {
     keep(2);
   }
 
@@ -112,14 +112,14 @@ class ReplicaPlacementIT {
 
   @Test
   @Order(5)
-  void theReplicasOfAServerThatStaysAwayAreRebuiltElsewhere() throws Exception {
+  void theReplicasOfAServerThatStaysDownAreRebuiltElsewhere() throws Exception {
     cluster.server(2).stop();
     awaitWhole(2, "server-1", "server-3");
   }
 
   @Test
   @Order(6)
-  void itShrinksToOne() throws Exception {
+  void theVolumeShrinksToOneReplica() throws Exception {
     keep(1);
   }
 
@@ -134,7 +134,10 @@ class ReplicaPlacementIT {
             .toArray(String[]::new));
   }
 
-  /** Until each partition has so many replicas, all in sync, and just these servers hold them. */
+  /**
+   * Waits until each partition has the given number of replicas, all in sync, and exactly these
+   * servers hold them.
+   */
   private static void awaitWhole(int replicas, String... servers) {
     eventually(
         () -> {

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The upgrade guide's procedure, with the same version on both sides: each server in turn is
- * drained, stopped, started and let in again, under a client that verifies all that it reads. About
- * 30 s.
+ * drained, stopped, started and undrained, while a client verifies all its reads. About 30 s.
  */
 @Timeout(900)
 @Tag("long")
@@ -29,7 +28,9 @@ class RollingRestartIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** Commands for a server that is being restarted wait; so long only on a machine that crawls. */
+  /**
+   * How long commands may wait for a restarting server. Only a very slow machine needs this long.
+   */
   private static final Duration RESTART_LIMIT = Duration.ofMinutes(4);
 
   @TempDir static Path directory;
@@ -61,7 +62,7 @@ class RollingRestartIT {
     }
   }
 
-  /** Every server finds all of them there and nothing wrong. */
+  /** Waits until every server sees all servers, and reports no problem. */
   private static void awaitHealth(RunningCluster cluster) {
     for (Server server : cluster.servers()) {
       Awaitility.await()

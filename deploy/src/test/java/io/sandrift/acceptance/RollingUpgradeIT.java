@@ -53,7 +53,7 @@ class RollingUpgradeIT {
       disabledReason = "for 0.1")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void bothServeAndMoveSessionsAndPartitionsMoveOnceAllAreNew(boolean isOlderFirst)
+  void mixedVersionsServeAndMoveSessionsAndPartitionsMoveAfterTheUpgrade(boolean isOlderFirst)
       throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
     List<String> current = ClassArchive.options();
@@ -124,12 +124,14 @@ class RollingUpgradeIT {
     }
   }
 
-  /** Has all partitions of a server move away, as soon as they may. */
+  /** Moves all partitions off a server, as soon as that is allowed. */
   private static Tool.Result empty(Server leaving, Server by) throws Exception {
     return Sandrift.run("repartition", "run", "--remove", leaving.id(), "--admin", by.admin());
   }
 
-  /** From any release; {@code -Dsandrift.replicas=true} uses two copies, which 0.1 lacks. */
+  /**
+   * Upgrades from any release. {@code -Dsandrift.replicas=true} uses two copies, which 0.1 lacks.
+   */
   @Test
   void hostsWorkWhileOneServerAfterTheOtherIsUpgraded() throws Exception {
     List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
@@ -158,7 +160,7 @@ class RollingUpgradeIT {
     }
   }
 
-  /** Waits until that is said of the only plan. */
+  /** Waits until the only plan's description contains the text. */
   private static void awaitPlan(RunningCluster cluster, Server asked, String said) {
     Awaitility.await()
         .atMost(PATIENCE)

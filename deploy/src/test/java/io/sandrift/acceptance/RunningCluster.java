@@ -41,7 +41,7 @@ final class RunningCluster implements AutoCloseable {
   private static final Pattern PEER = Pattern.compile("^  peers +([0-9.]+:\\d+)");
   private static final Pattern ADMIN = Pattern.compile("^  admin API +https?://([0-9.]+:\\d+)");
 
-  /** One server, through all the processes that it has been. */
+  /** One server, across all its restarts. */
   static final class Server {
 
     private final String id;
@@ -71,7 +71,7 @@ final class RunningCluster implements AutoCloseable {
       return portal;
     }
 
-    /** HOST:PORT where the other servers reach it. */
+    /** HOST:PORT where the other servers reach this server. */
     String peer() {
       return peer;
     }
@@ -86,7 +86,7 @@ final class RunningCluster implements AutoCloseable {
       return "iscsi://" + portal + "/iqn.2026-11.io.sandrift:" + volume + "/0";
     }
 
-    /** Sets a variable for its next processes. */
+    /** Sets an environment variable for the server's future processes. */
     void setVariable(String name, String value) {
       environment.put(name, value);
     }
@@ -113,9 +113,9 @@ final class RunningCluster implements AutoCloseable {
       }
     }
 
-    /** Asks it to stop, SIGTERM; returns its exit code. */
+    /** Stops the server with SIGTERM, and returns its exit code. */
     int stop() throws InterruptedException {
-      // By its handle, which leaves the output open for the last lines.
+      // Use the process handle, which leaves the output open for the last lines.
       process.toHandle().destroy();
       if (!process.waitFor(120, TimeUnit.SECONDS)) {
         process.destroyForcibly();
@@ -172,9 +172,10 @@ final class RunningCluster implements AutoCloseable {
       }
       whole.addAll(List.of("--peer-address", peer, "--admin-address", admin));
       ProcessBuilder builder = new ProcessBuilder(whole).redirectErrorStream(true);
-      // What is made may be mounted; tests of access lists say otherwise by a flag.
+      // New volumes are open to all initiators; tests of access lists override this with a
+      // flag.
       builder.environment().put("SANDRIFT_ACCESS_OPEN", "true");
-      // Tests of replicas ask for them.
+      // Tests that need more replicas ask for them.
       builder.environment().put("SANDRIFT_VOLUME_REPLICAS", "1");
       builder.environment().putAll(environment);
       process = builder.start();
@@ -237,7 +238,7 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * As {@link #restart}, as another version.
+     * As {@link #restart}, with another version.
      *
      * @param other options of {@code java} that give it the class path
      */
@@ -246,7 +247,7 @@ final class RunningCluster implements AutoCloseable {
       restart();
     }
 
-    /** Starts it again, after it was killed or stopped, and waits until it is ready. */
+    /** Starts the server again, after it was killed or stopped, and waits until it is ready. */
     void restart() throws Exception {
       if (process != null && process.isAlive()) {
         throw new IllegalStateException(id + " still runs");
@@ -256,13 +257,16 @@ final class RunningCluster implements AutoCloseable {
     }
   }
 
-  /** Null where servers are told of another one. */
+  /** Null if the servers use an external ZooKeeper. */
   private final @Nullable TestingServer zookeeper;
 
   private final Map<String, Server> servers = new LinkedHashMap<>();
   private final Map<String, CuttableProxy> proxies = new LinkedHashMap<>();
 
-  /** What the other servers reach each one through, where links between servers can be cut. */
+  /**
+   * The proxy through which the other servers reach each server, if links between servers can be
+   * cut.
+   */
   private final Map<String, CuttableProxy> peerProxies = new LinkedHashMap<>();
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -290,7 +294,7 @@ final class RunningCluster implements AutoCloseable {
   /**
    * As {@link #start}.
    *
-   * @param jvm more flags of Java itself; they are stronger than the usual ones
+   * @param jvm more flags of Java itself; they override the usual flags
    */
   static RunningCluster startWith(List<String> jvm, int count, Path directory, String... settings)
       throws Exception {
@@ -313,9 +317,9 @@ final class RunningCluster implements AutoCloseable {
   }
 
   /**
-   * As {@link #start}, around a ZooKeeper that is somebody else's.
+   * As {@link #start}, with an external ZooKeeper.
    *
-   * @param settings say where that is
+   * @param settings give that ZooKeeper's address
    */
   static RunningCluster startElsewhere(int count, Path directory, String... settings)
       throws Exception {
@@ -333,7 +337,7 @@ final class RunningCluster implements AutoCloseable {
   }
 
   /**
-   * As the other.
+   * Starts a cuttable cluster with further options.
    *
    * @param jvm more flags of Java itself
    * @param environment more variables for the server with that id
@@ -370,7 +374,7 @@ final class RunningCluster implements AutoCloseable {
     }
   }
 
-  /** One without servers yet: {@link #launch} starts them. */
+  /** Creates a cluster without servers; {@link #launch} starts them. */
   static RunningCluster empty(Path directory, String... settings) throws Exception {
     return new RunningCluster(new TestingServer(), directory, List.of(), List.of(settings));
   }
@@ -409,31 +413,31 @@ final class RunningCluster implements AutoCloseable {
     return directory.resolve(server.id());
   }
 
-  /** Waits for all that were launched. */
+  /** Waits until all launched servers are ready. */
   void awaitReady() throws InterruptedException {
     for (Server server : servers()) {
       server.awaitReady();
     }
   }
 
-  /** What server {@code number}, from 1, reaches ZooKeeper through. */
+  /** Returns the proxy through which server {@code number}, from 1, reaches ZooKeeper. */
   CuttableProxy wayToZooKeeper(int number) {
     return proxies.get("server-" + number);
   }
 
-  /** Ends what two servers, numbered from 1, have between them, until {@link #mendLink}. */
+  /** Cuts the connections between two servers, numbered from 1, until {@link #mendLink}. */
   void cutLink(int one, int other) {
     peerProxies.get("server-" + one).cut("server-" + other);
     peerProxies.get("server-" + other).cut("server-" + one);
   }
 
-  /** As {@link #cutLink}, but neither is told: see {@link CuttableProxy#stall}. */
+  /** As {@link #cutLink}, but neither server is notified: see {@link CuttableProxy#stall}. */
   void stallLink(int one, int other) {
     peerProxies.get("server-" + one).stall("server-" + other);
     peerProxies.get("server-" + other).stall("server-" + one);
   }
 
-  /** Delays what servers send each other. */
+  /** Delays the traffic between servers. */
   void delayLinks(Duration time) {
     peerProxies.values().forEach(proxy -> proxy.delay(time));
   }
@@ -443,7 +447,7 @@ final class RunningCluster implements AutoCloseable {
     peerProxies.get("server-" + other).mend();
   }
 
-  /** One more server. */
+  /** Adds a server. */
   Server join(String id, String... more) throws Exception {
     Server server = prepare(id, more);
     server.launch();
@@ -452,7 +456,7 @@ final class RunningCluster implements AutoCloseable {
   }
 
   /**
-   * One more server, of another version.
+   * Adds a server of another version.
    *
    * @param classes options of {@code java} that give it the class path
    */
@@ -506,7 +510,7 @@ final class RunningCluster implements AutoCloseable {
     return servers.get("server-" + number);
   }
 
-  /** The ZooKeeper of all; it can be stopped, and restarted on its port and its data. */
+  /** The cluster's ZooKeeper. It can be stopped, and restarted on its port and its data. */
   TestingServer zookeeper() {
     return Objects.requireNonNull(zookeeper, "it isn't this cluster's");
   }
@@ -541,7 +545,7 @@ final class RunningCluster implements AutoCloseable {
     createVolume(name, Map.of("sizeBytes", sizeBytes, "partitions", partitions));
   }
 
-  /** The same with any properties, by their names in the admin API. */
+  /** Makes a volume with any properties, given by their names in the admin API. */
   void createVolume(String name, Map<String, Object> properties) throws Exception {
     Map<String, Object> body = new HashMap<>(properties);
     body.put("name", name);

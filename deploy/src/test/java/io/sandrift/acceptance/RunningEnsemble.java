@@ -41,7 +41,7 @@ final class RunningEnsemble implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int ANSWER_MILLIS = 20_000;
 
-  /** Below the ports that the system gives out, so that nobody else gets one meanwhile. */
+  /** Below the ephemeral range, so that no other program gets one of these ports meanwhile. */
   private static final int FIRST_PORT = 20_000;
 
   private static final int PORTS = 10_000;
@@ -56,7 +56,7 @@ final class RunningEnsemble implements AutoCloseable {
     this.pki = directory.resolve("pki");
   }
 
-  /** Starts one, and returns when it has a leader. */
+  /** Starts an ensemble, and returns when it has a leader. */
   static RunningEnsemble start(Path directory) throws Exception {
     Files.createDirectories(directory);
     RunningEnsemble ensemble = new RunningEnsemble(directory);
@@ -83,7 +83,10 @@ final class RunningEnsemble implements AutoCloseable {
     }
   }
 
-  /** False if a member ended, as it does when somebody has taken a port meanwhile. */
+  /**
+   * Returns false if a member exited, which happens when another program has taken a port
+   * meanwhile.
+   */
   private boolean launch(String attempt) throws Exception {
     close();
     members.clear();
@@ -161,7 +164,7 @@ final class RunningEnsemble implements AutoCloseable {
           held.add(socket);
           free.add(socket.getLocalPort());
         } catch (IOException e) {
-          // Somebody has it: another one.
+          // The port is taken; try another.
         }
       }
     } finally {
@@ -175,7 +178,7 @@ final class RunningEnsemble implements AutoCloseable {
     return free;
   }
 
-  /** The index of the member that says that it leads. */
+  /** The index of the member that reports being the leader. */
   Optional<Integer> leader() {
     for (int i = 0; i < members.size(); i++) {
       if (members.get(i).isAlive() && srvr(i, identity()).contains("Mode: leader")) {
@@ -194,7 +197,7 @@ final class RunningEnsemble implements AutoCloseable {
     }
   }
 
-  /** What a member answers to whom has this certificate; nothing if it doesn't answer. */
+  /** Returns a member's answer to a client with this certificate; empty if it doesn't answer. */
   String srvr(int member, @Nullable Path certificate) {
     try (SSLSocket socket = (SSLSocket) context(certificate).getSocketFactory().createSocket()) {
       socket.connect(new InetSocketAddress("127.0.0.1", ports.get(member)), ANSWER_MILLIS);
@@ -230,7 +233,7 @@ final class RunningEnsemble implements AutoCloseable {
     }
   }
 
-  /** All members, and the path below which the cluster's znodes are to lie. */
+  /** Lists all members, and the root path of the cluster's znodes. */
   String connectString() {
     return String.join(",", ports.stream().map(port -> "localhost:" + port).toList()) + "/lab";
   }
@@ -248,7 +251,7 @@ final class RunningEnsemble implements AutoCloseable {
     return directory.resolve("password");
   }
 
-  /** What servers are told, by key. */
+  /** The servers' settings for this ensemble, by key. */
   Map<String, String> settings() {
     return Map.of(
         "zookeeper.connect",
@@ -263,7 +266,7 @@ final class RunningEnsemble implements AutoCloseable {
         identity().toString());
   }
 
-  /** A client's way, with the cluster's certificate. */
+  /** Returns a client's connection settings, with the cluster's certificate. */
   Ensemble as(@Nullable Identity identity) {
     return new Ensemble(connectString(), new Tls(authority(), identity()), identity, false);
   }

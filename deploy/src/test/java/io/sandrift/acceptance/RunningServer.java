@@ -82,7 +82,8 @@ final class RunningServer implements AutoCloseable {
     command.addAll(arguments);
     command.addAll(List.of("--data-dir", dataDirectory.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    // What is made may be mounted; tests of access lists say otherwise by a flag.
+    // New volumes are open to all initiators; tests of access lists override this with a
+    // flag.
     builder.environment().put("SANDRIFT_ACCESS_OPEN", "true");
     RunningServer server = new RunningServer(builder.start());
     server.readLines();

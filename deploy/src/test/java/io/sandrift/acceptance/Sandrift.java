@@ -22,7 +22,7 @@ final class Sandrift {
     return Tool.run(DEADLINE, command(arguments).toArray(new String[0]));
   }
 
-  /** Runs it in this process, which saves a start of Java; returns all that it said. */
+  /** Runs a command in this process, which saves a start of Java, and returns all its output. */
   static String runHere(String admin, int exitCode, String command) {
     StringWriter said = new StringWriter();
     PrintWriter both = new PrintWriter(said);

@@ -56,7 +56,7 @@ class SchedulesIT {
 
   @Test
   @Order(3)
-  void oneScheduleIsChangedAndTheOthersStay() {
+  void aSingleScheduleIsChangedAndTheOthersStay() {
     assertThat(run(0, "snapshot schedule db --every 60m --keep 5"))
         .containsPattern("db +1h +5 .*\ndb +1d +30 ");
   }
@@ -77,7 +77,8 @@ class SchedulesIT {
   @Test
   @Order(5)
   void aFailureShowsInTheListAndInTheMetricsOfEachServer() throws Exception {
-    // A user has taken the name: today's, and tomorrow's in case midnight comes between.
+    // A user has already taken the snapshot's name for today, and for tomorrow in case
+    // midnight passes.
     LocalDate today = LocalDate.now(ZoneOffset.UTC);
     for (LocalDate day : List.of(today, today.plusDays(1))) {
       run(0, "snapshot create lone:auto-1d-" + day.format(DateTimeFormatter.BASIC_ISO_DATE));

@@ -6,9 +6,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each sector of a volume may hold. All sessions read and change all sectors, but a sector has
- * one change under way at a time, so its versions have an order. A read must show no older version
- * than was acknowledged, or read, before it began. Safe for all threads.
+ * Tracks the versions that each sector of a volume may hold. All sessions read and change all
+ * sectors, but a sector has one change in flight at a time, so its versions have an order. A read
+ * must show no older version than was acknowledged, or read, before it began. Safe for all threads.
  */
 final class Sectors {
 
@@ -31,9 +31,9 @@ final class Sectors {
   private int lastVersion;
 
   /**
-   * All are zeros at first.
+   * All sectors start as zeros.
    *
-   * @param salt tells this volume's bytes from all others
+   * @param salt distinguishes this volume's bytes from other volumes' bytes
    */
   Sectors(String volume, int count, long salt) {
     this.volume = volume;
@@ -88,7 +88,7 @@ final class Sectors {
     Arrays.setAll(durable, sector -> Math.max(durable[sector], covered[sector]));
   }
 
-  /** Only what was durable is owed from now on. */
+  /** From now on, reads need show only the durable versions. */
   synchronized void losePower() {
     System.arraycopy(durable, 0, visible, 0, durable.length);
   }
@@ -100,7 +100,7 @@ final class Sectors {
         ByteBuffer.allocate(count * BYTES));
   }
 
-  /** Throws if it shows lost, stale or foreign bytes. */
+  /** Throws if the read shows lost, stale or foreign bytes. */
   synchronized void endRead(Read read) {
     for (int i = 0; i < read.oldest().length; i++) {
       check(read.first() + i, read.oldest()[i], read.data().slice(i * BYTES, BYTES));

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The judge of {@link ServerLossIT} finds what it is there to find. */
+/** Tests that the checker of {@link ServerLossIT} detects the faults that it is meant to detect. */
 @Tag("S12")
 class SectorsTest {
 

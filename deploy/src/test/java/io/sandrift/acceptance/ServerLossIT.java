@@ -60,8 +60,8 @@ class ServerLossIT {
   private static FragileCluster cluster;
 
   /**
-   * Marks are cleared after a minute without a loss. These two spend it while the others are
-   * tested.
+   * Marks are cleared after a minute without a loss. This pair of servers waits out that minute
+   * while the other tests run.
    */
   private static RunningCluster pair;
 
@@ -96,7 +96,7 @@ class ServerLossIT {
 
   @Test
   @Order(1)
-  void afterAPowerCutOfAllWhatWasFlushedIsThereAndTheCopiesAreEqual() throws Exception {
+  void afterAPowerCutOfAllServersFlushedDataSurviveAndReplicasAreEqual() throws Exception {
     Random random = new Random(SEED);
     cluster.copies().awaitWhole();
     for (Server server : cluster.servers()) {
@@ -231,7 +231,7 @@ class ServerLossIT {
 
   @Test
   @Order(6)
-  void aVolumeCreatedJustAfterAServerDiedLiesAtTheOthers() throws Exception {
+  void aVolumeCreatedJustAfterAServerDiedIsPlacedOnTheOthers() throws Exception {
     RunningCluster running = cluster.running();
     cluster.copies().awaitWhole();
     running.server(3).kill();
@@ -264,7 +264,8 @@ class ServerLossIT {
   }
 
   /**
-   * One disk loses all that wasn't synced, the others each another part; returns how many pages.
+   * One disk loses all unsynced pages, and each other disk a different part of them. Returns the
+   * number of lost pages.
    */
   private static int losePower(Random random) throws IOException {
     List<Double> shares = new ArrayList<>(List.of(1.0, 0.7, 0.3));

@@ -37,7 +37,10 @@ class SharedUnitIT {
   private static final Duration DEADLINE = Duration.ofMinutes(4);
   private static final Pattern FAILED = Pattern.compile("(?<!\\[)FAILED\\s*$", Pattern.MULTILINE);
 
-  /** 100,000 take about a minute on a quiet machine; a test run has less patience. */
+  /**
+   * 100,000 increments take about a minute on a quiet machine, which is too long for a normal test
+   * run.
+   */
   private static final int INCREMENTS = Integer.getInteger("sandrift.increments", 10_000);
 
   private static final int BLOCK = 512;
@@ -108,7 +111,7 @@ class SharedUnitIT {
     }
   }
 
-  /** A device learns its new size from nothing but the unit attention. */
+  /** A device learns its new size only from the unit attention. */
   @Test
   void aVolumeThatGrowsHasGrownForTheSessionsOfEveryServer() throws Exception {
     cluster.sandrift("policy", "set", "growing", "round-robin");
@@ -164,7 +167,7 @@ class SharedUnitIT {
     return ByteBuffer.allocate(BLOCK).putLong(0, values[0]).putLong(Long.BYTES, values[1]);
   }
 
-  /** As an initiator's host does: what is told to come again comes again. */
+  /** Retries the read until it succeeds, as a host does after a retryable error. */
   private static long[] read(BlockDevice device) throws Exception {
     ByteBuffer block = ByteBuffer.allocate(BLOCK);
     long deadline = System.nanoTime() + DEADLINE.toNanos();

@@ -113,14 +113,14 @@ class SnapshotBackupIT {
   }
 
   @Test
-  void aSnapshotOfTheSameNameIsNoBase() throws Exception {
+  void anUnrelatedSnapshotOfTheSameNameIsNoBase() throws Exception {
     cluster.createVolume("namesake", 16 * MIB, 2);
     succeed("snapshot create namesake:sunday");
     assertRefused("volume import namesake --from ./monday --overwrite", 4, "has no snapshot of");
   }
 
   @Test
-  void aVolumeThatHasLeftTheBaseIsRefusedUntilItIsRolledBack() throws Exception {
+  void aVolumeChangedSinceTheBaseIsRefusedUntilItIsRolledBack() throws Exception {
     succeed("volume import used --from ./sunday");
     String base = snapshotsOf("used").get(0);
     try (BlockDevice used = mount("used", 16)) {
@@ -150,7 +150,7 @@ class SnapshotBackupIT {
   }
 
   @Test
-  void aPipeGetsWhatAFileGets() throws Exception {
+  void anExportToAPipeEqualsTheExportToAFile() throws Exception {
     Process process = process("volume export db --snapshot monday --since sunday --to -").start();
     assertThat(files.resolve("monday")).hasBinaryContent(process.getInputStream().readAllBytes());
     assertThat(process.waitFor()).isZero();
@@ -182,9 +182,9 @@ class SnapshotBackupIT {
     assertThat(isPublished("db:monday")).isTrue();
   }
 
-  /** At that rate, reading it would take hours. */
+  /** At this rate limit, reading the unallocated blocks would take hours. */
   @Test
-  void whatIsUnallocatedIsNotRead() throws Exception {
+  void unallocatedBlocksAreNotRead() throws Exception {
     cluster.createVolume("empty", 10L << 30, 2);
     succeed("volume export empty --to ./empty --rate 1MiB --state-dir ./state");
     assertThat(files.resolve("empty")).hasSize(10L << 30);
@@ -209,7 +209,10 @@ class SnapshotBackupIT {
     assertHolds("undone", image);
   }
 
-  /** A socket's file stands in: it too has no length, and is neither regular nor a stream. */
+  /**
+   * A socket file stands in for the block device: it too has no length, and is neither regular nor
+   * a stream.
+   */
   @Test
   void aBlockDeviceIsOverwrittenOnlyIfTold() throws Exception {
     try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -261,7 +264,7 @@ class SnapshotBackupIT {
   }
 
   @Test
-  void copiesAreLoweredOnlyAtTheOldestRelative() throws Exception {
+  void replicasOfALineageAreLoweredOnlyThroughItsOldestVolume() throws Exception {
     cluster.createVolume("origin", Map.of("sizeBytes", MIB, "partitions", 1, "replicas", 2));
     succeed("snapshot create origin:a");
     succeed("volume create scratch --from origin:a");

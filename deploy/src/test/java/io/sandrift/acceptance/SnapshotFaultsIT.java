@@ -62,7 +62,7 @@ class SnapshotFaultsIT {
   private static final int KEPT = 5;
   private static final Random RANDOM = new Random(SEED);
 
-  /** What was read at first, by snapshot and volume. */
+  /** The images that were read first, by snapshot and volume. */
   private static final Map<String, Map<String, byte[]>> IMAGES = new LinkedHashMap<>();
 
   @TempDir static Path directory;
@@ -98,7 +98,10 @@ class SnapshotFaultsIT {
     }
   }
 
-  /** The early ones give a piece a history that a join must send in several parts. */
+  /**
+   * The early snapshots give a piece such a long history that a resync must send it in several
+   * parts.
+   */
   @Test
   @Order(1)
   void aCutOverTwoVolumesShowsOneMoment() throws Exception {
@@ -110,7 +113,7 @@ class SnapshotFaultsIT {
     IMAGES.put("early-3", publishAndRead(cluster.servers().get(0), "early-3"));
   }
 
-  /** The lost server is taking a snapshot itself, and is at any step of it. */
+  /** The lost server is itself taking a snapshot, and may be at any step of that. */
   @Test
   @Order(2)
   void snapshotsSurviveFailoversAndReachReturningReplicas() throws Exception {
@@ -230,8 +233,8 @@ class SnapshotFaultsIT {
     Map<String, byte[]> all = new HashMap<>();
     IMAGES.forEach(
         (name, images) -> images.forEach((volume, image) -> all.put(volume + ":" + name, image)));
-    // The files are copied while the servers work on them, so a look may be torn; a wrong copy
-    // stays wrong.
+    // The files are copied while the servers change them, so one check may see a torn
+    // state. Retrying is safe, because a wrong replica stays wrong.
     Awaitility.await()
         .atMost(Duration.ofSeconds(40))
         .pollInSameThread()
@@ -255,7 +258,7 @@ class SnapshotFaultsIT {
         .until(() -> initiator.open(cluster.group().url(target)), device -> true);
   }
 
-  /** Repeats what is answered with 503, as a user would. */
+  /** Retries a request that is answered with 503, as a user would. */
   private static void call(Server server, String method, String path, Object body) {
     HttpResponse<String> answer =
         Awaitility.await(method + " " + path)

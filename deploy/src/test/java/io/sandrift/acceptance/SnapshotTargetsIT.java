@@ -159,7 +159,7 @@ class SnapshotTargetsIT {
 
   @Test
   @Tag("security")
-  void aSnapshotAsksForWhatItsVolumeAsksForNow() throws Exception {
+  void aSnapshotUsesItsVolumesCurrentAccessRules() throws Exception {
     send("POST", "/volumes", Map.of("name", "guarded", "from", "db:monday"));
     takeAndPublish("guarded:past");
     run("iscsi-inq", url("guarded:past"));
@@ -184,7 +184,7 @@ class SnapshotTargetsIT {
   }
 
   @Test
-  void aRollbackEndsSessionsAndIsToldToTheNext() throws Exception {
+  void aRollbackEndsSessionsAndIsReportedToTheNextSession() throws Exception {
     guardedCloneWithPast("undone");
     try (RawLogin before = logIn("undone")) {
       send("POST", "/snapshots/undone:past/rollback?force=true", Map.of());
@@ -206,7 +206,7 @@ class SnapshotTargetsIT {
     send("POST", "/snapshots/copied:past/rollback?force=true", Map.of());
 
     qemuIo("copied", "read -P 1 0 16m");
-    // A copy is BUSY until the server has opened its own way anew.
+    // A copy command is BUSY until the server has reopened its internal nexus.
     await()
         .atMost(PATIENCE)
         .untilAsserted(
@@ -245,7 +245,7 @@ class SnapshotTargetsIT {
     send("PUT", "/snapshots/" + snapshot + "/target", Map.of());
   }
 
-  /** Always as the same initiator port. */
+  /** Logs in, always with the same initiator port. */
   private static RawLogin logIn(String disk) throws Exception {
     RawLogin login =
         RawLogin.to(
@@ -278,7 +278,7 @@ class SnapshotTargetsIT {
     return Tool.run(PATIENCE, command).expectSuccess().output();
   }
 
-  /** By the server that the administrator doesn't use. */
+  /** Returns the disk's URL at the server that the administrator doesn't use. */
   private static String url(String disk) {
     return cluster.server(2).url(disk);
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A volume that is striped over three servers, by way of each of them. */
+/** Tests a volume that is striped over three servers, through each of them. */
 @Timeout(180)
 class StripedVolumeIT {
 
@@ -83,7 +83,8 @@ class StripedVolumeIT {
                 int known = 0;
                 for (JsonNode one :
                     JSON.readTree(cluster.get(server, "/v1/load")).path("servers")) {
-                  // A knee is in a sample only: it was measured there, and heard of here.
+                  // Only a sample has a knee, so this server has received the other server's
+                  // sample.
                   if (one.path("liveness").asText().equals("alive") && one.has("knee")) {
                     known++;
                   }
@@ -95,7 +96,7 @@ class StripedVolumeIT {
 
   @Test
   @Tag("S11")
-  void whatIsWrittenThroughOneServerIsReadThroughAnotherAtOnce() throws Exception {
+  void dataWrittenThroughOneServerAreReadThroughAnotherAtOnce() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice writer = open(initiator, 1);
         BlockDevice reader = open(initiator, 2)) {
@@ -113,7 +114,7 @@ class StripedVolumeIT {
 
   @Test
   @Tag("S12")
-  void aFlushThroughAnyServerSyncsTheOwnersThatHaveWritesAndNoOthers() throws Exception {
+  void aFlushThroughAnyServerSyncsOnlyThePrimariesThatHaveWrites() throws Exception {
     try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice writer = open(initiator, 1);
         BlockDevice flusher = open(initiator, 2)) {

@@ -25,10 +25,10 @@ final class Tgt implements AutoCloseable {
     this.port = port;
   }
 
-  /** Starts it; disk number n, from 1 on, is the n-th file. */
+  /** Starts tgt; disk number n, from 1 on, is the n-th file. */
   static Tgt start(Path directory, List<Path> disks) throws Exception {
     Files.createDirectories(Path.of("/var/run/tgtd"));
-    // The port is free until somebody else takes it in between; then the next one is tried.
+    // Another program may take the free port in the meantime; then the next port is tried.
     for (int attempt = 1; ; attempt++) {
       int port = freePort();
       String control = Long.toString(1000 + (ProcessHandle.current().pid() * 7 + attempt) % 30000);

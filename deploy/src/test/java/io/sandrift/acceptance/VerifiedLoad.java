@@ -7,8 +7,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads at random without a pause, on a thread of its own, and looks whether each read
- * gives what was written last. The part of the device that it uses is nobody else's.
+ * Writes and reads at random without a pause, on its own thread, and checks that each read returns
+ * the last written data. Nothing else may use its part of the device.
  */
 final class VerifiedLoad implements AutoCloseable {
 
@@ -67,17 +67,17 @@ final class VerifiedLoad implements AutoCloseable {
     return operations;
   }
 
-  /** The longest that one of them took. */
+  /** The longest duration of a read or write. */
   double longestMillis() {
     return longestNanos / 1e6;
   }
 
-  /** What went wrong, or null: an I/O error, or a block with other contents than were written. */
+  /** The first failure, or null: an I/O error, or a block that differs from the written data. */
   @Nullable Throwable failure() {
     return failure;
   }
 
-  /** Ends it, reads everything once more, and throws what went wrong. */
+  /** Stops the load, reads everything once more, and throws any failure. */
   @Override
   public void close() throws Exception {
     isStopped = true;

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The load that other tests rely on notices what it is there for. */
+/** Tests that {@link VerifiedLoad}, which other tests rely on, detects failures. */
 @Timeout(60)
 class VerifiedLoadTest {
 
@@ -50,7 +50,7 @@ class VerifiedLoadTest {
     return VerifiedLoad.start(device, 0, 1, SHORT);
   }
 
-  /** A device that writes nothing, and reads as it is told. */
+  /** A device that discards writes, and answers reads as the test specifies. */
   private record Device(Function<ByteBuffer, CompletableFuture<Void>> reading)
       implements BlockDevice {
 

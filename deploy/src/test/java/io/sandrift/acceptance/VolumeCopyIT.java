@@ -28,7 +28,7 @@ class VolumeCopyIT {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void aDiskOfAnotherTargetComesInAfterAKillAndGoesOutAgainAsItWas() throws Exception {
+  void aDiskOfAnotherTargetIsImportedAfterAKillAndExportedUnchanged() throws Exception {
     Tool.require("tgtd", "tgt");
     Path original = disk("original", true);
     Path empty = disk("empty", false);
@@ -43,7 +43,7 @@ class VolumeCopyIT {
           run(server, "volume", "import", "v", "--from", tgt.url(1), "--verify").expectSuccess();
       assertThat(imported.output()).contains("were copied by an earlier run").contains("verified");
 
-      // A third of it is zeros, which take no space.
+      // A third of the disk is zeros, which take no space.
       Tool.Result shown =
           Sandrift.run("volume", "show", "v", "-o", "json", "--admin", server.admin());
       assertThat(shown.expectSuccess().output())
@@ -63,10 +63,10 @@ class VolumeCopyIT {
     }
   }
 
-  /** Such as the last backup, put back in its place after a run that was cut off. */
+  /** An example is the last backup, put back in its place after an interrupted run. */
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
-  void anotherFileOfTheSameNameAndLengthIsNoRunThatWasCutOff() throws Exception {
+  void anotherFileOfTheSameNameAndLengthDoesNotCountAsAnInterruptedRun() throws Exception {
     Path backup = disk("backup", true);
     Path image = files.resolve("image");
     try (RunningServer server = RunningServer.start(files.resolve("data"))) {

@@ -17,15 +17,18 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * Writes and unmaps in several volumes, each after the one before was acknowledged, as a database
- * and its log do. A snapshot of one moment shows the first so many of them, and no other.
+ * Writes and unmaps in several volumes, each step after the previous step was acknowledged, as a
+ * database and its log do. A consistent snapshot shows a prefix of the steps, and no later step.
  */
 final class WriteChain implements AutoCloseable {
 
   private static final int SECTOR = 512;
   private static final long PAUSE_MILLIS = 4;
 
-  /** Small, so that it is written between any two snapshots and gets a long history. */
+  /**
+   * The hot range is small, so that it is written between any two snapshots and gets a long
+   * history.
+   */
   private static final int HOT_BYTES = 64 << 10;
 
   private record Step(String volume, int offset, int length, byte value) {}
@@ -64,7 +67,10 @@ final class WriteChain implements AutoCloseable {
     }
   }
 
-  /** The images are what the volumes held after {@code least} to {@code most} steps. */
+  /**
+   * Asserts that the images match the volumes after some number of steps from {@code least} to
+   * {@code most}.
+   */
   void assertOneMoment(Map<String, byte[]> images, int least, int most) {
     Map<String, byte[]> state = new HashMap<>();
     volumes.forEach(volume -> state.put(volume, new byte[Copies.VOLUME_BYTES]));
@@ -103,7 +109,8 @@ final class WriteChain implements AutoCloseable {
           new Step(
               volume, offset / Copies.UNIT_BYTES * Copies.UNIT_BYTES, Copies.UNIT_BYTES, (byte) 0);
       case 1, 2, 3, 4 -> new Step(volume, 0, HOT_BYTES, value);
-      // Within one unit: a cut may fall between the parts of a longer write, as a power cut may.
+      // Stay within one unit: a cut may fall between the parts of a longer write, as a power
+      // cut may.
       default ->
           new Step(
               volume,

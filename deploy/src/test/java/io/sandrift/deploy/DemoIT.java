@@ -49,7 +49,7 @@ class DemoIT {
   }
 
   @Test
-  void afterSigtermItEndsInOrderAndNothingListensAnyMore() throws Exception {
+  void afterSigtermTheDemoStopsCleanlyAndNothingListens() throws Exception {
     Process demo = demo();
     URI url = urlOf(demo);
     demo.destroy();
@@ -61,7 +61,7 @@ class DemoIT {
 
   @Test
   @Tag("long")
-  void itStartsAgainWhereAKilledOneEnded() throws Exception {
+  void theDemoRestartsWithTheDataOfAKilledDemo() throws Exception {
     Process first = demo();
     urlOf(first);
     first.destroyForcibly().waitFor(60, TimeUnit.SECONDS);
@@ -70,7 +70,7 @@ class DemoIT {
 
   @Test
   @Tag("long")
-  void aSecondOneOnTheSameDirectoryIsToldWhoHasIt() throws Exception {
+  void aSecondDemoOnTheSameDirectoryNamesTheProcessThatUsesIt() throws Exception {
     Process first = demo();
     urlOf(first);
     Process second = demo();
@@ -81,7 +81,7 @@ class DemoIT {
   }
 
   @Test
-  void aTakenPortalIsToldInOneLine() throws Exception {
+  void aTakenPortalIsReportedInOneLine() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       String portal = "127.0.0.1:" + taken.getLocalPort();
       Process demo = demo("--portal", portal);

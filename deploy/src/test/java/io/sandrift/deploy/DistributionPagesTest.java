@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the distribution says of the program is what the program says of itself. */
+/** Tests that the distribution's generated files match the program. */
 class DistributionPagesTest {
 
   @TempDir Path directory;
@@ -28,7 +28,7 @@ class DistributionPagesTest {
   }
 
   @Test
-  void whatItShowsAsDefaultsIsAcceptedWithoutTheCommentSign() throws Exception {
+  void theShownDefaultsAreAcceptedWhenUncommented() throws Exception {
     String everything = DistributionPages.settings().replaceAll("(?m)^#(?=[a-z])", "");
     for (Setting<?> setting : ServerSettings.all()) {
       assertThat(everything).containsPattern("(?m)^" + setting.key() + ": ");
@@ -52,7 +52,7 @@ class DistributionPagesTest {
   }
 
   @Test
-  void noLineOfAHelpTextIsTakenForARequestOfTheManual() {
+  void noLineOfAHelpTextIsMistakenForARoffRequest() {
     String manual = DistributionPages.manual("1.2.3", "2026-11-21");
     assertThat(manual.lines().filter(line -> line.startsWith(".")))
         .allMatch(line -> line.matches("\\.(TH|SH|nf|fi|B|I|TP)( .*)?"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example programs, which no build compiles, are right. */
+/** Checks the example programs, which the build doesn't otherwise compile. */
 @Tag("S9")
 class ExamplesTest {
 

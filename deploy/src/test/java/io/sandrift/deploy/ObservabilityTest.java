@@ -25,7 +25,7 @@ class ObservabilityTest {
 
   private static final Pattern NAME = Pattern.compile("\\bsandrift_[a-z0-9_]+");
 
-  /** A name with what is asked of its labels. */
+  /** Matches a metric's name with its label selectors. */
   private static final Pattern SELECTOR = Pattern.compile("(sandrift_[a-z0-9_]+)\\{([^}]*)}");
 
   private static final Pattern GROUPING = Pattern.compile("\\b(?:by|without) \\(([a-z_, ]*)\\)");
@@ -34,7 +34,7 @@ class ObservabilityTest {
   private static final Set<String> FOREIGN = Set.of("instance", "job");
 
   @Test
-  void theDashboardAsksForWhatServersTell() throws Exception {
+  void theDashboardQueriesOnlyExportedMetrics() throws Exception {
     JsonNode dashboard =
         new ObjectMapper()
             .readTree(OBSERVABILITY.resolve("grafana/dashboards/sandrift.json").toFile());
@@ -47,7 +47,7 @@ class ObservabilityTest {
   }
 
   @Test
-  void theDashboardsPanelsLieBesideEachOtherAndHaveNumbersOfTheirOwn() throws Exception {
+  void theDashboardsPanelsDoNotOverlapAndHaveUniqueIds() throws Exception {
     JsonNode panels =
         new ObjectMapper()
             .readTree(OBSERVABILITY.resolve("grafana/dashboards/sandrift.json").toFile())
@@ -68,7 +68,7 @@ class ObservabilityTest {
   }
 
   @Test
-  void theAlertsAskForWhatServersTellAndLeadToAnAnswer() throws Exception {
+  void theAlertsQueryOnlyExportedMetricsAndLinkToARunbook() throws Exception {
     JsonNode rules =
         new YAMLMapper()
             .readTree(OBSERVABILITY.resolve("alerts.yaml").toFile())

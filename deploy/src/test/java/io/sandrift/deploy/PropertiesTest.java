@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** jqwik passes over a property that has an annotation of JUnit's, and the build goes on. */
+/** jqwik silently skips a property that has a JUnit annotation, and the build still passes. */
 class PropertiesTest {
 
-  /** All annotations of a method one of which is jqwik's. */
+  /** Matches all annotations of a method that has a jqwik annotation. */
   private static final Pattern PROPERTY =
       Pattern.compile("(?m)^(?: +@.*\\n)*? +@(?:Property|Example)\\b.*\\n(?: +@.*\\n)*");
 
@@ -19,7 +19,7 @@ class PropertiesTest {
       Pattern.compile("(?m)^import org\\.junit\\.jupiter\\.[a-z.]+\\.([A-Z]\\w*);");
 
   @Test
-  void noPropertyIsPassedOverForAnAnnotationOfJUnits() {
+  void noPropertyIsSkippedBecauseOfAJUnitAnnotation() {
     List<String> sources = TestSource.all().stream().map(TestSource::text).toList();
     List<String> wrong = sources.stream().flatMap(PropertiesTest::wrong).toList();
     assertThat(sources.stream().flatMap(PropertiesTest::properties)).hasSizeGreaterThan(50);
@@ -30,7 +30,7 @@ class PropertiesTest {
     return PROPERTY.matcher(source).results().map(MatchResult::group);
   }
 
-  /** Properties with an annotation that the file has from JUnit, by import or by its whole name. */
+  /** Finds properties with a JUnit annotation, whether it is imported or fully qualified. */
   private static Stream<String> wrong(String source) {
     List<String> imported =
         JUNIT.matcher(source).results().map(found -> "@" + found.group(1)).toList();

@@ -18,8 +18,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help;
 
 /**
- * The reference pages in docs are what the program itself says. When one of these tests fails, run
- * {@code mvn test -pl deploy -am -Dtest=ReferencePagesTest -Dsandrift.write-pages=true
+ * Tests that the reference pages in docs match the program's own output. When one of these tests
+ * fails, run {@code mvn test -pl deploy -am -Dtest=ReferencePagesTest -Dsandrift.write-pages=true
  * -Dsurefire.failIfNoSpecifiedTests=false}, and look at the difference.
  */
 class ReferencePagesTest {

@@ -26,7 +26,8 @@ class SecurityPageTest {
     Map<String, String> sources = new HashMap<>();
     TestSource.all().forEach(source -> sources.put(source.type(), source.text()));
     int answers = 0;
-    // The class whose methods the table names without it; null outside of tables of threats.
+    // The class of the methods that the table names without a class; null outside of
+    // tables of threats.
     String usual = null;
     for (String line : Files.readAllLines(ROOT.resolve("docs/security.md"))) {
       List<String> cells = Stream.of(line.split("\\|", -1)).map(String::strip).toList();

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A file of the tests, of whichever module.
+ * A test source file of any module.
  *
  * @param type the name of its class, without the package
- * @param text all that it holds
+ * @param text the file's content
  */
 record TestSource(String type, String text) {
 

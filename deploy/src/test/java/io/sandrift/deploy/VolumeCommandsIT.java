@@ -30,7 +30,7 @@ import picocli.CommandLine;
 @Timeout(60)
 class VolumeCommandsIT {
 
-  /** What a command did. */
+  /** A command's exit code and output. */
   private record Outcome(int exitCode, String out, String err) {}
 
   @TempDir static Path directory;
@@ -78,7 +78,7 @@ class VolumeCommandsIT {
   }
 
   @Test
-  void creatingADifferentOneOfTheSameNameIsAConflict() {
+  void creatingADifferentVolumeOfTheSameNameIsAConflict() {
     volume("create", "scratch", "--size", "10GiB");
     Outcome outcome = volume("create", "scratch", "--size", "11GiB");
     assertThat(outcome.exitCode()).isEqualTo(4);
@@ -146,7 +146,7 @@ class VolumeCommandsIT {
   }
 
   @Test
-  void anEmptyListIsSaidOnStandardErrorOnly() {
+  void anEmptyListIsReportedOnStandardErrorOnly() {
     Outcome outcome = volume("list");
     assertThat(outcome.exitCode()).isZero();
     assertThat(outcome.out()).isEmpty();
@@ -192,7 +192,7 @@ class VolumeCommandsIT {
   @ParameterizedTest
   @ValueSource(
       strings = {"http://%s/v1", "http://%s/v1/", "http://%s/", "%s", "http://%s", " %s\r"})
-  void theAddressThatAServerPrintsWillDo(String form) {
+  void theAddressThatAServerPrintsIsAccepted(String form) {
     Outcome outcome = run("volume", "list", "--admin", form.formatted(running.self().admin()));
     assertThat(outcome.err()).contains("No volumes yet");
   }
@@ -213,7 +213,7 @@ class VolumeCommandsIT {
   }
 
   @Test
-  void withoutATerminalToAskAtNothingIsDeleted() {
+  void deletionWithoutATerminalForConfirmationDeletesNothing() {
     volume("create", "a", "--size", "1MiB");
     Outcome outcome = volume("delete", "a");
     assertThat(outcome.exitCode()).isEqualTo(2);
@@ -244,7 +244,7 @@ class VolumeCommandsIT {
         "volume load nope|there is no volume 'nope'",
         "user delete nobody|there is no user 'nobody'",
       })
-  void whatIsNotThereIsNeverAnsweredAsIfItWere(String command, String message) {
+  void aMissingObjectIsAlwaysAnError(String command, String message) {
     volume("create", "a", "--size", "1MiB");
     Outcome outcome = at(command.split(" "));
     assertThat(outcome.err()).contains(message);
@@ -260,7 +260,7 @@ class VolumeCommandsIT {
   }
 
   @Test
-  void aPolicyForAClassWithoutVolumesIsSetWithAWord() {
+  void aPolicyForAClassWithoutVolumesIsSetWithAWarning() {
     volume("create", "a", "--size", "1MiB", "--service-class", "silver");
     assertThat(at("policy", "set", "silver", "round-robin").err()).isEmpty();
     Outcome outcome = at("policy", "set", "sliver", "round-robin");
@@ -365,7 +365,7 @@ class VolumeCommandsIT {
   }
 
   @Test
-  void anUnknownFlagIsAnsweredWithThoseThatAreLikeIt() {
+  void anUnknownFlagIsAnsweredWithSimilarFlags() {
     Outcome outcome = run("server", "--limits-session", "1");
     assertThat(outcome.exitCode()).isEqualTo(2);
     assertThat(outcome.err()).contains("--limits-sessions");
@@ -373,7 +373,7 @@ class VolumeCommandsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"bash", "zsh"})
-  void aShellIsTaughtToComplete(String shell) {
+  void theCompletionScriptIsPrinted(String shell) {
     Outcome outcome = run("completion", shell);
     assertThat(outcome.exitCode()).isZero();
     assertThat(outcome.out()).contains("complete -F", "resize", "--service-class");

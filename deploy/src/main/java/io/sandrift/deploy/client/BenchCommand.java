@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
     })
 final class BenchCommand implements Runnable {
 
-  /** The order of the accesses, and what they are. */
+  /** The order and the kind of the accesses. */
   enum Pattern {
     randread,
     randwrite,

@@ -8,12 +8,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes back what a command has set up, the last first. Safe for all threads: after Ctrl-C a
- * shutdown hook closes it while the command still runs.
+ * Undoes a command's setup steps, in reverse order. Safe for all threads: after Ctrl-C a shutdown
+ * hook closes it while the command still runs.
  */
 final class Cleanup implements AutoCloseable {
 
-  /** Something done, or undone. */
+  /** A setup step, or its reversal. */
   interface Step {
     void run() throws IOException;
   }
@@ -29,9 +29,9 @@ final class Cleanup implements AutoCloseable {
   }
 
   /**
-   * Does a step and notes how it is undone, with no Ctrl-C between the two.
+   * Runs a step and records how to undo it, so that Ctrl-C can't come between the two.
    *
-   * @param advice what the user is told if it can't be undone
+   * @param advice shown to the user if the step can't be undone
    */
   synchronized void setUp(Step step, Step undo, String advice) throws IOException {
     requireOpen();

@@ -1,6 +1,6 @@
 package io.sandrift.deploy.client;
 
-/** What the client commands' exit codes mean; numbers as everywhere else. */
+/** The exit codes of the client commands. The numbers are the same as for all other commands. */
 final class ClientExit {
 
   static final String FAILURE_LINE =

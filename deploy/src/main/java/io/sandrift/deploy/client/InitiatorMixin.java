@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** The options that say how the initiator behaves. */
 final class InitiatorMixin {
 
-  /** Which code talks to the target. */
+  /** The initiator implementation to use. */
   enum Engine {
     sandrift,
     jscsi
@@ -84,7 +84,7 @@ final class InitiatorMixin {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
-  /** What the options come to. */
+  /** Converts the command line's options into the initiator's options. */
   InitiatorOptions options(int queueDepth) {
     try {
       InitiatorOptions options = InitiatorOptions.DEFAULT.withQueueDepth(queueDepth);
@@ -162,7 +162,7 @@ final class InitiatorMixin {
   /**
    * Opens a device, fetching the current options at each login.
    *
-   * @throws CommandFailure if no portal lets it in
+   * @throws CommandFailure if no portal accepts the login
    */
   BlockDevice open(Initiator initiator, DeviceUrl url, Supplier<InitiatorOptions> atLogin) {
     try {

@@ -24,7 +24,7 @@ final class OpenedVolume implements AutoCloseable {
   }
 
   /**
-   * @throws CommandFailure if no portal lets the command in
+   * @throws CommandFailure if no portal accepts the login
    */
   static OpenedVolume open(
       VolumeAddress volume,

@@ -126,7 +126,7 @@ final class ReadCommand implements Runnable {
               progress.at(written[0]);
             });
     for (long at = begin; at < begin + bytes; ) {
-      // Requests are whole blocks; what was not asked for is cut off again.
+      // Requests cover whole blocks, so the extra bytes are trimmed afterwards.
       long start = at - at % block;
       long end = Math.min(begin + bytes, start + REQUEST_BYTES);
       int whole = (int) ((end - start + block - 1) / block * block);

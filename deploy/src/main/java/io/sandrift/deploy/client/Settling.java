@@ -11,7 +11,7 @@ final class Settling {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** What is repeated. */
+  /** The operation to retry. */
   interface Attempt<T> {
     T run() throws IOException;
   }
@@ -19,7 +19,7 @@ final class Settling {
   private Settling() {}
 
   /**
-   * @param exitCode of the failures that may pass
+   * @param exitCode the exit code of failures that may be temporary
    */
   static <T> T despite(int exitCode, Attempt<T> attempt) throws IOException {
     long deadline = System.nanoTime() + LIMIT.toNanos();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One address for dashboard and commands, whichever server is lost: it carries each connection to a
- * server that answers, on two threads.
+ * Gives the dashboard and commands one address that survives the loss of any server. Forwards each
+ * connection to a server that answers, on two threads.
  */
 final class AdminForwarder implements AutoCloseable {
 
@@ -29,7 +29,8 @@ final class AdminForwarder implements AutoCloseable {
       Executors.newCachedThreadPool(new DefaultThreadFactory("demo-admin", true));
 
   /**
-   * @param listening on a loopback address, as the servers ask nobody for a token; closed with this
+   * @param listening on a loopback address, because the demo's servers require no token; closed
+   *     with this object
    */
   AdminForwarder(ServerSocket listening) {
     this.listening = listening;
@@ -39,7 +40,7 @@ final class AdminForwarder implements AutoCloseable {
     return listening.getLocalPort();
   }
 
-  /** Forwards from now on, to the first of these that answers. */
+  /** Starts to forward connections to the first of these servers that answers. */
   void start(Supplier<List<HostPort>> servers) {
     threads.execute(() -> accept(servers));
   }
@@ -66,7 +67,7 @@ final class AdminForwarder implements AutoCloseable {
   private void carry(Socket client, List<HostPort> servers) {
     try (client;
         Socket server = new Socket()) {
-      // On a busy machine all may be late.
+      // On a busy machine, all servers may answer too late.
       HostPort chosen =
           servers.stream()
               .filter(admin -> new AdminRequests(admin).answers())

@@ -11,13 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 
-/** What a demo asks of one server's admin API. Blocks. */
+/** A demo's requests to one server's admin API. All methods block. */
 record AdminRequests(HostPort admin) {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
 
-  /** Whether it runs; one that is paused takes connections, too. */
+  /**
+   * Whether the server answers a request. Connecting isn't enough, because a paused server accepts
+   * connections too.
+   */
   boolean answers() {
     try {
       HttpURLConnection request = open("/health/live", PROBE_LIMIT);
@@ -31,7 +34,9 @@ record AdminRequests(HostPort admin) {
     }
   }
 
-  /** Makes the volume unless another server has, and waits until this one presents it. */
+  /**
+   * Creates the volume unless another server has done so, and waits until this server presents it.
+   */
   void create(VolumeSpec volume, int replicas) throws IOException {
     send(
         "POST",

@@ -30,7 +30,7 @@ final class ClusterDemo implements VolumeListener {
   /**
    * The options of the command.
    *
-   * @param restartAfter for how long a server that has ended stays away
+   * @param restartAfter the delay before a server that has exited is restarted
    */
   record Wishes(
       int servers,
@@ -94,7 +94,7 @@ final class ClusterDemo implements VolumeListener {
       Patience.within(REPLICAS_LIMIT, () -> cluster.isRedundant(name));
     }
     if (wishes.isSkewed()) {
-      // Brings clients to the first server alone, and then lets the adaptive policy have them.
+      // Send all clients to the first server, and then let the adaptive policy spread them.
       admin.setPolicy(
           "{\"policy\":\"intake\",\"parameters\":{\"choice\":\"identifier\",\"threshold\":\"10\"}}");
       SkewedLoad load = SkewedLoad.open(Banner.url(group.toString(), name));
@@ -197,7 +197,7 @@ final class ClusterDemo implements VolumeListener {
     out.flush();
   }
 
-  /** Runs as the JVM's shutdown hook. A demo that was ready ends with 0, also by a signal. */
+  /** Runs as the JVM's shutdown hook. A demo that was ready exits with 0, even after a signal. */
   private void stop() {
     SkewedLoad load = clients;
     if (load != null) {

@@ -41,7 +41,7 @@ final class DemoCluster implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * @param zookeeper closed with this
+   * @param zookeeper closed with this object
    */
   DemoCluster(DemoDirectory directory, LocalZooKeeper zookeeper) {
     this.directory = directory;

@@ -159,7 +159,8 @@ public final class DemoCommand implements Runnable {
             .flag(ServerSettings.SERVER_ID, DemoDirectory.idOf(1))
             .flag(ServerSettings.PORTALS, "--portal", portal)
             .flag(ServerSettings.ADMIN_ADDRESS, "--admin", admin)
-            // On loopback, and for trying: what is made here can be mounted at once.
+            // The demo listens on loopback and is only for trying out, so new volumes are open to
+            // all initiators.
             .flag(ServerSettings.ACCESS_OPEN, "true");
     try {
       run(settings.conclude(), directory, wanted);

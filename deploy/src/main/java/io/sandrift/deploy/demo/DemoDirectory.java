@@ -16,7 +16,7 @@ import java.time.Duration;
  */
 final class DemoDirectory implements AutoCloseable {
 
-  /** More than the servers of a demo that was killed take to stop. */
+  /** Longer than the servers of a killed demo take to stop. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
   private final Path path;
@@ -27,7 +27,7 @@ final class DemoDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Locks it, and waits until no earlier process has the data of these servers. */
+  /** Locks the directory, and waits until no earlier process uses these servers' data. */
   static DemoDirectory open(Path directory, int servers) throws IOException, InterruptedException {
     Path path = directory.toAbsolutePath().normalize();
     Files.createDirectories(dataOf(path, 1));

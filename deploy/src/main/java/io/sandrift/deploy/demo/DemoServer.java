@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One server of a demo, as a process of its own. It stops when its standard input ends, and so when
- * this process does, however that ends. Safe for all threads.
+ * One server of a demo, as a child process. The server stops when its standard input closes, which
+ * happens whenever this process ends, for any reason. Safe for all threads.
  */
 final class DemoServer {
 
@@ -35,7 +35,7 @@ final class DemoServer {
     this.process = process;
   }
 
-  /** Starts it with this process's Java and its options, and an empty log. */
+  /** Starts the server with this process's Java and Java options, and an empty log. */
   static DemoServer start(DemoDirectory directory, int number, List<String> flags)
       throws IOException {
     String id = DemoDirectory.idOf(number);
@@ -73,9 +73,9 @@ final class DemoServer {
   }
 
   /**
-   * Waits for its banner.
+   * Waits for the server's banner.
    *
-   * @throws IOException with the end of its log, if none comes
+   * @throws IOException with the end of the server's log, if no banner appears
    */
   void awaitReady(Duration limit) throws IOException, InterruptedException {
     boolean isInTime =
@@ -96,7 +96,10 @@ final class DemoServer {
     }
   }
 
-  /** Asks it to stop, for good, and kills it after the limit; completes when it has ended. */
+  /**
+   * Asks the server to stop for good, and kills it after the limit. Completes when the process has
+   * ended.
+   */
   synchronized CompletableFuture<Process> stop(Duration limit) {
     isStopped = true;
     process.destroy();

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for what other processes do. */
+/** Waits for conditions that depend on other processes. */
 final class Patience {
 
   private static final long POLL_MILLIS = 100;
@@ -15,7 +15,7 @@ final class Patience {
 
   private Patience() {}
 
-  /** Whether it came true in time. */
+  /** Returns whether the condition became true in time. */
   static boolean within(Duration limit, Condition condition)
       throws IOException, InterruptedException {
     long began = System.nanoTime();

@@ -16,7 +16,9 @@ final class Ports {
 
   private Ports() {}
 
-  /** The address {@code steps} ports further on; port 0 stays any free one. */
+  /**
+   * Returns the address {@code steps} ports further on. Port 0, which means any free port, stays 0.
+   */
   static HostPort after(HostPort address, int steps) {
     return address.port() == 0 ? address : address.withPort(address.port() + steps);
   }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clients that all come to one server, for a demo whose visitors watch them being spread: each
+ * Clients that all log in at one server, so that a demo can show them being spread. Each client
  * reads at random, several blocks at a time, until it is closed.
  */
 final class SkewedLoad implements AutoCloseable {
@@ -35,7 +35,7 @@ final class SkewedLoad implements AutoCloseable {
   /**
    * Opens the clients' sessions, one after the other.
    *
-   * @throws IOException if one isn't let in
+   * @throws IOException if a login is refused
    */
   static SkewedLoad open(String url) throws IOException {
     SkewedLoad load = new SkewedLoad();
@@ -81,7 +81,7 @@ final class SkewedLoad implements AutoCloseable {
         return;
       } catch (Exception e) {
         if (!isClosed) {
-          log.warn("a client of the demo has ended: {}", e.toString());
+          log.warn("A demo client has stopped: {}", e.toString());
         }
         return;
       }

@@ -1,6 +1,6 @@
 /**
- * {@code sandrift demo}: a cluster on one machine, to be tried and to be broken. Runs on the
- * command's thread, and is stopped by the JVM's shutdown hook. May import all modules.
+ * {@code sandrift demo}: a cluster on one machine, for trying out features and failures. Runs on
+ * the command's thread, and is stopped by the JVM's shutdown hook. May import all modules.
  */
 @NullMarked
 package io.sandrift.deploy.demo;

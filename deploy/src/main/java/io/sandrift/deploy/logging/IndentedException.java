@@ -4,7 +4,10 @@ import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import io.sandrift.volume.text.Visible;
 
-/** An exception below its log line, indented throughout: no message of it looks like a line. */
+/**
+ * Prints an exception below its log line, with every line indented, so that no exception message
+ * can look like a log line.
+ */
 public final class IndentedException extends ThrowableProxyConverter {
 
   @Override

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.sandrift.volume.text.Visible;
 
-/** The message on one line, whatever names and reasons in it try to do. */
+/** Keeps a log message on one line, even if names or reasons in it contain control characters. */
 public final class VisibleMessage extends MessageConverter {
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * What the log's lines are made of, beyond what Logback has. Named by {@code
- * sandrift-logging-text.xml}; called on whatever thread logs.
+ * Sandrift's additions to Logback's formatting of log lines. Named by {@code
+ * sandrift-logging-text.xml}; called on any thread that logs.
  */
 @NullMarked
 package io.sandrift.deploy.logging;

@@ -4,7 +4,8 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * What will happen and when, in virtual milliseconds; of two at one time, the first that was added.
+ * The queue of future events, in virtual milliseconds. Events with the same time run in the order
+ * in which they were added.
  */
 final class Agenda {
 
@@ -27,7 +28,7 @@ final class Agenda {
     entries.add(new Entry(Math.max(now, millis), order++, action));
   }
 
-  /** Lets everything happen until a time. */
+  /** Runs all events up to a time. */
   void runUntil(long end) {
     while (true) {
       Entry next = entries.peek();

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * The clients: what each wants, of which volume, and who serves it. In arrays, as there may be a
- * million.
+ * The simulated clients: each client's demand, volume and server. Kept in arrays, because there may
+ * be a million.
  */
 final class Clients {
 
@@ -17,13 +17,13 @@ final class Clients {
   /** Over how many servers a volume's partitions are spread. */
   private static final int HOMES = 8;
 
-  /** One client in so many has a second path: the next one is the same host's. */
+  /** One in this many clients has a second path: the next client belongs to the same host. */
   private static final int MULTIPATH = 10;
 
   /** Addresses in a client's list. */
   static final int ADDRESSES = 3;
 
-  /** Spread of what clients want, as the standard deviation of its logarithm. */
+  /** The spread of the clients' demands, as the standard deviation of their logarithm. */
   private static final double SPREAD = 0.8;
 
   /** How much of the last second's deviation is left in the next. */
@@ -33,21 +33,21 @@ final class Clients {
   final int volumes;
   final String[] sessions;
 
-  /** The host that each belongs to; two paths of one host have the same. */
+  /** Each client's host; two paths of one host have the same value. */
   final String[] hosts;
 
   final Map<String, Integer> bySession;
 
-  /** Who serves it; -1 while nobody does. */
+  /** Each client's server; -1 while it has none. */
   final int[] server;
 
-  /** Where it stands in that server's list. */
+  /** Each client's index in its server's list. */
   final int[] place;
 
-  /** When it came there. */
+  /** When each client arrived at its server. */
   final long[] since;
 
-  /** What it wants now. */
+  /** Each client's current demand. */
   final double[] demand;
 
   private final double[] base;
@@ -115,7 +115,7 @@ final class Clients {
     return total;
   }
 
-  /** A second passes: each wants a little more or less than before. */
+  /** Advances one second: each client's demand changes a little. */
   void vary(int hotVolumes, double hotFactor) {
     double fresh = Math.sqrt(1 - MEMORY * MEMORY) * noise;
     for (int client = 0; client < count; client++) {

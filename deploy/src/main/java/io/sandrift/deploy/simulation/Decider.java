@@ -21,12 +21,15 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Where decisions are taken: by the master for all, or by each server that is reached, on its own;
- * then nothing is moved either.
+ * Takes the placement decisions. Either the master decides for all servers, or each server that a
+ * client reaches decides by itself, and then no session is moved.
  */
 final class Decider {
 
-  /** Of many servers, only so many best ones are asked whether it is their turn as the intake. */
+  /**
+   * In a large cluster, only this many of the best servers are asked whether it is their turn as
+   * the intake.
+   */
   private static final int ASKED = 16;
 
   private final PolicySpec spec;
@@ -73,7 +76,7 @@ final class Decider {
     }
   }
 
-  /** Passes the designation on when its holder, or another whose turn has come, says so. */
+  /** Changes the intake when the current intake, or a server whose turn has come, proposes that. */
   private static void review(IntakePolicy intake, SystemLoad view, Instant now) {
     ServerId holder = intake.state().intake();
     ServerLoad known = holder == null ? null : view.find(holder);

@@ -17,10 +17,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What the deciders hear: samples that are late or lost, and who is silent. */
+/**
+ * Simulates the gossip that the deciders receive: late samples, lost samples, and silent servers.
+ */
 final class Gossip {
 
-  /** Silent for longer than this, a server is suspect. */
+  /** A server that is silent for longer than this is suspect. */
   private static final long SUSPECT_MILLIS = 5_000;
 
   /** A dead server's registration ends after this. */
@@ -75,7 +77,7 @@ final class Gossip {
     heard.arrivals.addLast(now + delayMillis);
   }
 
-  /** What is known by now. */
+  /** Returns the deciders' current view. */
   SystemLoad view(long now) {
     List<ServerLoad> loads = new ArrayList<>(servers.size());
     for (int i = 0; i < servers.size(); i++) {

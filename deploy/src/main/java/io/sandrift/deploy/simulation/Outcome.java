@@ -3,26 +3,27 @@ package io.sandrift.deploy.simulation;
 import java.util.Arrays;
 
 /**
- * What came of a policy.
+ * The results of simulating one policy.
  *
  * @param policy its name
  * @param imbalance max / mean of the servers' pressures, each averaged over the last ten seconds,
- *     second by second; 0 while none is up
+ *     second by second; 0 while no server is up
  * @param mean the mean pressure, likewise
  * @param served how many clients were served, likewise
  * @param movesEach how many sessions were moved in each second
- * @param settled imbalance from a minute after the power is back until the groups fail: its median
- * @param settledWorst and its largest
- * @param settledAfterSeconds how long after the power was back it fell to 1.2 and stayed there for
- *     10 s; negative when it never did
+ * @param settled the median imbalance from a minute after the power is back until the groups fail
+ * @param settledWorst the largest imbalance in that period
+ * @param settledAfterSeconds how long after the power was back the imbalance fell to 1.2 and stayed
+ *     there for 10 s; negative if it never did
  * @param end imbalance at the end, the median of the last minute
  * @param moves sessions that were moved
- * @param oscillations of these, how many came back to a server within two minutes of leaving it
+ * @param oscillations how many of the moved sessions came back to a server within two minutes of
+ *     leaving it
  * @param logins logins that succeeded
  * @param loginsMax the most logins of one server, for each unit of its capacity, over the mean
  * @param late clients that were served only more than five seconds after a server had answered them
  * @param failed attempts that were refused by a full queue, or sent to a dead server
- * @param unserved clients that nobody served at the end
+ * @param unserved clients without a server at the end
  * @param seconds how long the simulation took, in real seconds
  */
 record Outcome(
@@ -44,7 +45,7 @@ record Outcome(
     int unserved,
     double seconds) {
 
-  /** The same under another name, such as one that tells the parameters too. */
+  /** Returns a copy with another name, such as a name that includes the parameters. */
   Outcome named(String name) {
     return new Outcome(
         name,
@@ -80,7 +81,10 @@ record Outcome(
     return largest;
   }
 
-  /** When the values fall to a limit, from {@code from} on, and stay there for ten; -1 never. */
+  /**
+   * Returns when the values fall to a limit, at or after {@code from}, and stay there for ten
+   * seconds; -1 if never.
+   */
   static int settles(double[] values, int from, int to, double limit) {
     int since = -1;
     for (int i = from; i < to; i++) {

@@ -14,10 +14,10 @@ final class Picture {
   private static final int TOP = 70;
   private static final int BUCKET_SECONDS = 10;
 
-  /** Beyond this, how unbalanced it is no longer matters. */
+  /** The largest imbalance that is drawn; larger values add no information. */
   private static final double MOST_IMBALANCE = 3;
 
-  // Distinguishable also by those who don't see red and green apart.
+  // People with red-green colour blindness can also tell these colours apart.
   private static final List<String> COLOURS =
       List.of("#0072b2", "#e69f00", "#009e73", "#cc79a7", "#d55e00", "#56b4e9", "#000000");
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What happens in a simulation, whatever the policy.
+ * The events of a simulation, which are the same for every policy.
  *
  * <pre>
  *   0 ────────── 0.2 ─────────────── 0.45 ──────── 0.65 ───────── 0.85 ───── 1   of the time
@@ -14,21 +14,21 @@ import java.util.List;
  *                and come back       back
  * </pre>
  *
- * @param seed all chance comes from it
- * @param servers how many
+ * @param seed the source of all randomness
+ * @param servers the number of servers
  * @param clients how many sessions want to be served
- * @param time how long it is watched
+ * @param time the simulated duration
  * @param hardware the servers' relative capacities; each server has one of them
  * @param utilisation share of all capacity that the clients want on the average
  * @param noise how much a client's demand varies, as a share of it
  * @param hotVolumes how many volumes become hot
  * @param hotFactor how many times as much their clients want then
- * @param powerFailure whether there is one
+ * @param powerFailure whether the power fails
  * @param boot how long servers take to come back, at the most, when the power is back
  * @param groups into how many groups, such as racks, the servers are divided
  * @param groupFailures how many of the groups die, and come back after a tenth of the time
  * @param gossipDelay how old the samples are that deciders see
- * @param gossipLoss share of the samples that nobody hears
+ * @param gossipLoss share of the samples that are lost
  * @param hasMaster whether a master decides; otherwise each server does, on its own
  */
 record Scenario(

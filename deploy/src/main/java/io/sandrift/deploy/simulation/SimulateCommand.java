@@ -169,7 +169,7 @@ public final class SimulateCommand implements Runnable {
     compared.forEach((name, policy) -> outcomes.add(Simulation.run(scenario, policy).named(name)));
     PrintWriter out = spec.commandLine().getOut();
     if (svg != null && TextFile.isStandard(svg)) {
-      // Alone, so that another program can take it.
+      // Print only the picture, so that another program can read it.
       out.print(Picture.draw(scenario, outcomes));
       out.flush();
       return;

@@ -3,10 +3,10 @@ package io.sandrift.deploy.simulation;
 import io.sandrift.load.membership.ServerId;
 import java.util.Arrays;
 
-/** A server: so much it can do, so many logins a second, and those that it serves. */
+/** A simulated server: its capacity, its login rate, and its clients. */
 final class SimulatedServer {
 
-  /** Commands under way from which latency climbs, of a server of capacity 1. */
+  /** The number of commands in flight from which latency climbs, for a server of capacity 1. */
   private static final double KNEE = 32;
 
   /** Up to this share of its capacity, its pressure is that share; beyond, commands queue up. */
@@ -14,7 +14,7 @@ final class SimulatedServer {
 
   private static final double CLIMB = 3;
 
-  /** What a login takes. */
+  /** The duration of a login. */
   private static final double LOGIN_MILLIS = 5;
 
   /** Over how many windows its pressure is averaged when it is judged. */
@@ -47,7 +47,7 @@ final class SimulatedServer {
     return up;
   }
 
-  /** Counts its lives: what was begun in another one comes to nothing. */
+  /** Counts the server's restarts. Work that began before a restart has no effect. */
   int generation() {
     return generation;
   }
@@ -59,7 +59,7 @@ final class SimulatedServer {
     windows = 0;
   }
 
-  /** Dies; gives back whom it served. */
+  /** Kills the server, and returns the clients that it served. */
   int[] die() {
     up = false;
     generation++;
@@ -69,9 +69,9 @@ final class SimulatedServer {
   }
 
   /**
-   * Takes a login into its queue.
+   * Queues a login.
    *
-   * @return how long it will take, in milliseconds; negative when the queue is full
+   * @return how long the login will take, in milliseconds; negative if the queue is full
    */
   double queue(long now) {
     double start = Math.max((double) now, busyUntil);
@@ -82,7 +82,7 @@ final class SimulatedServer {
     return busyUntil - now;
   }
 
-  /** Serves a client from now on; gives its place. */
+  /** Adds a client, and returns its index. */
   int add(int client) {
     if (count == clients.length) {
       clients = Arrays.copyOf(clients, 2 * count);
@@ -91,7 +91,7 @@ final class SimulatedServer {
     return count++;
   }
 
-  /** Frees a place; gives the client that has it now instead, or -1. */
+  /** Removes the client at an index. Returns the client that moved to that index, or -1. */
   int removeAt(int place) {
     count--;
     if (place == count) {
@@ -127,7 +127,9 @@ final class SimulatedServer {
     return used <= KNEE_SHARE ? used : KNEE_SHARE + CLIMB * (used - KNEE_SHARE);
   }
 
-  /** The mean pressure of the last windows in this life; called once in each. */
+  /**
+   * The mean pressure of the last windows since the server's restart. Called once in each window.
+   */
   double averaged(double demand) {
     last[windows % AVERAGED] = pressure(demand);
     windows++;

@@ -22,8 +22,8 @@ import java.util.SplittableRandom;
  * One scenario under one policy, in virtual time. A second is a window: clients' demands vary,
  * servers measure, gossip, and the policy balances. Logins and moves happen in between.
  *
- * <p>The same scenario has the same servers, clients and failures under each policy; what a client
- * meets depends on the policy's decisions.
+ * <p>The same scenario has the same servers, clients and failures under each policy; the effects on
+ * a client depend on the policy's decisions.
  */
 final class Simulation {
 
@@ -33,13 +33,13 @@ final class Simulation {
   private static final Duration WINDOW = Duration.ofSeconds(1);
   private static final long WINDOW_MILLIS = WINDOW.toMillis();
 
-  /** What a command costs more whose blocks are on another server. */
+  /** The extra cost of a command whose blocks are on another server. */
   private static final double FORWARDING = 0.3;
 
   /** How many of its heaviest sessions a server lists in its sample. */
   private static final int LISTED = 64;
 
-  /** Within what time all clients come at first. */
+  /** The period within which all clients first arrive. */
   private static final int ARRIVAL_MILLIS = 30_000;
 
   private static final int LATE_MILLIS = 5_000;
@@ -117,12 +117,12 @@ final class Simulation {
     script(world);
   }
 
-  /** Runs it. */
+  /** Runs the simulation. */
   static Outcome run(Scenario scenario, PolicySpec spec) {
     return new Simulation(scenario, spec).run();
   }
 
-  // ---- what happens whatever the policy ----
+  // ---- events that don't depend on the policy ----
 
   private void script(SplittableRandom world) {
     for (SimulatedServer server : servers) {
@@ -239,7 +239,7 @@ final class Simulation {
     } else if (server.isUp()) {
       agenda.in(2, () -> arrive(client, server, true));
     } else {
-      agenda.in(1_000, () -> fail(client)); // nobody answers there
+      agenda.in(1_000, () -> fail(client)); // that server doesn't answer
     }
   }
 
@@ -362,7 +362,8 @@ final class Simulation {
     double inFlight = server.pressure(demand) * server.knee();
     List<SessionLoad> listed = List.of();
     if (decider.balances() && server.count() > 0) {
-      // Demands are positive, so that their bits are in their order; the client is in the low half.
+      // Demands are positive, so their bits sort like their values. The client's index is in
+      // the low half.
       long[] heaviest = new long[server.count()];
       for (int i = 0; i < heaviest.length; i++) {
         int client = server.client(i);

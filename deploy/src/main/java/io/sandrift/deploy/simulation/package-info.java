@@ -1,10 +1,10 @@
 /**
- * {@code sandrift simulate}: a cluster of any size in virtual time, for the distribution policies
- * to act upon. The policies are the very classes that run in the servers; servers, clients, gossip
- * and failures are models, and all chance comes from one seed.
+ * {@code sandrift simulate}: a cluster of any size in virtual time, for comparing the distribution
+ * policies. The policies are the same classes that run in the servers; servers, clients, gossip and
+ * failures are models, and all randomness comes from one seed.
  *
  * <p>Called by the root command, on the main thread; a run uses no other thread, no clock and no
- * network. Imports the policies, the load monitor's values and the command line's output formats.
+ * network.
  */
 @NullMarked
 package io.sandrift.deploy.simulation;

@@ -49,7 +49,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void asJsonThereIsTheCourseOfTimeToo() throws Exception {
+  void jsonOutputIncludesTheTimeSeries() throws Exception {
     assertThat(run("--policy", "adaptive,enter=1.3", "-o", "json")).isZero();
     JsonNode policy = new ObjectMapper().readTree(out.toString()).get("policies").get(0);
     assertThat(policy.get("policy").asText()).isEqualTo("adaptive,enter=1.3");
@@ -57,7 +57,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void whatCannotBeIsRefusedWithWhatIsExpected() {
+  void invalidOptionsAreRefusedWithTheExpectedValues() {
     assertThat(run("--policy", "fastest")).isEqualTo(2);
     assertThat(err.toString()).contains("there is no policy 'fastest'");
     assertThat(run("--policy", "adaptive,enter")).isEqualTo(2);
@@ -67,7 +67,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void aPictureThatCannotBeWrittenIsSaid(@TempDir Path directory) {
+  void aPictureThatCannotBeWrittenIsReported(@TempDir Path directory) {
     assertThat(run("--policy", "intake", "--svg", directory.resolve("no/such/file").toString()))
         .isEqualTo(1);
   }

@@ -47,7 +47,7 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(strings = {"round-robin", "least-loaded", "master", "intake", "adaptive"})
   @Tag("S5")
-  void everybodyIsServedInTheEndWhateverHappens(String policy) {
+  void everyClientIsServedInTheEndWhateverHappens(String policy) {
     Outcome outcome = run(everything(1), policy);
     assertThat(outcome.unserved()).isZero();
     assertThat(outcome.logins()).isGreaterThanOrEqualTo(2 * 800);
@@ -57,7 +57,7 @@ class SimulationTest {
   @ValueSource(longs = {1, 2, 3})
   @Tag("S2")
   @Tag("S10")
-  void adaptiveIsEvenAfterTheStormAndNothingGoesBackAndForth(long seed) {
+  void adaptiveIsBalancedAfterTheStormAndDoesNotOscillate(long seed) {
     Outcome outcome = run(everything(seed), "adaptive");
     assertThat(outcome.settledAfterSeconds()).isBetween(0.0, 150.0);
     assertThat(outcome.end()).isLessThanOrEqualTo(1.2);
@@ -66,7 +66,7 @@ class SimulationTest {
 
   @Test
   @Tag("S2")
-  void itIsMoreEvenThanThePoliciesThatMoveNothing() {
+  void adaptiveIsMoreBalancedThanThePoliciesThatMoveNothing() {
     double adaptive = run(everything(4), "adaptive").end();
     for (String other : List.of("round-robin", "least-loaded", "master", "intake")) {
       assertThat(adaptive).as(other).isLessThan(run(everything(4), other).end());
@@ -76,7 +76,7 @@ class SimulationTest {
   @ParameterizedTest
   @ValueSource(doubles = {3, 8})
   @Tag("S10")
-  void oldAndLostGossipMakesNothingGoBackAndForth(double delaySeconds) {
+  void lateAndLostGossipCausesNoOscillation(double delaySeconds) {
     Outcome outcome = run(scenario(5, true, 0, 0, delaySeconds, 0.2), "adaptive");
     assertThat(outcome.oscillations()).isZero();
     assertThat(outcome.end()).isLessThanOrEqualTo(1.25);
@@ -85,19 +85,20 @@ class SimulationTest {
 
   @Test
   @Tag("S10")
-  void nothingMovesOnceItIsEvenAndNothingHappens() {
+  void nothingMovesInABalancedAndQuietCluster() {
     Outcome outcome = run(scenario(6, false, 0, 0, 1, 0), "adaptive");
     int late = 0;
     for (int second = 300; second < 600; second++) {
       late += outcome.movesEach()[second];
     }
-    // The clients' demands drift; a few of 800 sessions in five minutes are for that.
+    // The clients' demands drift, which justifies a few moves among 800 sessions in five
+    // minutes.
     assertThat(late).isLessThanOrEqualTo(16);
   }
 
   @Test
   @Tag("M6")
-  void withoutAMasterEachServerDecidesAndEverybodyIsServed() {
+  void withoutAMasterEachServerDecidesAndEveryClientIsServed() {
     Scenario s = everything(7);
     Scenario alone =
         new Scenario(
@@ -123,14 +124,14 @@ class SimulationTest {
   }
 
   @Test
-  void theSameSeedGivesTheSameAndAnotherOneSomethingElse() {
+  void theSameSeedGivesTheSameOutcomeAndAnotherSeedDoesNot() {
     Outcome one = run(everything(8), "adaptive");
     assertThat(run(everything(8), "adaptive").imbalance()).isEqualTo(one.imbalance());
     assertThat(run(everything(9), "adaptive").imbalance()).isNotEqualTo(one.imbalance());
   }
 
   @Test
-  void theLeastScenarioIsOneClientOfOneServer() {
+  void theSmallestScenarioIsOneClientOfOneServer() {
     Scenario least =
         new Scenario(
             1,
@@ -153,7 +154,7 @@ class SimulationTest {
   }
 
   @Test
-  void scenariosThatCannotBeAreRefused() {
+  void invalidScenariosAreRefused() {
     assertThatThrownBy(() -> scenario(1, true, 6, 0, 1, 0))
         .hasMessageContaining("group failures is 6.0, expected 0.0 to 5.0");
     assertThatThrownBy(() -> scenario(1, true, 0, 0, 61, 0)).hasMessageContaining("gossip delay");
