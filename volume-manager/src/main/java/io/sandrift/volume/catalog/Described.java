@@ -5,17 +5,20 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** What people and programs are told of a property of volumes; see {@link VolumeProperties}. */
+/** Describes a volume property for users and programs; see {@link VolumeProperties}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 @interface Described {
 
   String ANY = "(?s).*";
 
-  /** What tables call it; {@code Stripe unit} is the option {@code --stripe-unit}, too. */
+  /**
+   * The property's title in tables. It also names the option: {@code Stripe unit} gives {@code
+   * --stripe-unit}.
+   */
   String title();
 
-  /** What it is, and what it may be: a sentence without its full stop. */
+  /** Describes the property and its allowed values: a sentence without its full stop. */
   String words();
 
   /** The default value in human-readable form; empty if the property is required. */
@@ -28,9 +31,9 @@ import java.lang.annotation.Target;
 
   long max() default Long.MAX_VALUE;
 
-  /** The only numbers that it may be; empty if there are more. */
+  /** The allowed numbers; empty if the property is not limited to a few. */
   int[] choice() default {};
 
-  /** The regular expression that its text matches as a whole. */
+  /** The regular expression that the property's whole text must match. */
   String form() default ANY;
 }

@@ -13,12 +13,12 @@ public record Limits(int maxIops, long maxBytesPerSecond, Burst burst, int minIo
 
   public static final Limits NONE = new Limits(0, 0, Burst.NONE, 0);
 
-  /** How people write a value that is not set. */
+  /** The text that users write for a value that is not set. */
   static final String UNSET = "none";
 
   static final int MOST_IOPS = 100_000_000;
 
-  /** Below these, commands would come near the hosts' timeouts. */
+  /** With lower limits, commands would wait nearly as long as the hosts' timeouts. */
   private static final int LEAST_IOPS = 10;
 
   private static final long LEAST_BYTES_PER_SECOND = 1_000_000;
@@ -73,7 +73,10 @@ public record Limits(int maxIops, long maxBytesPerSecond, Burst burst, int minIo
     return maxIops > 0 || maxBytesPerSecond > 0;
   }
 
-  /** These, with the class's values where none is set. A maximum caps an inherited minimum. */
+  /**
+   * Returns these limits, with the class's values for those that aren't set. A maximum caps an
+   * inherited minimum.
+   */
   public Limits orElse(Limits ofClass) {
     int max = maxIops > 0 ? maxIops : ofClass.maxIops;
     int min = minIops > 0 ? minIops : ofClass.minIops;

@@ -17,12 +17,12 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  *
  * <pre>{"format":1,"volumes":[{"id":"…","name":"db"},{"id":"…"}], …}</pre>
  *
- * <p>A deleted volume loses its name there. Whoever reads the lineage takes that for the end of its
- * branch and its snapshots. Blocks on ZooKeeper.
+ * <p>A deleted volume's entry loses its name. Readers of the lineage treat that as the end of the
+ * volume's branch and snapshots. Blocks on ZooKeeper.
  */
 public final class LineageMembers {
 
-  /** Where the lineages' znodes are. A volume that never had a snapshot has none. */
+  /** The parent znode of the lineages. A volume that never had a snapshot has no lineage znode. */
   public static final String LINEAGES = "/sandrift/lineages";
 
   /** The format of a lineage's znode that this version writes, and the newest that it reads. */
@@ -48,7 +48,7 @@ public final class LineageMembers {
   }
 
   /**
-   * @throws CatalogException if the znode holds no lineage, or one of a newer format
+   * @throws CatalogException if the znode is not a valid lineage, or has a newer format
    */
   public static JsonNode parse(ChildData znode) {
     try {
@@ -70,8 +70,8 @@ public final class LineageMembers {
   }
 
   /**
-   * What goes with the creation of a lineage's znode. It changes the volume's record, so that a
-   * deletion fails which has seen no lineage.
+   * Returns the operations that accompany the creation of a lineage's znode. They change the
+   * volume's record, so that a concurrent deletion that has seen no lineage fails.
    */
   public static List<CuratorOp> founding(CuratorFramework zookeeper, Volume first)
       throws Exception {
@@ -79,12 +79,16 @@ public final class LineageMembers {
     String path = ZooKeeperVolumeCatalog.path(first.name());
     byte[] record = VolumeJson.encodeInLineage(first, zookeeper.getData().forPath(path));
     return List.of(
-        // A namesake's record may have the same version, but this map is gone then.
+        // A later volume of the same name may have a record with the same version, but then
+        // this map no longer exists.
         zookeeper.transactionOp().check().forPath(ZooKeeperVolumeCatalog.mapPath(first.id())),
         zookeeper.transactionOp().setData().withVersion(first.version()).forPath(path, record));
   }
 
-  /** What goes with a clone's branch: its record, and its parent's pointer to the partition map. */
+  /**
+   * Returns the operations that accompany a clone's new branch. They create the clone's record, and
+   * copy its parent's pointer to the partition map.
+   */
   public static List<CuratorOp> joining(CuratorFramework zookeeper, Volume clone, Volume parent)
       throws Exception {
     String path = ZooKeeperVolumeCatalog.path(clone.name());
@@ -106,7 +110,7 @@ public final class LineageMembers {
         .toList();
   }
 
-  /** Takes a volume out; the last one takes the znode along. */
+  /** Removes a volume from the lineage. Removing the last volume deletes the lineage's znode. */
   CuratorOp leaving(Volume volume) throws Exception {
     if (others(volume).isEmpty()) {
       return zookeeper.transactionOp().delete().withVersion(version()).forPath(znode.getPath());
@@ -124,7 +128,10 @@ public final class LineageMembers {
         .forPath(znode.getPath(), Json.MAPPER.writeValueAsBytes(changed));
   }
 
-  /** Gives the others a volume's replicas and min-in-sync, since all share their partitions. */
+  /**
+   * Copies a volume's replicas and min-in-sync to the lineage's other volumes, since all share
+   * their partitions.
+   */
   List<CuratorOp> replicatingLike(Volume volume) throws Exception {
     JsonNode shared =
         Json.MAPPER

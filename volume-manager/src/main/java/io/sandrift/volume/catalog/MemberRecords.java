@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 
-/** The records of a lineage's volumes, as they are kept outside ZooKeeper and put back. */
+/** Encodes the records of a lineage's volumes for storage outside ZooKeeper, and restores them. */
 public final class MemberRecords {
   private MemberRecords() {}
 
@@ -15,7 +15,7 @@ public final class MemberRecords {
   }
 
   /**
-   * @throws UnreadableVolumeException if the text is no record
+   * @throws UnreadableVolumeException if the text is not a valid record
    */
   public static Volume decode(String record) {
     return VolumeJson.decode(record.getBytes(StandardCharsets.UTF_8), 0);

@@ -1,6 +1,6 @@
 package io.sandrift.volume.catalog;
 
-/** The record of one volume can't be read by this version; the others' can. */
+/** This version can't read one volume's record. Other volumes are not affected. */
 public final class UnreadableVolumeException extends CatalogException {
 
   private static final long serialVersionUID = 1;

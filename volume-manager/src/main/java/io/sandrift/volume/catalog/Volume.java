@@ -7,11 +7,11 @@ import java.util.Objects;
 /**
  * A volume as the catalog holds it.
  *
- * @param spec what it is: as it was created, and what has changed since
- * @param created when, to the millisecond
+ * @param spec its current properties
+ * @param created the time of creation, to the millisecond
  * @param version the catalog's version of this record; each change adds one
- * @param lineage the id under which its data and its partition map are kept: its own, unless it is
- *     a clone
+ * @param lineage the id under which its data and its partition map are kept: its own id, unless it
+ *     is a clone
  */
 public record Volume(VolumeId id, VolumeSpec spec, Instant created, int version, VolumeId lineage) {
 
@@ -22,7 +22,7 @@ public record Volume(VolumeId id, VolumeSpec spec, Instant created, int version,
     Objects.requireNonNull(lineage, "lineage");
   }
 
-  /** One that is no clone. */
+  /** Creates a volume that is not a clone. */
   public Volume(VolumeId id, VolumeSpec spec, Instant created, int version) {
     this(id, spec, created, version, id);
   }
@@ -50,8 +50,9 @@ public record Volume(VolumeId id, VolumeSpec spec, Instant created, int version,
   /**
    * This volume with other {@linkplain LiveProperties live properties}, its version unchanged.
    *
-   * @param changes a JSON object with those that change
-   * @throws IllegalArgumentException if the size is less than now, or no volume can be so
+   * @param changes a JSON object with the properties that change
+   * @throws IllegalArgumentException if the size would shrink, or the resulting properties are
+   *     invalid
    */
   public Volume changed(JsonNode changes) {
     VolumeSpec changed = VolumeProperties.change(spec, changes);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public interface VolumeCatalog {
 
-  /** Creates a volume, or finds the one that has its name. */
+  /** Creates a volume, or returns the existing volume of that name. */
   Creation create(VolumeSpec spec);
 
   /** The volume of that name. */
@@ -33,12 +33,13 @@ public interface VolumeCatalog {
   }
 
   /**
-   * Changes {@linkplain LiveProperties what may change} while a volume is in use; nothing happens
-   * if it is so already. Replicas and min-in-sync change for all volumes of its lineage.
+   * Changes {@linkplain LiveProperties the live properties} of a volume; does nothing if they
+   * already have these values. Replicas and min-in-sync change for all volumes of its lineage.
    *
    * @param changes a JSON object with the properties that change
    * @return the volume as it is now; empty if there is none of that name
-   * @throws IllegalArgumentException if the volume would be smaller, or can't be so
+   * @throws IllegalArgumentException if the volume would shrink, or the resulting properties are
+   *     invalid
    */
   Optional<Volume> change(VolumeName name, JsonNode changes);
 
@@ -48,32 +49,33 @@ public interface VolumeCatalog {
   }
 
   /**
-   * Deletes a volume with all that ZooKeeper holds of it; each server that has extents of it frees
-   * them when it hears of it. Its snapshots go with it; clones stay, and so do the data that they
+   * Deletes a volume and all its znodes. Each server frees the volume's extents when it learns of
+   * the deletion. The volume's snapshots are deleted too; clones stay, and so do the data that they
    * show.
    *
-   * @return the volume that is gone; empty if there was none of that name
+   * @return the deleted volume; empty if there was none of that name
    */
   Optional<Volume> delete(VolumeName name);
 
   /**
-   * Whether the volume was deleted, which is more than that it isn't there: a server frees extents
-   * only on this word, never because a catalog that may be the wrong one, or an empty one, doesn't
-   * list the volume. The id of a lineage's first volume counts as deleted only with its last one.
+   * Whether the volume was deleted, as opposed to merely not being listed. A server frees extents
+   * only if this is true, because a catalog that doesn't list the volume may be the wrong catalog,
+   * or empty. The id of a lineage's first volume counts as deleted only once the lineage's last
+   * volume is deleted.
    */
   boolean isDeleted(VolumeId id);
 
   /**
-   * Tells the listener of every volume that exists, then of each change. One that is told already
-   * hears all of that anew, and nothing twice after that.
+   * Notifies the listener of every existing volume, and then of each change. A listener that is
+   * already registered gets all existing volumes again, but gets later changes only once.
    */
   void watch(VolumeListener listener);
 
   /**
-   * The end of {@link #create}.
+   * The result of {@link #create}.
    *
-   * @param created false if a volume of that name existed; it is {@code volume} then, whatever its
-   *     spec
+   * @param created false if a volume of that name existed; {@code volume} is then the existing
+   *     volume, whatever its spec
    */
   record Creation(Volume volume, boolean created) {}
 }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transaction that deletes a volume. What it shares with others of its lineage goes with the
- * last of them. Used once; blocks on ZooKeeper.
+ * The transaction that deletes a volume. Znodes that a lineage's volumes share are deleted with its
+ * last volume. Used once; blocks on ZooKeeper.
  */
 final class VolumeDeletion {
 
@@ -26,7 +26,7 @@ final class VolumeDeletion {
   private final Volume volume;
   private final List<CuratorOp> operations = new ArrayList<>();
 
-  /** The servers of its partitions. */
+  /** The servers that hold the volume's partitions. */
   private Set<String> holders = Set.of();
 
   VolumeDeletion(CuratorFramework zookeeper, Volume volume) {
@@ -35,7 +35,7 @@ final class VolumeDeletion {
   }
 
   /**
-   * @throws Exception as ZooKeeper says, also if another change came between
+   * @throws Exception if ZooKeeper fails, or a concurrent change came first
    */
   void commit() throws Exception {
     deleteRecord();
@@ -53,8 +53,8 @@ final class VolumeDeletion {
     boolean isLast = members.map(all -> all.others(volume).isEmpty()).orElse(!volume.isClone());
     if (isLast) {
       if (map.isPresent()) {
-        // Of any version, since replicas may change it all the time. A server that is added
-        // just now counts as one with leftovers.
+        // Delete the map whatever its version, since replicas may change it all the time. A
+        // server that is being added right now counts as a server with leftovers.
         operations.add(zookeeper.transactionOp().delete().forPath(map.get().getPath()));
       }
       mark(volume.lineage());
@@ -95,7 +95,10 @@ final class VolumeDeletion {
             .forPath(DeletionMarks.path(id), DeletionMarks.content(holders)));
   }
 
-  /** Those that a partition map names; none if it can't be read: any server may have data then. */
+  /**
+   * Returns the servers that a partition map names. Empty if the map can't be read; any server may
+   * have data then.
+   */
   private static Set<String> servers(byte[] partitionMap) {
     Set<String> servers = new HashSet<>();
     try {

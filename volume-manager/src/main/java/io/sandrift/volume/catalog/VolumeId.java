@@ -4,8 +4,8 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * What identifies a volume for as long as its bytes exist. A name can be given again after its
- * volume was deleted; an id can't, so nothing of the old volume is ever taken for the new one's.
+ * Identifies a volume for as long as its bytes exist. A name can be reused after its volume was
+ * deleted, but an id can't, so an old volume's data are never mistaken for a new volume's.
  */
 public record VolumeId(UUID value) implements Comparable<VolumeId> {
 
@@ -13,15 +13,16 @@ public record VolumeId(UUID value) implements Comparable<VolumeId> {
     Objects.requireNonNull(value, "value");
   }
 
-  /** A new id, unlike any other. */
+  /** Returns a new, unique id. */
   public static VolumeId random() {
     return new VolumeId(UUID.randomUUID());
   }
 
   /**
-   * A new id, unlike any other, of the second kind: its UUID is of version 8 (RFC 9562), where
-   * {@link #random} gives version 4. Hosts know a volume's disk by an identifier that comes of this
-   * id, and the kind says how, so that it is the same for as long as the volume exists.
+   * Returns a new, unique id of the second kind: its UUID has version 8 (RFC 9562), whereas {@link
+   * #random} gives version 4. The identifier by which hosts know a volume's disk is derived from
+   * the id. The kind selects the derivation, so the identifier stays the same for as long as the
+   * volume exists.
    */
   public static VolumeId randomOfSecondKind() {
     UUID random = UUID.randomUUID();

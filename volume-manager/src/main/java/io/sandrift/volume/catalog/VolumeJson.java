@@ -13,8 +13,9 @@ import java.util.List;
 final class VolumeJson {
 
   /**
-   * The newest format. Volumes that have had a snapshot and clones have it: a server that knows no
-   * lineages would free shared data with them.
+   * The newest format, used for clones and for volumes that have had a snapshot. A server that
+   * doesn't know lineages must refuse these volumes, or it would free shared data when one is
+   * deleted.
    */
   static final int FORMAT = 2;
 
@@ -22,8 +23,8 @@ final class VolumeJson {
   private static final int PLAIN = 1;
 
   /**
-   * The properties that each record of format 1 has. Others are left out while they are as by
-   * default: a server that doesn't know them reads what it always did.
+   * The properties that every record of format 1 has. Other properties are omitted while they have
+   * their default, so a server that doesn't know them reads the same record as before.
    */
   private static final List<String> IN_ALL =
       List.of("sizeBytes", "blockBytes", "stripeUnitBytes", "partitions", "serviceClass");
@@ -35,16 +36,16 @@ final class VolumeJson {
   }
 
   /**
-   * The record of a volume that has changed.
+   * Encodes a volume that has changed.
    *
-   * @param before its record until then; what a newer version has added to it stays
+   * @param before its previous record; fields that a newer version has added to it are kept
    */
   static byte[] encode(Volume volume, byte[] before) throws IOException {
     ObjectNode record = (ObjectNode) Json.MAPPER.readTree(before);
     return over(record, object(volume, record.has("lineage")));
   }
 
-  /** The same for a volume that gets its first snapshot. */
+  /** Encodes a volume that gets its first snapshot, and likewise keeps unknown fields. */
   static byte[] encodeInLineage(Volume volume, byte[] before) throws IOException {
     return over((ObjectNode) Json.MAPPER.readTree(before), object(volume, true));
   }
@@ -82,7 +83,7 @@ final class VolumeJson {
   }
 
   /**
-   * @throws UnreadableVolumeException if the bytes are no volume, or one of a newer format
+   * @throws UnreadableVolumeException if the bytes are not a valid record, or have a newer format
    */
   static Volume decode(byte[] bytes, int version) {
     try {

@@ -3,14 +3,14 @@ package io.sandrift.volume.catalog;
 import java.util.Set;
 
 /**
- * Hears of the catalog's changes, one at a time, on the catalog's watch thread; must not block
- * long.
+ * Is notified of the catalog's changes, one at a time, on the catalog's watch thread. Must not
+ * block for long.
  */
 public interface VolumeListener {
 
   /**
-   * Every volume that exists was told by {@link #added}: one that isn't among these was deleted
-   * before the watch began, and nothing else will say so. Called once for each watch.
+   * All existing volumes have been reported by {@link #added}. Any other volume was deleted before
+   * the watch began, and no other call reports that. Called once for each watch.
    */
   default void listed(Set<VolumeId> volumes) {}
 

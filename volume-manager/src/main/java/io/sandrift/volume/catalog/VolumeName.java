@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What people call a volume, and the last part of its target's iSCSI name (RFC 7143 clause 4.2.7;
- * of the characters that RFC 3722 allows there, those without the colon).
+ * A volume's name, which is also the last part of its target's iSCSI name (RFC 7143 clause 4.2.7).
+ * It uses the characters that RFC 3722 allows there, except the colon.
  *
  * @param value 1 to 63 characters: lower-case letters, digits, inner hyphens and inner dots
  */
@@ -31,7 +31,10 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
     return TARGET_PREFIX + value;
   }
 
-  /** The volume that a target's iSCSI name stands for; empty if it is none of ours. */
+  /**
+   * The volume that a target's iSCSI name stands for; empty if it is not the name of a Sandrift
+   * target.
+   */
   public static Optional<VolumeName> ofTarget(String targetName) {
     if (!targetName.startsWith(TARGET_PREFIX)) {
       return Optional.empty();

@@ -26,7 +26,7 @@ public record VolumeSpec(VolumeName name, FixedProperties fixed, LiveProperties 
         name, JsonNodeFactory.instance.objectNode().put("sizeBytes", sizeBytes));
   }
 
-  /** The same for a volume that is striped in a way of its own. */
+  /** A volume of this name and size, with its own stripe layout. */
   public static VolumeSpec striped(
       VolumeName name, long sizeBytes, int stripeUnitBytes, int partitions) {
     return VolumeProperties.read(

@@ -32,7 +32,7 @@ public final class Znodes {
    * Carries out all of the operations, or none.
    *
    * @throws IllegalArgumentException if they are too large for ZooKeeper
-   * @throws Exception as ZooKeeper says
+   * @throws Exception if ZooKeeper fails or refuses
    */
   public static void commit(CuratorFramework zookeeper, List<CuratorOp> operations)
       throws Exception {
@@ -67,7 +67,7 @@ public final class Znodes {
   }
 
   /**
-   * Those of the znodes that exist, read in the order given.
+   * Reads the znodes in the order given, and returns those that exist.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -128,7 +128,7 @@ public final class Znodes {
     return found;
   }
 
-  /** What to throw when ZooKeeper did not answer a read. */
+  /** Creates the exception for a read that ZooKeeper did not answer. */
   public static CatalogException unavailable(String path, Exception cause) {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();

@@ -26,22 +26,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The catalog in ZooKeeper: a znode {@code /sandrift/volumes/<name>} for each volume, changed only
- * by compare-and-set on its version. What belongs to a volume (its partition map, its persistent
- * reservations) goes with it, in one transaction, which leaves a mark of the deletion for the
- * servers that have its data; see {@link DeletionMarks}.
+ * by compare-and-set on its version. A volume is deleted together with its partition map and its
+ * persistent reservations, in one transaction. That transaction leaves a deletion mark for the
+ * servers that have the volume's data; see {@link DeletionMarks}.
  */
 public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseable {
 
-  /** Where the volumes' znodes are. */
+  /** The parent znode of the volumes. */
   public static final String VOLUMES = "/sandrift/volumes";
 
   /** The name of the znode beneath a volume's that holds its partition map, or points to it. */
   public static final String PARTITIONS = "partitions";
 
-  /** Where partition maps have znodes of their own. */
+  /** The parent znode of partition maps that have znodes of their own. */
   public static final String MAPS = "/sandrift/maps";
 
-  /** Where the schedules of snapshots are, by their volumes' ids. */
+  /** The parent znode of the snapshot schedules, which are named by their volumes' ids. */
   public static final String SCHEDULES = "/sandrift/schedules";
 
   /** Retry limit for a change that conflicts with a concurrent one. */
@@ -55,14 +55,14 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
   private final Map<VolumeListener, CuratorCache> watches = new ConcurrentHashMap<>();
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    */
   public ZooKeeperVolumeCatalog(CuratorFramework zookeeper, InstantSource clock) {
     this(zookeeper, clock, VolumeId::random);
   }
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    * @param newIds gives each new volume its id
    */
   public ZooKeeperVolumeCatalog(
@@ -272,23 +272,23 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     try {
       before = decode(was);
     } catch (UnreadableVolumeException e) {
-      // Nobody was told of it until now.
+      // Listeners have not been notified of this volume yet.
       listener.added(now);
       return;
     }
     if (before.id().equals(now.id())) {
       listener.changed(before, now);
     } else {
-      // Deleted and created again while the connection was away.
+      // The volume was deleted and created again while the connection was down.
       listener.removed(before);
       listener.added(now);
     }
   }
 
   /**
-   * Whether the catalog has this very volume, and not a namesake of it.
+   * Whether the catalog has this same volume, and not another volume of the same name.
    *
-   * @throws Exception as ZooKeeper says, if it doesn't answer
+   * @throws Exception if ZooKeeper doesn't answer
    */
   public static boolean has(CuratorFramework zookeeper, Volume volume) throws Exception {
     try {
@@ -324,7 +324,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     try {
       notification.run();
     } catch (RuntimeException e) {
-      log.error("Could not take up the change of {}", path, e);
+      log.error("Could not apply the change of {}", path, e);
     }
   }
 
@@ -350,7 +350,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     }
   }
 
-  /** Another change came between the reading and the writing of one. */
+  /** A concurrent change came between reading and writing a record. */
   private static final class ChangedMeanwhile extends RuntimeException {
     ChangedMeanwhile() {
       super(null, null, false, false);

@@ -22,11 +22,11 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks to one server's admin API, and turns its refusals into failures with the exit code.
+ * Calls one server's admin API, and turns its refusals into failures with an exit code.
  *
- * <p>It is java.net's old HTTP client: the newer one takes 100 ms to load, and its selector thread
- * holds up the end of the process for another 300 ms, which together is most of what a command
- * takes.
+ * <p>Uses java.net's old HTTP client. The newer client takes 100 ms to load, and its selector
+ * thread delays the end of the process by another 300 ms, which together would be most of a
+ * command's time.
  */
 public final class AdminClient {
 
@@ -35,7 +35,7 @@ public final class AdminClient {
 
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
-  /** Elements of a long list that are asked for at once; the most that a server gives. */
+  /** How many elements of a long list are requested at once; the most that a server returns. */
   static final int PART = 5000;
 
   private final URI server;
@@ -49,13 +49,15 @@ public final class AdminClient {
   }
 
   /**
-   * The server that the user named.
+   * Creates a client for the server that the user named.
    *
    * @param address {@code HOST:PORT}, {@code http://HOST:PORT} or {@code https://HOST:PORT}, also
    *     with the {@code /v1} that servers print after it
-   * @param token what the user proves itself with; null for nothing
-   * @param authorityFile the certificate of the authority to trust; null for those that Java does
-   * @throws CommandFailure {@link ExitCode#USAGE} if the address is none, or the file can't be used
+   * @param token the user's token, or null
+   * @param authorityFile the certificate of the authority to trust; null for Java's default
+   *     authorities
+   * @throws CommandFailure {@link ExitCode#USAGE} if the address is invalid, or the file can't be
+   *     used
    */
   static AdminClient at(String address, @Nullable String token, @Nullable String authorityFile) {
     try {
@@ -68,13 +70,14 @@ public final class AdminClient {
           && plain
           && uri.getPort() > 0) {
         return new AdminClient(
-            // Without a user and password that a browser would want there: messages show it.
+            // Drop a user and password that the URL has for a browser, because messages show the
+            // address.
             URI.create(uri.getScheme() + "://" + uri.getHost() + ":" + uri.getPort()),
             token,
             isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null);
       }
     } catch (IllegalArgumentException e) {
-      // Told below, like any other address that can't be used.
+      // Reported below, like any other address that can't be used.
     }
     throw new CommandFailure(
         ExitCode.USAGE,
@@ -113,7 +116,7 @@ public final class AdminClient {
   }
 
   /**
-   * Begins what goes on after the answer.
+   * Starts an operation that continues after the answer.
    *
    * @return the path of the operation to watch
    */
@@ -135,9 +138,9 @@ public final class AdminClient {
   }
 
   /**
-   * What a server answered.
+   * A server's answer.
    *
-   * @param location of what was made or begun; null if nothing was
+   * @param location the path of the created resource or started operation; null if there is none
    */
   private record Answer(JsonNode body, @Nullable String location) {}
 
@@ -237,7 +240,7 @@ public final class AdminClient {
           case 400, 422 -> ExitCode.USAGE;
           default -> ExitCode.FAILURE;
         };
-    // It may quote what others named or wrote.
+    // The message may quote names or text from other users.
     return new CommandFailure(code, Visible.line(detail));
   }
 

@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * What commands that ask a server share: whom they ask, how they print, and what their help says. A
- * command whose exit codes mean more has a list of its own.
+ * The options that all commands which call a server share: the server's address, the output format,
+ * and the help. A command whose exit codes have further meanings has its own list of them.
  */
 @Command(
     mixinStandardHelpOptions = true,
@@ -48,7 +48,7 @@ public class AdminMixin {
     return command.commandLine().getOut();
   }
 
-  /** For what isn't the result, such as progress. */
+  /** The stream for anything but the result, such as progress. */
   public PrintWriter err() {
     return command.commandLine().getErr();
   }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options by which commands find the server, and say who they are. */
+/** The options for the server's address and the user's credentials. */
 public final class AdminOption {
 
   @Option(
@@ -59,7 +59,7 @@ public final class AdminOption {
     return Files.isReadable(usual) ? read(usual) : null;
   }
 
-  /** A token that nobody else can read. */
+  /** Reads a token from a file that only its owner can read. */
   private static String read(Path file) {
     try {
       return SecretFile.token(file);

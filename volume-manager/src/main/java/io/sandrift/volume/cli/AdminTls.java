@@ -20,7 +20,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** TLS to a server whose certificate comes from an authority of one's own. */
+/** TLS to a server whose certificate comes from a private certificate authority. */
 final class AdminTls {
 
   private static final int PROBE_MILLIS = 2000;
@@ -69,7 +69,7 @@ final class AdminTls {
     return buffered;
   }
 
-  /** The file's encoding, if that is what keeps it from being understood. */
+  /** Names the file's encoding, if the encoding is why the file can't be parsed. */
   private static String cause(Path file, Exception failure) {
     try {
       if (!TextFile.isStandard(file)) {
@@ -81,7 +81,7 @@ final class AdminTls {
     }
   }
 
-  /** Whether TLS is spoken there; asked after plain HTTP wasn't understood. */
+  /** Whether the address speaks TLS. Checked after a plain HTTP request wasn't understood. */
   static boolean isSpokenAt(URI server) {
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(server.getHost(), server.getPort()), PROBE_MILLIS);
@@ -94,7 +94,7 @@ final class AdminTls {
     }
   }
 
-  /** What to say of a TLS failure. */
+  /** Describes a TLS failure for the user. */
   static String told(SSLException failure) {
     String message = String.valueOf(failure.getMessage());
     if (message.contains("PKIX") || message.contains("trustAnchors")) {

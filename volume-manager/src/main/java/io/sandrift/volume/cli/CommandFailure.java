@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** A command ends without having done what was asked: its exit code, and what to tell the user. */
+/** A command has failed. Carries the exit code, and the message for the user. */
 public final class CommandFailure extends RuntimeException {
 
   private final int exitCode;
@@ -33,8 +33,8 @@ public final class CommandFailure extends RuntimeException {
   }
 
   /**
-   * Tells what is wrong with a command line, and where to read on; the whole help would hide it.
-   * Options that the help doesn't show are suggested too.
+   * Reports an error in a command line, and points to the help instead of printing it, because the
+   * whole help would hide the error. Hidden options are suggested too.
    */
   public static CommandLine.IParameterExceptionHandler usageHandler() {
     return (exception, arguments) -> {
@@ -51,7 +51,7 @@ public final class CommandFailure extends RuntimeException {
     };
   }
 
-  /** A message that may repeat an argument, without the secret in a device's URL. */
+  /** Removes the secret of a device's URL from a message that may repeat an argument. */
   private static String told(Exception failure) {
     String message = String.valueOf(failure.getMessage());
     return message.contains(InvalidPathException.class.getSimpleName())
@@ -63,7 +63,10 @@ public final class CommandFailure extends RuntimeException {
     return failure instanceof InvalidPathException ? unnamed() : failure.toString();
   }
 
-  /** Java takes the encoding of file names from the locale, and has none for such a name. */
+  /**
+   * Explains a file name that Java can't encode, because it takes the encoding of file names from
+   * the locale.
+   */
   private static String unnamed() {
     return "a file name has letters that this session's locale has no code for; repeat with"
         + " LC_ALL=C.UTF-8 before the command";
@@ -79,7 +82,7 @@ public final class CommandFailure extends RuntimeException {
     return Nearest.to(word.split("=", 2)[0], known);
   }
 
-  /** Tells failures on standard error in one line each; anything unforeseen is exit code 1. */
+  /** Reports each failure in one line on standard error. An unexpected failure has exit code 1. */
   public static CommandLine.IExecutionExceptionHandler handler() {
     return (exception, command, parsed) -> {
       String message =

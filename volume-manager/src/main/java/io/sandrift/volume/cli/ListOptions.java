@@ -34,8 +34,8 @@ public final class ListOptions {
   /**
    * Fetches the page, or the whole list.
    *
-   * @param filters further parameters; empty ones aren't sent, since an older server refuses those
-   *     it doesn't know
+   * @param filters further parameters; empty parameters aren't sent, since an older server refuses
+   *     parameters that it doesn't know
    */
   public JsonNode fetch(
       AdminClient client, String path, String field, String sort, Map<String, String> filters) {

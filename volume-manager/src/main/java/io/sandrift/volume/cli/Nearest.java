@@ -3,7 +3,7 @@ package io.sandrift.volume.cli;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Which known word somebody may have meant. */
+/** Suggests the known word that a user may have meant. */
 public final class Nearest {
 
   private Nearest() {}

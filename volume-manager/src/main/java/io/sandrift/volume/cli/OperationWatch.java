@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Tells how far an operation is, until it is over. Used by one thread. */
+/** Prints an operation's progress until it is over. Used by one thread. */
 public final class OperationWatch {
 
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -24,8 +24,8 @@ public final class OperationWatch {
    * Returns when the operation is done, or when the user ends the program.
    *
    * @param path of the operation
-   * @return how it ended
-   * @throws CommandFailure if it ended otherwise
+   * @return the operation's final state
+   * @throws CommandFailure if the operation ended without success
    */
   public JsonNode untilDone(String path) {
     while (true) {
@@ -43,7 +43,10 @@ public final class OperationWatch {
     }
   }
 
-  /** What it says may quote an administrator's reason, or a plan's purpose. */
+  /**
+   * Returns the operation's detail text, which may quote an administrator's reason, or a plan's
+   * purpose.
+   */
   private static String detail(JsonNode operation) {
     return Visible.line(operation.path("detail").asText());
   }

@@ -23,7 +23,7 @@ public enum OutputFormat {
   /**
    * Prints a result.
    *
-   * @param people what is printed as a table, asked for only then
+   * @param people supplies the table; called only for the table format
    */
   public void print(PrintWriter out, JsonNode result, Supplier<TextTable> people) {
     if (this == table) {
@@ -42,7 +42,7 @@ public enum OutputFormat {
                 .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
             : new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     try {
-      // What breaks off must not look complete.
+      // Output that breaks off must not look complete.
       mapper
           .disable(
               JsonGenerator.Feature.AUTO_CLOSE_TARGET,

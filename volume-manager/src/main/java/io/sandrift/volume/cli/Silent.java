@@ -9,7 +9,7 @@ public final class Silent {
 
   private Silent() {}
 
-  /** Says on standard error what the answer doesn't hold. */
+  /** Warns on standard error about the servers that the answer lacks. */
   public static void tell(JsonNode answer, PrintWriter err) {
     for (JsonNode server : answer.path("missing")) {
       err.println("sandrift: not all is here: " + Visible.line(server.path("reason").asText()));

@@ -4,20 +4,21 @@ import java.io.Console;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Optional;
 
-/** Whether somebody sits in front of the program. */
+/** Detects whether the program runs interactively. */
 public final class Terminal {
 
   private Terminal() {}
 
   /** The console, if standard input and output are a terminal. */
-  @SuppressWarnings("SystemConsoleNull") // null on JDK 17 to 21; isTerminal tells on later ones
+  @SuppressWarnings("SystemConsoleNull") // null on JDK 17 to 21; later JDKs have isTerminal
   public static Optional<Console> console() {
     Console console = System.console();
     if (console == null) {
       return Optional.empty();
     }
     try {
-      // From JDK 22 on there can be a console without a terminal, and this method to ask it.
+      // From JDK 22 on, a console can exist without a terminal, and this method detects
+      // that.
       boolean terminal = (boolean) Console.class.getMethod("isTerminal").invoke(console);
       return terminal ? Optional.of(console) : Optional.empty();
     } catch (NoSuchMethodException e) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Rows in aligned columns; no cell can leave its line. Used by one thread. */
+/** Rows in aligned columns. A cell's text can't break out of its line. Used by one thread. */
 public final class TextTable {
 
   private final List<List<String>> rows = new ArrayList<>();

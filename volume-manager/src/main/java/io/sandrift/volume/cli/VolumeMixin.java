@@ -2,7 +2,7 @@ package io.sandrift.volume.cli;
 
 import picocli.CommandLine.Command;
 
-/** What commands about one volume share, those of {@code sandrift access} among them. */
+/** The shared options of commands about one volume, including those of {@code sandrift access}. */
 @Command(
     exitCodeList = {
       ExitCode.OK_LINE,

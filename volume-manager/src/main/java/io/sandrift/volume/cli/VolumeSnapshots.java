@@ -9,12 +9,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What export and import ask a server about snapshots. Refusals are {@link CommandFailure}s. */
+/**
+ * The requests about snapshots that export and import send to a server. Refusals are {@link
+ * CommandFailure}s.
+ */
 public final class VolumeSnapshots {
 
   private static final String SNAPSHOTS = "/v1/snapshots";
 
-  /** A snapshot. Its lineage and number tell it from an earlier one of the same name. */
+  /**
+   * A snapshot. Its lineage and number distinguish it from an earlier snapshot of the same name.
+   */
   public record Snapshot(
       SnapshotName name,
       String lineage,
@@ -39,7 +44,7 @@ public final class VolumeSnapshots {
     return snapshot(server.get(path(name) + "?sizes=false"));
   }
 
-  /** Those of one volume. */
+  /** Returns the snapshots of one volume. */
   public List<Snapshot> of(VolumeName volume) {
     List<Snapshot> all = new ArrayList<>();
     server
@@ -71,7 +76,7 @@ public final class VolumeSnapshots {
     return changesOf(path(to), since, offset);
   }
 
-  /** From a snapshot to its volume as it is now. */
+  /** Returns the changes between a snapshot and its volume's current state. */
   public Changes changesSince(SnapshotName since, long offset) {
     return changesOf(ApiPaths.VOLUMES + "/" + since.volume(), since, offset);
   }

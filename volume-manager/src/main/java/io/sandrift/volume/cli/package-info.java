@@ -1,10 +1,9 @@
 /**
- * The commands that administer volumes, {@code sandrift volume ...}, over the admin API; and what
- * other commands share with them: output formats, exit codes, and how a failure is told.
+ * The parts that all administration commands share: the admin API's client, output formats, exit
+ * codes, and the reporting of failures. The commands are in the subpackages.
  *
- * <p>Called by the root command, on the program's main thread, in a process of its own that should
- * feel instant: it loads no more than it needs. Imports picocli, Jackson and the catalog's value
- * types.
+ * <p>Called by the root command, on the program's main thread. A command is a process of its own
+ * and should feel instant, so it loads no more classes than it needs.
  */
 @NullMarked
 package io.sandrift.volume.cli;

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** What a failure of a file is in words: Java's own messages are often the path alone. */
+/** Describes a file error in words, because Java's own messages are often only the path. */
 public final class FileFailure {
 
   private FileFailure() {}

@@ -6,13 +6,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 
-/** Files whose first line is a secret, for their owner alone to read. No message has any of it. */
+/**
+ * Reads files whose first line is a secret, and which only their owner may read. No message
+ * contains any part of the secret.
+ */
 public final class SecretFile {
 
   private SecretFile() {}
 
   /**
-   * A token or password: without white space at its ends, which none has.
+   * Reads a token or password. White space at its ends is stripped, because no token or password
+   * has any.
    *
    * @throws IOException if others can read the file, or it has no such line; says what to do
    */
@@ -21,7 +25,7 @@ public final class SecretFile {
   }
 
   /**
-   * The first line as it stands, white space and all.
+   * Returns the first line unchanged, including white space.
    *
    * @throws IOException as {@link #token}
    */
@@ -35,8 +39,9 @@ public final class SecretFile {
   }
 
   /**
-   * A secret that is being set. Its first and last characters can be seen: what an editor or a
-   * paste left there would become part of it, and whoever types the secret elsewhere is refused.
+   * Reads a secret that is being set. Its first and last characters must be visible. Otherwise,
+   * characters left by an editor or a paste would become part of the secret, and a user who types
+   * it elsewhere would be refused.
    *
    * @throws IOException as {@link #token}
    */
@@ -51,7 +56,7 @@ public final class SecretFile {
     return line;
   }
 
-  /** Whether the character leaves no mark on a screen. */
+  /** Whether the character is invisible on a screen. */
   private static boolean isUnseen(int character) {
     return Character.isWhitespace(character)
         || Character.isSpaceChar(character)

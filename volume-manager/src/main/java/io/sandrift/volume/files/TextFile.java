@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Reads text that a person saved, with whatever editor: UTF-8, with or without a byte-order mark,
- * lines ending as on Unix or Windows. Another encoding is refused by its name, as to guess it would
- * change passwords and names unseen. The path {@code -} is standard input.
+ * Reads text that a person saved with any editor: UTF-8, with or without a byte-order mark, with
+ * Unix or Windows line endings. Any other encoding is refused with a message that names it, because
+ * a wrong guess would silently change passwords and names. The path {@code -} is standard input.
  */
 public final class TextFile {
 
@@ -25,7 +25,7 @@ public final class TextFile {
 
   private TextFile() {}
 
-  /** Whether the path stands for standard input, or for standard output where one is written. */
+  /** Whether the path stands for standard input, or for standard output when writing. */
   public static boolean isStandard(Path path) {
     return path.equals(STANDARD_INPUT);
   }
@@ -45,8 +45,8 @@ public final class TextFile {
   }
 
   /**
-   * The text with all that is in it, a byte-order mark too: for what was taken so from the first
-   * start on, and must stay what it is.
+   * Returns the exact text, including a byte-order mark. For values that have been read this way
+   * since the first start, and must not change.
    *
    * @throws IOException as {@link #read}
    */
@@ -98,7 +98,10 @@ public final class TextFile {
     return isStandard(path) ? "standard input" : path.toString();
   }
 
-  /** Lines up to a fault are valid by themselves: no character of UTF-8 has a line feed within. */
+  /**
+   * Finds the first line that is not valid UTF-8. Lines can be decoded separately, because no UTF-8
+   * character contains a line feed byte.
+   */
   private static int lineOfFirstFault(byte[] bytes) {
     int line = 1;
     int begin = 0;

@@ -1,8 +1,8 @@
 /**
- * Files that people bring: text as editors and other systems save it, secrets, and what to say when
- * a file can't be used.
+ * Reads the files that users supply: text as editors and other systems save it, and secrets. Also
+ * words the errors for files that can't be used.
  *
- * <p>Called by commands and by servers that start, on the thread that reads. Imports the JDK alone.
+ * <p>Called by commands and by starting servers, on the thread that reads.
  */
 @NullMarked
 package io.sandrift.volume.files;

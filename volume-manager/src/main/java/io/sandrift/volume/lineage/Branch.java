@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A volume's history since its creation, its cloning or its last rollback.
  *
- * @param origin the point that it began from; 0 for the first branch
- * @param volume whose present it is; null once that was deleted or rolled back
+ * @param origin the point that the branch began from; 0 for the first branch
+ * @param volume the volume whose current state this branch is; null once that volume was deleted or
+ *     rolled back
  */
 public record Branch(long number, long origin, @Nullable VolumeId volume) {}

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The volumes of a lineage share their partitions, so whatever places, copies or moves those sees
- * one volume in their stead: the <em>carrier</em>.
+ * The volumes of a lineage share their partitions. So code that places, copies or moves partitions
+ * sees a single stand-in volume for the lineage: the <em>carrier</em>.
  */
 public final class Carriers {
 
@@ -23,8 +23,9 @@ public final class Carriers {
   private Carriers() {}
 
   /**
-   * One for each lineage, by name. It has the lineage's id, the largest size, replicas and
-   * min-in-sync of its volumes, and all else of the oldest.
+   * Returns one carrier for each lineage, by name. A carrier has the lineage's id, and the largest
+   * size, replicas and min-in-sync of its volumes. All other properties are those of the oldest
+   * volume.
    */
   public static List<Volume> of(Collection<Volume> volumes) {
     return volumes.stream().collect(Collectors.groupingBy(Volume::lineage)).values().stream()

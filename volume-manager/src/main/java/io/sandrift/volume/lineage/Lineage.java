@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
  * A volume, its snapshots and their clones. They share one partition map and one share of each
  * store.
  *
- * @param id that of its first volume, which may be gone
+ * @param id the id of its first volume, which may have been deleted
  * @param version of its znode; -1 while it has none
- * @param number the last one given out; no two branches or points have the same
+ * @param number the last number given out; no two branches or points have the same number
  * @param made how many branches and points it has had so far; numbers have gaps
  * @param branches by number
  * @param points by number
@@ -26,17 +26,17 @@ public record Lineage(
     points = List.copyOf(points);
   }
 
-  /** One whose numbers have no gaps. */
+  /** Creates a lineage whose numbers have no gaps. */
   public Lineage(VolumeId id, int version, long number, List<Branch> branches, List<Point> points) {
     this(id, version, number, number + 1, branches, points);
   }
 
-  /** Of a volume that never had a snapshot. */
+  /** Returns the lineage of a volume that never had a snapshot. */
   public static Lineage plain(VolumeId id) {
     return new Lineage(id, -1, 0, List.of(new Branch(0, 0, id)), List.of());
   }
 
-  /** The branch that is a volume's present. */
+  /** The branch that holds a volume's current state. */
   public Optional<Branch> branchOf(VolumeId volume) {
     return branches.stream().filter(branch -> volume.equals(branch.volume())).findAny();
   }
@@ -57,18 +57,20 @@ public record Lineage(
     return snapshotsOf(volume).stream().filter(point -> point.name().equals(name)).findAny();
   }
 
-  /** The points of the cut that is under way, if one is. */
+  /** The points of the cut in progress, if there is one. */
   public List<Point> beingTaken() {
     return points.stream().filter(point -> point.state() == Point.State.TAKING).toList();
   }
 
-  /** All that can be read, by the number of the volume's branch or of the snapshot's point. */
+  /**
+   * Returns all readable views, by the number of the volume's branch or of the snapshot's point.
+   */
   public Map<Long, View> views() {
     return views(number);
   }
 
   /**
-   * @param cutUpTo points with higher numbers that are still being taken don't concern writes yet
+   * @param cutUpTo points with higher numbers that are still being taken don't affect writes yet
    */
   public Map<Long, View> views(long cutUpTo) {
     Map<Long, List<Point>> byBranch = points.stream().collect(Collectors.groupingBy(Point::branch));

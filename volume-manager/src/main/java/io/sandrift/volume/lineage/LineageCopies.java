@@ -26,7 +26,7 @@ import org.apache.curator.framework.api.transaction.CuratorOp;
  * CatalogException} when ZooKeeper doesn't answer or refuses.
  */
 public final class LineageCopies {
-  /** Of a name that is taken; the rest is for a suffix. */
+  /** How much of a name that is already taken is kept; the remaining length is for a suffix. */
   private static final int NAME_CHARACTERS_KEPT = 50;
 
   private final CuratorFramework zookeeper;
@@ -34,7 +34,7 @@ public final class LineageCopies {
   private final Function<VolumeId, List<Volume>> members;
 
   /**
-   * @param members gives a lineage's volumes, no older than the call
+   * @param members returns a lineage's volumes, including every change before the call
    */
   public LineageCopies(
       CuratorFramework zookeeper, VolumeCatalog catalog, Function<VolumeId, List<Volume>> members) {
@@ -43,7 +43,10 @@ public final class LineageCopies {
     this.members = members;
   }
 
-  /** No older than this call. It has no volumes if ZooKeeper doesn't know the lineage. */
+  /**
+   * Returns a copy that includes every change before this call. It has no volumes if ZooKeeper
+   * doesn't know the lineage.
+   */
   public LineageCopy read(VolumeId id) {
     new LineageZnodes(zookeeper).catchUp();
     StoredLineage stored =
@@ -54,10 +57,10 @@ public final class LineageCopies {
   }
 
   /**
-   * Replaces what ZooKeeper has by a newer copy, in one transaction, which fails if another change
-   * came between. Then gives the volumes their newer sizes.
+   * Replaces ZooKeeper's version of a lineage by a newer copy, in one transaction, which fails
+   * after a concurrent change. Then gives the volumes their newer sizes.
    *
-   * @param beforeReturn called for each clone that is about to come back
+   * @param beforeReturn called for each clone that is about to be restored
    */
   public void restore(LineageCopy present, LineageCopy newer, Consumer<Volume> beforeReturn) {
     StoredLineage wanted = newer.stored();
@@ -78,7 +81,8 @@ public final class LineageCopies {
     Stream.concat(present.volumes().stream(), added.stream())
         .forEach(volume -> names.replace(volume.id(), volume.name()));
     added.forEach(beforeReturn);
-    // No new transaction id: another server may come with a copy that is newer still.
+    // Add no new transaction id, because another server may bring a copy that is newer
+    // still.
     LineageZnodes.asking(
         () ->
             commit(

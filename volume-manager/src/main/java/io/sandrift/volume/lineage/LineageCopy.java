@@ -17,8 +17,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lineage and its volumes at one moment: all that is needed to put it back into ZooKeeper.
- * Immutable.
+ * A lineage and its volumes at one moment, with everything that is needed to restore them in
+ * ZooKeeper. Immutable.
  */
 public final class LineageCopy {
   private final StoredLineage stored;
@@ -42,8 +42,9 @@ public final class LineageCopy {
   }
 
   /**
-   * Whether the other copy has a change that this one hasn't. If each lacks one, they have
-   * diverged. The znodes' versions can't tell, since a restored ZooKeeper gives them out again.
+   * Whether the other copy has a change that this copy lacks. If each copy lacks a change of the
+   * other, they have diverged. The znodes' versions can't decide this, since a restored ZooKeeper
+   * reuses them.
    */
   public boolean lacksChangesOf(LineageCopy other) {
     Lineage its = other.lineage();
@@ -60,7 +61,10 @@ public final class LineageCopy {
             && !Collections.disjoint(stored.transactions(), other.stored.transactions()));
   }
 
-  /** False also if too many transactions lie between the two to tell. */
+  /**
+   * Whether this copy includes the other copy's last transaction. Also false if too many
+   * transactions lie between the two to tell.
+   */
   public boolean hasLastTransactionOf(LineageCopy other) {
     return other.stored.transactions().stream().limit(1).allMatch(stored.transactions()::contains);
   }
@@ -100,7 +104,7 @@ public final class LineageCopy {
   }
 
   /**
-   * @throws CatalogException if the text is no copy, or one of a newer format
+   * @throws CatalogException if the text is not a valid copy, or has a newer format
    */
   public static LineageCopy decode(String text) {
     byte[] lineage = text.lines().findFirst().orElse("").getBytes(StandardCharsets.UTF_8);

@@ -1,6 +1,6 @@
 package io.sandrift.volume.lineage;
 
-/** A snapshot, clone or rollback can't be had as it was asked for; the message says what to do. */
+/** A requested snapshot, clone or rollback is not possible; the message says what to do. */
 public final class LineageException extends RuntimeException {
 
   public enum Reason {

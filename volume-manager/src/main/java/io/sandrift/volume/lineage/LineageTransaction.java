@@ -34,7 +34,7 @@ final class LineageTransaction {
     this.zookeeper = zookeeper;
   }
 
-  /** With the changes so far. */
+  /** Returns the lineage with this transaction's changes so far. */
   Lineage get(VolumeId lineage) {
     return changed.getOrDefault(lineage, stored(lineage).lineage());
   }
@@ -92,7 +92,8 @@ final class LineageTransaction {
     } catch (KeeperException.BadVersionException
         | KeeperException.NodeExistsException
         | KeeperException.NoNodeException e) {
-      // Curator sends a transaction again whose answer was lost, and it then collides with itself.
+      // Curator resends a transaction whose answer was lost, and the repeat then conflicts
+      // with the original.
       return changed.keySet().stream()
           .anyMatch(lineage -> load(lineage).transactions().contains(id));
     } catch (IllegalArgumentException e) {

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
 /** Reads, watches and changes the lineages' znodes for {@link Lineages}. Safe for all threads. */
 final class LineageZnodes {
 
-  /** How often a change is tried when others come between, as when many clones are made at once. */
+  /**
+   * How often a change is tried against concurrent changes, as when many clones are made at once.
+   */
   private static final int ATTEMPTS = 50;
 
   private static final int PAUSE_STEP_MILLIS = 5;
@@ -76,7 +78,7 @@ final class LineageZnodes {
     return cache;
   }
 
-  /** Commits a change that is prepared from what the ensemble has now. */
+  /** Commits a change that is prepared from the ensemble's current state. */
   <T> T change(Change<T> change) {
     catchUp();
     return asking(
@@ -99,7 +101,7 @@ final class LineageZnodes {
         });
   }
 
-  /** What is read next is as new as the ensemble has it now. */
+  /** Syncs with the ensemble, so that the next read sees its current state. */
   void catchUp() {
     asking(() -> sync().get());
   }
@@ -149,7 +151,10 @@ final class LineageZnodes {
                 null));
   }
 
-  /** Sends a request once; Curator would keep it for minutes while ZooKeeper is away. */
+  /**
+   * Sends a request once. Curator would keep retrying it for minutes while ZooKeeper is
+   * unavailable.
+   */
   private <T> CompletableFuture<T> ask(BiConsumer<ZooKeeper, CompletableFuture<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     try {
@@ -168,7 +173,7 @@ final class LineageZnodes {
         listener.accept(decode(znode));
       }
     } catch (RuntimeException e) {
-      log.error("Could not take up the change of {}", znode.getPath(), e);
+      log.error("Could not apply the change of {}", znode.getPath(), e);
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A cut that has begun.
  *
- * @param lineages as they were written; their points that are being taken are this cut's
+ * @param lineages as they were written; their points that are being taken belong to this cut
  */
 public record PendingCut(List<Lineage> lineages) {
 

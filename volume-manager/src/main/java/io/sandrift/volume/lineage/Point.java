@@ -4,11 +4,12 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.time.Instant;
 
 /**
- * A moment of a branch: what a snapshot shows, or what a branch began from.
+ * A moment of a branch: a snapshot, or the origin of another branch.
  *
- * @param volume whose snapshot it is, also after rollbacks
- * @param schedule the one that took it, and will delete it; empty if a user did
- * @param coordinator while it is being taken, the ZooKeeper session of the server that does it
+ * @param volume the volume that the snapshot belongs to, even after rollbacks
+ * @param schedule the schedule that took the snapshot, and will delete it; empty if a user took it
+ * @param coordinator while the snapshot is being taken, the ZooKeeper session of the server that
+ *     takes it
  */
 public record Point(
     long number,

@@ -5,9 +5,9 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * What people call a snapshot: {@code db:monday}.
+ * A snapshot's name: {@code db:monday}.
  *
- * @param name of the same form as a volume's
+ * @param name has the same form as a volume's name
  */
 public record SnapshotName(VolumeName volume, String name) {
 

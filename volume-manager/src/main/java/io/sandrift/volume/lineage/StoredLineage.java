@@ -33,14 +33,14 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  * </pre>
  *
  * @param names of the volumes that exist
- * @param transactions the random ids of the latest ones, by which a writer learns whether one took
- *     effect whose answer was lost
+ * @param transactions the random ids of the latest transactions, from which a writer learns whether
+ *     a transaction whose answer was lost took effect
  */
 record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long> transactions) {
 
   private static final int TRANSACTIONS_KEPT = 32;
 
-  /** By their stored numbers. */
+  /** Indexed by their stored numbers. */
   private static final List<Point.State> STATES =
       List.of(Point.State.TAKING, Point.State.READY, Point.State.NAMELESS);
 
@@ -49,7 +49,7 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
   }
 
   /**
-   * @param volumes among them those that are new in it
+   * @param volumes includes the volumes that are new in the lineage
    */
   StoredLineage next(Lineage changed, Collection<Volume> volumes, long transaction) {
     Map<VolumeId, VolumeName> allNames = new HashMap<>(names);
@@ -111,7 +111,7 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
   }
 
   /**
-   * @throws CatalogException if the znode holds no lineage, or one of a newer format
+   * @throws CatalogException if the znode is not a valid lineage, or has a newer format
    */
   static StoredLineage decode(ChildData znode) {
     JsonNode record = LineageMembers.parse(znode);

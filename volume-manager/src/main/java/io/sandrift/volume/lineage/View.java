@@ -3,18 +3,20 @@ package io.sandrift.volume.lineage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a volume or a snapshot shows, told so that a store needs to know nothing else.
+ * Describes the data that a volume or a snapshot shows, so completely that a store needs nothing
+ * else.
  *
- * <p>A store keeps a unit's changes in <em>layers</em>, each of a branch and with a number. A block
- * is read from the newest layer that has it, among those of {@code branch} with numbers below
- * {@code to}; else from the parent view; else it is zeros. A block is written in the layer that it
- * is read from, if that is of the branch and has at least the number {@code from}; else in the
- * layer with that number.
+ * <p>A store keeps a unit's changes in <em>layers</em>; each layer has a branch and a number. A
+ * block is read from the newest layer of {@code branch} that has the block and a number below
+ * {@code to}. If there is no such layer, the block is read from the parent view, or else it is
+ * zeros. A block is written to the layer that it is read from, if that layer belongs to the branch
+ * and its number is at least {@code from}. Otherwise it is written to the layer numbered {@code
+ * from}.
  *
- * @param from the number of the branch's newest point, or the branch's own; equal to {@code to} in
- *     the view of a point, which can't be written
+ * @param from the number of the branch's newest point, or the branch's own number; equal to {@code
+ *     to} in the view of a point, which can't be written
  * @param to the point's number, or {@link #NOW}
- * @param parent the point that the branch began from
+ * @param parent the view of the point that the branch began from
  */
 public record View(long branch, long from, long to, @Nullable View parent) {
 
@@ -23,7 +25,7 @@ public record View(long branch, long from, long to, @Nullable View parent) {
   /** The most views in a chain of parents. */
   public static final int MAX_DEPTH = 64;
 
-  /** Of a volume that has no snapshot, and is no clone. */
+  /** The view of a volume that has no snapshot, and is not a clone. */
   public static final View PLAIN = new View(0, 0, NOW, null);
 
   public View {
@@ -37,7 +39,7 @@ public record View(long branch, long from, long to, @Nullable View parent) {
     return to == NOW;
   }
 
-  /** Whether it shows a layer, as far as no newer one covers that. */
+  /** Whether this view shows a layer's blocks, except where a newer layer covers them. */
   public boolean includes(long layerBranch, long layerNumber) {
     return layerBranch == branch
         ? layerNumber < to

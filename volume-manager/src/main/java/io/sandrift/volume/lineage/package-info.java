@@ -1,8 +1,8 @@
 /**
- * A volume's past: its snapshots, clones and rollbacks, and what each of them shows.
+ * A volume's snapshots, clones and rollbacks, and the data that each of them shows.
  *
  * <p>A {@code Lineage} is a value, {@code LineageRules} says how it may change, and {@code
- * Lineages} keeps it in ZooKeeper, which blocks, so never on an event loop. Imports the catalog.
+ * Lineages} keeps it in ZooKeeper. {@code Lineages} blocks, so it must never run on an event loop.
  */
 @NullMarked
 package io.sandrift.volume.lineage;

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads a word that must be one of a few, in any case. */
+/** Parses a word that must be one of a few choices, ignoring case. */
 public final class Choice {
   private Choice() {}
 
   /**
-   * @param what the word stands for, for the message
-   * @throws IllegalArgumentException if it is none of them
+   * @param what describes the word's meaning, for the message
+   * @throws IllegalArgumentException if the word is none of the choices
    */
   public static <T> T of(String what, String word, T[] choices) {
     List<String> names =

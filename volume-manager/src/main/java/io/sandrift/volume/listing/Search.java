@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** What somebody typed into a search box: words that must all occur, in any case. */
+/** The text of a search box: words that must all occur, ignoring case. */
 public final class Search {
   private final List<String> words;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What was read in one go, and enters the copy at once. */
+/** The results of one round of reads, which enter the copy atomically. */
 final class Batch {
   final List<Volume> volumes = new ArrayList<>();
 

@@ -19,7 +19,7 @@ import org.apache.curator.framework.CuratorFramework;
 
 /**
  * A server's copy of all volumes, partition maps and lineages. It lags a little behind ZooKeeper,
- * unless {@link #catchUp} was just called, and goes on answering while ZooKeeper is away.
+ * unless {@link #catchUp} was just called, and keeps answering while ZooKeeper is unavailable.
  *
  * <p>Safe for all threads. Only {@link #start} and {@link #catchUp} block. Listeners are called on
  * the thread {@code catalog} once the copy has the change, and must not block.
@@ -33,7 +33,7 @@ public final class CatalogMirror implements AutoCloseable {
   private final ZnodeWatch watch;
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    */
   public CatalogMirror(CuratorFramework zookeeper) {
     watch =
@@ -56,7 +56,8 @@ public final class CatalogMirror implements AutoCloseable {
   }
 
   /**
-   * Makes the copy no older than this call. Costs one small request if it is up to date.
+   * Brings the copy up to date with every change before this call. Costs one small request if it is
+   * up to date already.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -64,7 +65,7 @@ public final class CatalogMirror implements AutoCloseable {
     catchUp(CATCH_UP_LIMIT);
   }
 
-  /** The same, within a limit. */
+  /** Catches up, within a time limit. */
   public void catchUp(Duration limit) {
     watch.catchUp(limit);
   }
@@ -92,7 +93,9 @@ public final class CatalogMirror implements AutoCloseable {
     return contents.unreadable();
   }
 
-  /** Empty until it is placed, and if it never could be read. */
+  /**
+   * Returns a lineage's map; empty until the lineage is placed, or if its map could never be read.
+   */
   public Optional<PackedMap> map(VolumeId lineage) {
     return contents.map(lineage);
   }
@@ -121,14 +124,15 @@ public final class CatalogMirror implements AutoCloseable {
     return contents.lineage(id);
   }
 
-  /** Those that aren't plain. */
+  /** The lineages that aren't plain. */
   public List<Lineage> lineages() {
     return contents.lineages();
   }
 
   /**
-   * Tells of every volume, then of each change. A listener that suspects a missed change calls this
-   * again: then everything is read again first, and nothing is listed if that fails.
+   * Notifies the listener of every volume, then of each change. A listener that suspects a missed
+   * change calls this again. Everything is then read again first, and nothing is listed if that
+   * fails.
    */
   public void watch(VolumeListener listener) {
     watch.execute(
@@ -141,12 +145,15 @@ public final class CatalogMirror implements AutoCloseable {
         });
   }
 
-  /** Tells of each map that is placed, changed or migrated from now on. */
+  /** Notifies the listener of each map that is placed, changed or migrated from now on. */
   public void watchMaps(Consumer<PackedMap> listener) {
     listeners.ofMaps.add(listener);
   }
 
-  /** Tells of each lineage that isn't plain, then of each change; not of a lineage's end. */
+  /**
+   * Notifies the listener of each lineage that isn't plain, then of each change, but not of a
+   * lineage's deletion.
+   */
   public void watchLineages(Consumer<Lineage> listener) {
     watch.execute(
         () -> {

@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads znodes into the copy. A volume's map and lineage are read after its record, so they are
- * never older than it.
+ * never older than the record.
  */
 final class CatalogReader implements ZnodeWatch.Reader {
   static final List<String> ROOTS = List.of(VOLUMES, MAPS, LINEAGES);
 
   /**
-   * Between two requests of the whole cluster for changed maps. The loss of a server changes most
-   * maps, and takeovers must not wait behind the reads of all other servers.
+   * The interval between two requests for changed maps, over the whole cluster. The loss of a
+   * server changes most maps, and takeovers must not wait behind the reads of all other servers.
    */
   private static final Duration MAP_INTERVAL = Duration.ofMillis(20);
 
@@ -141,7 +141,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
     return znode.getPath().substring(znode.getPath().lastIndexOf('/') + 1);
   }
 
-  /** The name or id in a path of the form {@code root/<it>suffix}. */
+  /** Parses the name or id in a path of the form {@code root/<name>suffix}. */
   private static <T> Optional<T> between(
       String root, String path, String suffix, Function<String, T> parser) {
     int from = root.length() + 1;
@@ -152,7 +152,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
         : Optional.empty();
   }
 
-  /** Empty for a znode that no server has made. */
+  /** Returns empty for a znode that no server has made. */
   private static <T> Optional<T> parse(String text, Function<String, T> parser) {
     try {
       return Optional.of(parser.apply(text));
@@ -162,6 +162,6 @@ final class CatalogReader implements ZnodeWatch.Reader {
   }
 
   private static void report(String path, CatalogException failure) {
-    log.error("{} is skipped: {}", path, failure.getMessage());
+    log.error("Skipping {}: {}", path, failure.getMessage());
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * read. Safe for all threads; no I/O.
  */
 final class Contents {
-  /** What a batch has changed. */
+  /** The changes that a batch has made. */
   record Differences(
       List<Consumer<VolumeListener>> volumes, List<PackedMap> maps, List<Lineage> lineages) {}
 
@@ -39,7 +39,7 @@ final class Contents {
   private final Map<VolumeName, String> unreadableVolumes = new HashMap<>();
   private final Map<VolumeId, String> unreadableLineages = new HashMap<>();
 
-  /** Made when it is asked for, so that a change costs no copy of all volumes. */
+  /** Built on demand, so that a change doesn't copy the list of all volumes. */
   private @Nullable List<Volume> sorted;
 
   synchronized Optional<Volume> volume(VolumeName name) {

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells of the copy's changes. A listener that throws harms no other. Used on {@code catalog}. */
+/**
+ * Notifies listeners of the copy's changes. A listener that throws doesn't affect other listeners.
+ * Used on {@code catalog}.
+ */
 final class Listeners {
   private static final Logger log = LoggerFactory.getLogger(Listeners.class);
 

@@ -2,8 +2,8 @@
  * Each server's one copy of all volumes, partition maps and lineages: loaded in bulk, kept up to
  * date by three watches, about a kilobyte a volume.
  *
- * <p>Asked on any thread by whoever needs many volumes at once. Reads ZooKeeper on its own thread,
- * {@code catalog}, and never writes. Imports the catalog, partition maps and lineages.
+ * <p>Called on any thread by code that needs many volumes at once. Reads ZooKeeper on its own
+ * thread, {@code catalog}, and never writes.
  */
 @NullMarked
 package io.sandrift.volume.mirror;

@@ -22,7 +22,7 @@ public final class BulkMaps {
   private final Map<ServerId, ServerId> serverIds = new HashMap<>();
 
   /**
-   * @param onUnreadable told the path of each map that is damaged, or of a newer format
+   * @param onUnreadable called with the path of each map that is damaged, or has a newer format
    */
   public BulkMaps(CuratorFramework zookeeper, BiConsumer<String, CatalogException> onUnreadable) {
     this.zookeeper = zookeeper;
@@ -30,7 +30,7 @@ public final class BulkMaps {
   }
 
   /**
-   * The maps of those of the volumes that have one, by lineage.
+   * Returns the volumes' maps, by lineage; volumes without a map are left out.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */

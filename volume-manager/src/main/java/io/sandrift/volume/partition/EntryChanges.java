@@ -16,22 +16,23 @@ import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes single entries of partition maps by compare-and-set; one for a server. Safe for all
- * threads; doesn't block.
+ * Changes single entries of partition maps by compare-and-set. Each server has one instance. Safe
+ * for all threads; doesn't block.
  *
- * <p>A volume has one write under way at most, which carries all changes that waited for it.
- * Volumes take turns, first those with a takeover: their partitions have nobody to serve them.
+ * <p>A volume has at most one write in flight, which carries all changes that waited for it.
+ * Volumes take turns. Volumes with a takeover go first, because their partitions have no primary.
  */
 public final class EntryChanges {
 
   static final int MAX_WRITES = 32;
 
-  /** For a change's wait for its turn, and all its attempts. */
+  /** The time limit of a change, including the wait for its turn and all its attempts. */
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final CuratorFramework zookeeper;
 
-  // Guarded by this, which is never held while a follower is told or a future is completed.
+  // Guarded by this. The lock is never held while a follower is notified or a future is
+  // completed.
   private final Map<PartitionMapFollower, List<EntryChange>> waiting = new LinkedHashMap<>();
   private final Set<PartitionMapFollower> withTakeover = new LinkedHashSet<>();
   private final Set<PartitionMapFollower> writing = new HashSet<>();
@@ -45,11 +46,11 @@ public final class EntryChanges {
   }
 
   /**
-   * Replaces an entry if it still has the epoch before that of {@code to}.
+   * Replaces an entry if its epoch is still the one before the epoch of {@code to}.
    *
-   * @return the map as it was after that, whoever changed the entry; the follower has taken it up.
+   * @return the resulting map, whichever server changed the entry; the follower has adopted it.
    *     Fails with {@link CatalogException} if the volume is gone, or ZooKeeper hasn't answered
-   *     within five seconds; the change may be made then, even later
+   *     within five seconds; in that case the change may still be made, even later
    */
   public CompletableFuture<PartitionMap> change(
       PartitionMapFollower follower, int partition, PartitionEntry to) {
@@ -71,7 +72,10 @@ public final class EntryChanges {
     changes.add(change);
   }
 
-  /** Begins the turns there is room for. One loop does, so turns that fail at once don't nest. */
+  /**
+   * Starts as many turns as the limit allows. A single loop does this, so turns that fail at once
+   * don't recurse.
+   */
   private void dispatch() {
     synchronized (this) {
       if (isDispatching) {
@@ -103,7 +107,7 @@ public final class EntryChanges {
     return Objects.requireNonNullElse(waiting.remove(volume), List.of());
   }
 
-  /** One write for a volume, with its repetitions. Its steps follow each other, on any thread. */
+  /** One write for a volume, with its retries. Its steps run one after the other, on any thread. */
   private final class Turn {
     private final PartitionMapFollower volume;
     private final List<EntryChange> changes;
@@ -114,7 +118,9 @@ public final class EntryChanges {
     }
 
     void begin() {
-      // A change that doesn't fit may be ahead of the follower. A name may be a namesake's by now.
+      // Read first if a change doesn't fit, because the caller may be ahead of the follower.
+      // Also read first if the map lies beneath a name, which another volume may have by
+      // now.
       StoredMap known = volume.stored();
       boolean allFit = changes.stream().allMatch(change -> change.fits(known.map().entries()));
       (known.isById() && allFit ? write() : readAndWrite()).whenComplete(this::end);

@@ -72,7 +72,7 @@ final class EntryRows {
   }
 
   /**
-   * @param servers those that the rows give the numbers of
+   * @param servers the servers that the rows refer to by number
    */
   List<PartitionEntry> entries(List<ServerId> servers) {
     List<PartitionEntry> entries = new ArrayList<>(rows.size());

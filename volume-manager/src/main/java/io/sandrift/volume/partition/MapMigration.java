@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the maps that lie beneath their volumes' names znodes of their own, once no server needs
- * them there. Each takes one transaction, so this may be cut off anywhere, and several servers may
- * do it at once. For one thread; blocks on ZooKeeper.
+ * Moves the maps that lie beneath their volumes' names into znodes of their own, once no server
+ * needs the old place. Each map takes one transaction, so the migration may be interrupted
+ * anywhere, and several servers may run it at once. For one thread; blocks on ZooKeeper.
  */
 public final class MapMigration {
 
@@ -38,8 +38,8 @@ public final class MapMigration {
   /**
    * Migrates all maps of the catalog.
    *
-   * @param isReady asked of each server that ever was in the cluster: whether it surely does
-   *     without maps beneath names
+   * @param isReady tests each server that ever was in the cluster: whether it certainly doesn't
+   *     need maps beneath names
    * @throws CatalogException if ZooKeeper doesn't answer
    */
   public void advance(Predicate<ServerId> isReady) {
@@ -51,9 +51,7 @@ public final class MapMigration {
         isReady);
   }
 
-  /**
-   * The same for the maps of these volumes. One that changes meanwhile is left for the next call.
-   */
+  /** Migrates the maps of these volumes. A map that changes meanwhile is left for the next call. */
   public void advance(List<Volume> volumes, Predicate<ServerId> isReady) {
     for (Volume volume : volumes) {
       if (!areAll(isReady)) {
@@ -63,7 +61,7 @@ public final class MapMigration {
     }
   }
 
-  /** A map that can't be read holds up no other. */
+  /** Migrates one map. An unreadable map doesn't hold up the other maps. */
   private void migrate(Volume volume) {
     try {
       maps.migrate(volume.name());

@@ -21,11 +21,11 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests to ZooKeeper for one volume's map, in whichever place it is. Safe for all threads;
- * blocks none.
+ * The requests to ZooKeeper for one volume's map, in either of its places. Safe for all threads;
+ * never blocks.
  *
- * <p>Each is sent once, by ZooKeeper's own client, and ends with the connection at the latest.
- * Curator would keep it for minutes, and send it when nobody wants it any more.
+ * <p>Each request is sent once, by ZooKeeper's own client, and ends with the connection at the
+ * latest. Curator would keep a request for minutes, and send it when it is no longer wanted.
  */
 final class MapZnodes {
 
@@ -41,7 +41,7 @@ final class MapZnodes {
     this.byId = ZooKeeperVolumeCatalog.mapPath(id);
   }
 
-  /** What is asked after this call is as new as the ensemble has it now, if this succeeds. */
+  /** Syncs with the ensemble. If this succeeds, later requests see the ensemble's current state. */
   CompletableFuture<Code> sync() {
     return this.<Code>ask(
             (client, answer) ->
@@ -50,9 +50,10 @@ final class MapZnodes {
   }
 
   /**
-   * Reads the map; fails if there is none. What lies beneath the name may be a namesake's.
+   * Reads the map; fails if there is none. The map beneath the name may belong to another volume of
+   * the same name.
    *
-   * @param watcher hears of its next change
+   * @param watcher notified of the map's next change
    */
   CompletableFuture<StoredMap> read(StoredMap known, @Nullable Watcher watcher) {
     return get(byId, watcher)
@@ -121,9 +122,9 @@ final class MapZnodes {
   }
 
   /**
-   * These operations, with the proof that the volume isn't deleted: a namesake's map has the same
-   * path, and may have the same version. The caller has just seen the volume; the mark of a
-   * deletion since then is still there, as it waits for this server.
+   * Adds a check to these operations that the volume isn't deleted. A later volume of the same name
+   * has a map with the same path, and perhaps the same version. The caller has just seen the
+   * volume, so the mark of any deletion since then still exists, because it waits for this server.
    */
   static List<CuratorOp> unlessDeleted(
       CuratorFramework zookeeper, VolumeId id, CuratorOp... operations) throws Exception {
@@ -135,7 +136,7 @@ final class MapZnodes {
     return all;
   }
 
-  /** Has the client forget the watcher, whether ZooKeeper answers or not. */
+  /** Removes the watcher from the client, whether ZooKeeper answers or not. */
   void unwatch(Watcher watcher) {
     for (String watched : List.of(byId, beneathName)) {
       ask(
@@ -154,7 +155,7 @@ final class MapZnodes {
     return new CatalogException("volume '" + name + "' doesn't exist any more");
   }
 
-  /** Has the future fail unless it ends within the limit. */
+  /** Makes the future fail unless it completes within the limit. */
   <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
     return future
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)

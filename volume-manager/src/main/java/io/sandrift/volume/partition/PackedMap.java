@@ -30,14 +30,14 @@ public final class PackedMap {
   /** For each partition, the index of its entry among the distinct ones. */
   private final char[] entryIndexes;
 
-  /** Of the distinct entries. */
+  /** The epochs of the distinct entries. */
   private final long[] epochs;
 
   /** For each distinct entry its replicas, then its set: a length, then indexes of servers. */
   private final char[] lists;
 
   /**
-   * @param shared gives the instance of an id that all maps use
+   * @param shared returns the instance of a server id that all maps share
    */
   PackedMap(StoredMap stored, UnaryOperator<ServerId> shared) {
     PartitionMap map = stored.map();

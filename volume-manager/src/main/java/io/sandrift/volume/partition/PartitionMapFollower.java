@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the newest map of one volume: hears of each change, and looks for one when it is told that
- * there must be one. Only ever goes forward. While many maps change it may be ten seconds behind
- * ({@link WatchPace}); who can't wait calls {@link #refresh} or {@link #expectChange}. Safe for all
- * threads; blocks none.
+ * Keeps the newest map of one volume. It watches for changes, and reads the map when a caller knows
+ * that there must be a change. It never goes back to an older map. While many maps change it may be
+ * ten seconds behind ({@link WatchPace}); a caller that can't wait calls {@link #refresh} or {@link
+ * #expectChange}. Safe for all threads; never blocks.
  *
- * <p>Its watch is of the kind that fires once and is then set again. ZooKeeper drops it with the
- * volume's znodes; of a persistent one, as {@code CuratorCache} has, it would keep its part for as
- * long as this process runs, since its client asks for the removal of all watches of a path or of
- * none.
+ * <p>The watch is a one-time watch that is set again after it fires. ZooKeeper drops such a watch
+ * with the volume's znodes. A persistent watch, as in {@code CuratorCache}, would stay on the
+ * ZooKeeper server for as long as this process runs, since the client can only ask it to remove all
+ * watches of a path or none.
  */
 public final class PartitionMapFollower implements AutoCloseable {
 
@@ -49,18 +49,22 @@ public final class PartitionMapFollower implements AutoCloseable {
   private volatile boolean isClosed;
   private volatile StoredMap stored;
 
-  /** Guards the two fields below. Not this object's lock, which is held while others are told. */
+  /**
+   * Guards the two fields below. Separate from this object's lock, which is held while listeners
+   * are notified.
+   */
   private final Object looks = new Object();
 
   private CompletableFuture<Boolean> lastLook = CompletableFuture.completedFuture(true);
   private boolean hasLastLookBegun = true;
 
   /**
-   * One with a pace of its own; those of {@link PartitionMaps#follower} share theirs.
+   * Creates a follower with its own pace; followers from {@link PartitionMaps#follower} share a
+   * pace.
    *
-   * @param known what is known already
-   * @param onNewer told of each newer map before {@link #current} gives it; on any thread, one at a
-   *     time; must not block
+   * @param known the map that is already known
+   * @param onNewer called with each newer map before {@link #current} returns it; on any thread,
+   *     one at a time; must not block
    */
   public PartitionMapFollower(
       CuratorFramework zookeeper,
@@ -97,10 +101,9 @@ public final class PartitionMapFollower implements AutoCloseable {
   }
 
   /**
-   * Looks for a newer map than {@code known}, past what a member of the ensemble that is behind
-   * would say.
+   * Looks for a newer map than {@code known}, even if the connected ensemble member lags behind.
    *
-   * @return the newest; fails with {@link CatalogException} when ZooKeeper doesn't answer, after
+   * @return the newest map; fails with {@link CatalogException} if ZooKeeper doesn't answer, after
    *     eight seconds at most
    */
   public CompletableFuture<PartitionMap> refresh(PartitionMap known) {
@@ -110,9 +113,9 @@ public final class PartitionMapFollower implements AutoCloseable {
   }
 
   /**
-   * Somebody waits for a newer map, as a request does whose primary is silent: it is read as soon
-   * as there is one, whatever the pace. Asks ZooKeeper nothing until then, however often it is
-   * called.
+   * Announces that a caller waits for a newer map, as a request does whose primary is silent. The
+   * map is then read as soon as it changes, regardless of the pace. Until then nothing is sent to
+   * ZooKeeper, however often this is called.
    */
   public void expectChange() {
     isExpected.set(true);
@@ -131,7 +134,7 @@ public final class PartitionMapFollower implements AutoCloseable {
         .array();
   }
 
-  /** Takes up what another server has read in ZooKeeper, unless a newer map is known. */
+  /** Adopts a map that another server has read from ZooKeeper, unless a newer map is known. */
   public void takeFromPeer(byte[] bytes) {
     take(
         PartitionMapJson.decode(
@@ -139,12 +142,12 @@ public final class PartitionMapFollower implements AutoCloseable {
             ByteBuffer.wrap(bytes).getInt()));
   }
 
-  /** Whether ZooKeeper would tell of a change, as far as is known. */
+  /** Whether the client is connected, so that ZooKeeper would report a change. */
   public boolean isConnected() {
     return zookeeper.getZookeeperClient().isConnected();
   }
 
-  /** Follows no longer. */
+  /** Stops following. */
   @Override
   public void close() {
     isClosed = true;
@@ -161,10 +164,10 @@ public final class PartitionMapFollower implements AutoCloseable {
   }
 
   /**
-   * Takes up a map that is no older than this call. A look that is under way may bring an older
-   * one, so all who ask meanwhile share the next.
+   * Reads and adopts a map that includes every change before this call. A read in flight may return
+   * an older map, so all callers that arrive meanwhile share the next read.
    *
-   * @return false if it found a namesake's
+   * @return false if the map belongs to another volume of the same name
    */
   CompletableFuture<Boolean> look() {
     CompletableFuture<Boolean> before;
@@ -201,9 +204,10 @@ public final class PartitionMapFollower implements AutoCloseable {
   }
 
   /**
-   * Takes up what was read or written, unless a newer map is known.
+   * Adopts a map that was read or written, unless a newer map is known.
    *
-   * @return false if it is a namesake's, created after this volume's deletion
+   * @return false if the map belongs to another volume of the same name, created after this
+   *     volume's deletion
    */
   synchronized boolean take(StoredMap found) {
     PartitionMap map = found.map();
@@ -220,7 +224,7 @@ public final class PartitionMapFollower implements AutoCloseable {
     return true;
   }
 
-  /** Reads the map, and hears of the next change after that. */
+  /** Reads the map, and sets the watch for its next change. */
   private void listen() {
     if (!isClosed && zookeeper.getState() != CuratorFrameworkState.STOPPED) {
       znodes
@@ -233,7 +237,7 @@ public final class PartitionMapFollower implements AutoCloseable {
   private void listened(@Nullable Throwable failure) {
     boolean wasFailing = isFailing.getAndSet(failure != null);
     if (isClosed) {
-      // Closed between the question and its answer, which has set the watch.
+      // The follower was closed during the request, whose answer has set the watch.
       znodes.unwatch(watcher);
     } else if (failure != null) {
       if (!wasFailing) {
@@ -265,14 +269,14 @@ public final class PartitionMapFollower implements AutoCloseable {
 
   private void changed(WatchedEvent event) {
     if (event.getType() == Watcher.Event.EventType.NodeDeleted) {
-      // If the volume went with it, this follower is about to be closed.
+      // If the volume was deleted with its map, this follower is about to be closed.
       listenAfter(PAUSE_AFTER_FAILURE);
     } else if (event.getType() != Watcher.Event.EventType.None) {
       listenAfter(Duration.ZERO);
     }
   }
 
-  /** Watches end with ZooKeeper's session; there may be another one now. */
+  /** Watches end with ZooKeeper's session, and the session may be a new one now. */
   private void connectionChanged(CuratorFramework client, ConnectionState state) {
     if (state == ConnectionState.RECONNECTED) {
       listenAfter(Duration.ZERO);

@@ -26,15 +26,15 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 final class PartitionMapJson {
 
   /**
-   * The newest format. Maps with replicas, migrated maps and pointers have it, so that servers
-   * which know none of these refuse them.
+   * The newest format. Maps with replicas, migrated maps and pointers use it, so that servers which
+   * don't support them refuse them.
    */
   static final int FORMAT = 2;
 
   /** The format of a map without replicas, which all versions read. */
   private static final int SINGLE_COPIES = 1;
 
-  /** What ZooKeeper accepts as one znode's data by default (jute.maxbuffer). */
+  /** ZooKeeper's default limit for one znode's data (jute.maxbuffer). */
   static final int MAX_BYTES = 0xfffff;
 
   private PartitionMapJson() {}
@@ -84,14 +84,17 @@ final class PartitionMapJson {
     return bytes;
   }
 
-  /** What stays beneath a volume's name when its map migrates. */
+  /** Encodes the pointer that stays beneath a volume's name when its map migrates. */
   static byte[] pointer(VolumeId map) {
     ObjectNode node =
         Json.MAPPER.createObjectNode().put("format", FORMAT).put("map", map.toString());
     return node.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The id that a {@link #pointer} names; empty for all else, which is for {@link #decode}. */
+  /**
+   * Returns the id that a {@link #pointer} names; empty for any other content, which {@link
+   * #decode} handles.
+   */
   static Optional<VolumeId> pointsTo(byte[] bytes) {
     try {
       JsonNode node = Json.MAPPER.readTree(bytes);
@@ -108,7 +111,7 @@ final class PartitionMapJson {
   }
 
   /**
-   * @throws CatalogException if the bytes are no partition map, or one of a newer format
+   * @throws CatalogException if the bytes are not a valid partition map, or have a newer format
    */
   static StoredMap decode(byte[] bytes, int znodeVersion) {
     try (JsonParser parser = Json.MAPPER.createParser(bytes)) {

@@ -30,7 +30,9 @@ import org.apache.zookeeper.data.Stat;
  */
 public final class PartitionMaps {
 
-  /** How often the creation of a map is tried again when others create or delete it meanwhile. */
+  /**
+   * How often the creation of a map is retried when other servers create or delete it concurrently.
+   */
   private static final int ATTEMPTS = 20;
 
   private static final long CATCH_UP_LIMIT_SECONDS = 10;
@@ -43,10 +45,10 @@ public final class PartitionMaps {
   }
 
   /**
-   * The volume's map, no older than this call, whichever member of the ensemble answers: a server
-   * that is started again must not take for its own what it has given away. A volume without one
-   * (it was just created) gets the one that {@code placement} chooses; when several servers do that
-   * at once, the first wins and all return its map.
+   * Returns the volume's map with every change before this call, whichever member of the ensemble
+   * answers. A restarted server must not believe that it still has partitions that it has given
+   * away. A newly created volume without a map gets the map that {@code placement} chooses. When
+   * several servers place a volume at once, the first wins and all return its map.
    *
    * @param placement the first entry of each partition, as many as the volume has partitions
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume doesn't exist any more
@@ -81,8 +83,8 @@ public final class PartitionMaps {
         int version = found.isPresent() ? found.get().version() + 1 : 0;
         return new PartitionMap(volume.id(), version, placed.entries());
       } catch (KeeperException.NodeExistsException | KeeperException.BadVersionException e) {
-        // Another server was quicker, and its map is found by the next attempt; or the volume is
-        // being deleted, and its record is gone then.
+        // Either another server was quicker, and the next attempt finds its map; or the volume
+        // is being deleted, and the next attempt finds its record gone.
       } catch (KeeperException.NoNodeException e) {
         throw new CatalogException("volume '" + volume.name() + "' doesn't exist any more", e);
       } catch (Exception e) {
@@ -94,7 +96,7 @@ public final class PartitionMaps {
   }
 
   /**
-   * @param found what stands in its place, of an earlier volume of that name
+   * @param found a map that an earlier volume of the same name left in this place
    */
   private void place(String path, PartitionMap placed, Optional<PartitionMap> found)
       throws Exception {
@@ -112,7 +114,10 @@ public final class PartitionMaps {
         .forOperations(MapZnodes.unlessDeleted(zookeeper, placed.volume(), write));
   }
 
-  /** Those that transactions on a map beneath a name need, and can't make themselves. */
+  /**
+   * Creates the parent znodes that transactions on a map beneath a name need, and can't create
+   * themselves.
+   */
   private void makeParents(VolumeName name, VolumeId id) {
     try {
       for (String path :
@@ -124,7 +129,7 @@ public final class PartitionMaps {
     }
   }
 
-  /** What is read next is as new as the ensemble has it now. */
+  /** Syncs with the ensemble, so that the next read sees its current state. */
   private void catchUp(VolumeName name) {
     CompletableFuture<KeeperException.Code> caughtUp = new CompletableFuture<>();
     try {
@@ -142,7 +147,10 @@ public final class PartitionMaps {
     }
   }
 
-  /** Looks at the volume's record: the mark of its deletion may be gone already. */
+  /**
+   * Checks that the volume exists by reading its record, because the mark of a deletion may be gone
+   * already.
+   */
   private void requireThere(Volume volume) {
     try {
       if (!ZooKeeperVolumeCatalog.has(zookeeper, volume)) {
@@ -159,16 +167,17 @@ public final class PartitionMaps {
   }
 
   /**
-   * The map of a lineage, and never a namesake's.
+   * Returns the map of a lineage, and never that of another volume of the same name.
    *
-   * @param name of a volume that is or was in it
+   * @param name of a volume that is or was in the lineage
    */
   public Optional<PartitionMap> find(VolumeName name, VolumeId lineage) {
     return read(name, lineage).map(StoredMap::map);
   }
 
   /**
-   * The maps of those of the volumes that have one, by each volume's own id, in few requests.
+   * Reads the volumes' maps in few requests, and returns them by each volume's own id. Volumes
+   * without a map are left out.
    *
    * @throws CatalogException if ZooKeeper doesn't answer, or a map can't be read
    */
@@ -191,8 +200,8 @@ public final class PartitionMaps {
   }
 
   /**
-   * A follower, not started yet. All that are made here share one pace, so a server makes all of
-   * its followers with one {@code PartitionMaps}.
+   * Creates a follower, not yet started. All followers created here share one pace, so a server
+   * creates all of its followers with one {@code PartitionMaps}.
    */
   public PartitionMapFollower follower(
       VolumeName name, PartitionMap known, Consumer<PartitionMap> onNewer) {
@@ -205,7 +214,8 @@ public final class PartitionMaps {
    * @return the map with its new version; empty if another change came first
    */
   public Optional<PartitionMap> replace(VolumeName name, PartitionMap map) {
-    // The migration may come between, which changes nothing, and happens once.
+    // Try twice: the migration may make the first try fail, but it doesn't change the map,
+    // and happens only once.
     return replaceOnce(name, map).or(() -> replaceOnce(name, map));
   }
 
@@ -215,7 +225,9 @@ public final class PartitionMaps {
         .flatMap(now -> write(name, now, now.next(map.entries())));
   }
 
-  /** Gives the map a znode of its own, unless it has one or a change comes between. */
+  /**
+   * Moves the map into a znode of its own, unless it has one or a concurrent change comes first.
+   */
   void migrate(VolumeName name) {
     read(name).filter(now -> !now.isById()).ifPresent(now -> write(name, now, now.migrated()));
   }
@@ -260,7 +272,7 @@ public final class PartitionMaps {
     }
     String path = ZooKeeperVolumeCatalog.mapPath(id.get());
     Optional<ChildData> byId = get(name, path);
-    // A deletion takes both at once.
+    // A deletion removes the pointer and the map at once.
     if (byId.isEmpty() && get(name, path(name)).equals(beneathName)) {
       throw missing(name, id.get());
     }

@@ -3,9 +3,9 @@ package io.sandrift.volume.partition;
 import java.util.List;
 
 /**
- * A map, and which znode holds it. The package tells of the two places.
+ * A map, and which znode holds it. The package's documentation describes the two places.
  *
- * @param isById whether it has a znode of its own; else it lies beneath its volume's name
+ * @param isById whether the map has a znode of its own; otherwise it lies beneath its volume's name
  * @param firstVersion the map's version when that znode was made, whose own version began at 0
  */
 record StoredMap(PartitionMap map, boolean isById, int firstVersion) {
@@ -23,7 +23,10 @@ record StoredMap(PartitionMap map, boolean isById, int firstVersion) {
     return new StoredMap(map, true, map.version());
   }
 
-  /** The next version. Its first replica migrates a map: older servers can't use it any more. */
+  /**
+   * Returns the next version. A map migrates when it gets its first replica, because older servers
+   * can't use it any more.
+   */
   StoredMap next(List<PartitionEntry> entries) {
     PartitionMap changed = new PartitionMap(map.volume(), map.version() + 1, entries);
     StoredMap next = new StoredMap(changed, isById, firstVersion);

@@ -6,19 +6,20 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * When a server reads the maps whose watches have fired. Pure; safe for all threads.
+ * Decides when a server reads the maps whose watches have fired. Pure; safe for all threads.
  *
  * <p>The loss of a server changes most maps. If all servers read them at once, the takeovers would
- * wait behind those reads. So a few are read at once, further ones at a steady rate, and what that
- * rate would leave for too long at a random time after the takeovers. The rate is this server's
- * share of the cluster's: one of three reads 80 maps at once, one of a hundred two.
+ * wait behind those reads. So a few maps are read at once, and further maps at a steady rate. Maps
+ * that would wait too long at that rate are read at a random time after the takeovers. The rate is
+ * this server's share of the cluster's rate: one of three servers reads 80 maps at once, and one of
+ * a hundred servers reads two.
  */
 final class WatchPace {
 
-  /** Between two reads of the whole cluster. */
+  /** The interval between two reads, over the whole cluster. */
   private static final long INTERVAL_NANOS = Duration.ofMillis(4).toNanos();
 
-  /** For how long turns that nobody took are kept. */
+  /** How long unused turns are saved up. */
   private static final long CREDIT_NANOS = Duration.ofSeconds(1).toNanos();
 
   static final long TAKEOVERS_NANOS = Duration.ofSeconds(4).toNanos();
@@ -27,7 +28,7 @@ final class WatchPace {
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
 
-  /** The time given to the last read; turns that nobody took lie between it and now. */
+  /** The time given to the last read; unused turns lie between that time and now. */
   private long lastTurn;
 
   private int servers = 1;
@@ -42,12 +43,12 @@ final class WatchPace {
     this.lastTurn = nanoTime.getAsLong() - CREDIT_NANOS;
   }
 
-  /** The cluster has at least so many servers. */
+  /** Records that the cluster has at least this many servers. */
   synchronized void shareAmong(int atLeast) {
     servers = Math.max(servers, atLeast);
   }
 
-  /** How long one more read is to wait. */
+  /** Returns the delay for one more read. */
   synchronized long nextDelayNanos() {
     long now = nanoTime.getAsLong();
     long delay = Math.max(lastTurn - now, -CREDIT_NANOS) + servers * INTERVAL_NANOS;

@@ -8,12 +8,13 @@
  * </pre>
  *
  * <p>A map is placed where servers of all versions read it. It migrates once all servers know the
- * other place, or with its first replica: in one transaction, for good, and its versions count on.
- * The pointer makes an older server refuse the volume; finding nothing, it would place it anew.
+ * other place, or with its first replica: in one transaction, permanently, and its version numbers
+ * continue. The pointer makes an older server refuse the volume. Without the pointer, that server
+ * would find no map and place the volume again.
  *
  * <p>Read by the node when it publishes a volume, changed by repartitioning and by replicas. Maps
- * are immutable values; {@code PartitionMaps} blocks on ZooKeeper, so never on an event loop.
- * Imports the catalog and load-monitor's {@code ServerId}.
+ * are immutable values; {@code PartitionMaps} blocks on ZooKeeper, so it must never run on an event
+ * loop.
  */
 @NullMarked
 package io.sandrift.volume.partition;

@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What a partition's primary is to do next. */
+/** The next action of a partition's primary. */
 public sealed interface PlacementStep {
 
-  /** Nothing, until the entry, the servers or the wishes change. */
+  /** Do nothing until the entry, the servers or the requested placement change. */
   record Rest() implements PlacementStep {}
 
-  /** Nothing yet: time may change that. */
+  /** Do nothing yet, but check again later. */
   record Wait() implements PlacementStep {}
 
-  /** Gives the lead to another member of the set. */
+  /** Hands the primary role to another member of the set. */
   record HandOver(ServerId to) implements PlacementStep {}
 
   /** Drops replicas, or changes their order. Copies nothing. */
@@ -24,12 +24,13 @@ public sealed interface PlacementStep {
   /**
    * Makes a new replica.
    *
-   * @param candidates at least one, the best first; the first that has room gets it
-   * @param place its index among the replicas; who is there now goes to the tail
+   * @param candidates at least one, the best first; the first candidate with room gets the replica
+   * @param place the new replica's index among the replicas; the replica at that index goes to the
+   *     tail
    */
   record Build(Cause cause, List<ServerId> candidates, int place) implements PlacementStep {
 
-    /** The replicas with the new one. */
+    /** Returns the replicas, including the new replica. */
     public List<ServerId> replicas(PartitionEntry entry, ServerId chosen) {
       List<ServerId> replicas = new ArrayList<>(entry.replicas());
       replicas.add(chosen);
@@ -40,16 +41,16 @@ public sealed interface PlacementStep {
 
   /** Why a replica is made. */
   enum Cause {
-    /** Another one is lost. */
+    /** Another replica is lost. */
     REBUILD,
-    /** The volume asks for more. */
+    /** The volume asks for more replicas. */
     GROWTH,
-    /** A plan moves one. */
+    /** A plan moves a replica. */
     PLAN,
-    /** Two are in one zone. */
+    /** Two replicas are in one zone. */
     ZONE;
 
-    /** Whether the partition lacks a copy until then. */
+    /** Whether the partition lacks a replica until the new replica is built. */
     public boolean isUrgent() {
       return this == REBUILD || this == GROWTH;
     }

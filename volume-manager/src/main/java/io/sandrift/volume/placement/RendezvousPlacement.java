@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Weighted rendezvous hashing within even shares. How many partitions of a volume a server gets is
- * its share by weight, rounded down or up; over many volumes the mean is the share exactly. Which
- * ones is decided by scores, which depend on nothing but the volume, the partition, the server and
- * a weight.
+ * Weighted rendezvous hashing within even shares. The number of a volume's partitions that a server
+ * gets is its share by weight, rounded down or up; over many volumes the mean is exactly the share.
+ * Scores decide which partitions it gets. They depend only on the volume, the partition, the server
+ * and a weight.
  *
- * <p>The score for a weight w is -w / ln(h), h being a hash as a number between 0 and 1; with it
- * the chance to win is exactly proportional to w. That chance alone would give one of two servers
- * all the partitions of every 128th volume of eight, and such a volume would be as fast as the
+ * <p>The score for a weight w is -w / ln(h), where h is a hash as a number between 0 and 1. With
+ * this score, the chance to win is exactly proportional to w. Chance alone would put all partitions
+ * of every 128th eight-partition volume on one of two servers, and a volume is only as fast as the
  * server that has most of it.
  */
 public final class RendezvousPlacement {
 
-  /** In place of a partition's number where the hash is for the volume as a whole. */
+  /** Stands in for a partition's number when the hash is for the volume as a whole. */
   private static final int WHOLE = -1;
 
   private final Map<ServerId, Double> weights;
@@ -46,7 +46,7 @@ public final class RendezvousPlacement {
   }
 
   /**
-   * The server of each partition, in their order: of every server, its share by weight, rounded
+   * Returns the server of each partition, in order. Every server gets its share by weight, rounded
    * down or up.
    *
    * @param partitions how many the volume has, 1 or more
@@ -58,7 +58,8 @@ public final class RendezvousPlacement {
     Map<ServerId, Integer> left = shares(volume, partitions);
     List<ServerId> placed = new ArrayList<>(partitions);
     for (int p = 0; p < partitions; p++) {
-      // By how many a server still gets, so that it may be any partition as likely as another.
+      // Weigh each server by how many partitions it still gets, so that every partition is
+      // equally likely to go there.
       ServerId best = byScore(volume, p, left).get(0);
       left.computeIfPresent(best, (server, count) -> count == 1 ? null : count - 1);
       placed.add(best);
@@ -67,11 +68,12 @@ public final class RendezvousPlacement {
   }
 
   /**
-   * How many partitions each server gets, if any: its share, rounded so that the sum is right.
+   * Returns how many partitions each server gets, if any: its share, rounded so that the sum is
+   * right.
    *
-   * <p>Systematic sampling: the shares are laid end to end along a line, in an order that differs
-   * from volume to volume, and marks one partition apart, the first of them anywhere, are counted
-   * to the server whose share they fall into.
+   * <p>This is systematic sampling. The shares are laid end to end along a line, in an order that
+   * differs from volume to volume. Marks are placed one partition apart, from a random start, and
+   * each mark counts for the server whose share it falls into.
    */
   private Map<ServerId, Integer> shares(VolumeId volume, int partitions) {
     double all = weights.values().stream().mapToDouble(Double::doubleValue).sum();
@@ -81,7 +83,7 @@ public final class RendezvousPlacement {
     List<ServerId> order = byScore(volume, WHOLE, weights);
     for (ServerId server : order) {
       end += partitions * (Objects.requireNonNull(weights.get(server)) / all);
-      // The last one's end is known better than by summing up.
+      // Use the exact end for the last server, because the sum has rounding errors.
       boolean isLast = server.equals(order.get(order.size() - 1));
       int upTo = isLast ? partitions : Math.min(partitions, (int) end);
       if (upTo > counted) {
@@ -92,7 +94,7 @@ public final class RendezvousPlacement {
     return shares;
   }
 
-  /** The servers, that with the best score first. */
+  /** Returns the servers, best score first. */
   static List<ServerId> byScore(
       VolumeId volume, int partition, Map<ServerId, ? extends Number> weights) {
     record Scored(ServerId server, double score) {}

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  * Brings a partition's replicas to where they belong, one step at a time.
  *
  * <p>The first {@code wanted} replicas are the <i>target</i>, the others the <i>tail</i>. A new
- * replica takes the place of the one it replaces, which goes to the tail. The tail is dropped once
- * all of the target is in the set, so no step costs a copy that is needed.
+ * replica takes the place of the old replica, which goes to the tail. The tail is dropped once all
+ * of the target is in the set, so no step costs a copy that is needed.
  *
  * <pre>
  *  c replaces a:   a b  ──build──▶  (c) b | a  ──join──▶  c b | a  ──hand over, drop──▶  c b
  * </pre>
  *
- * <p>Nothing is remembered between steps: whoever takes over goes on from the entry. A replacement
- * that has lost its reason, as the plan was paused or the old replica is back, is the least useful
- * copy, and is dropped like any other surplus.
+ * <p>Nothing is remembered between steps: a new primary continues from the entry. A replacement
+ * that is no longer needed, because the plan was paused or the old replica is back, is the least
+ * useful copy, and is dropped like any other surplus.
  */
 public final class ReplicaPolicy {
 
@@ -34,7 +34,7 @@ public final class ReplicaPolicy {
   private final Topology servers;
   private final Shares shares;
 
-  /** The move whose turn it is. */
+  /** The plan's current move. */
   private final Optional<Move> move;
 
   /** The replicas in the order that they should have. */
@@ -52,7 +52,7 @@ public final class ReplicaPolicy {
     this.target = order.subList(0, Math.min(situation.wanted(), order.size()));
   }
 
-  /** What the primary is to do next. */
+  /** Returns the primary's next action. */
   public static PlacementStep next(Situation situation, Topology servers, Shares shares) {
     ReplicaPolicy policy = new ReplicaPolicy(situation, servers, shares);
     return policy
@@ -108,13 +108,13 @@ public final class ReplicaPolicy {
         : Optional.of(new PlacementStep.Arrange(order));
   }
 
-  // ---- Who leads.
+  // ---- Which replica is the primary.
 
   private Optional<PlacementStep> lead() {
     if (servers.draining().contains(entry.primary())) {
       return successor().map(PlacementStep.HandOver::new);
     }
-    // A hand-over would have joins begin again.
+    // A hand-over would restart the joins in progress.
     return shouldLeadReturn() && situation.isSteady() && order.stream().noneMatch(this::isJoining)
         ? Optional.of(new PlacementStep.HandOver(target.get(0)))
         : Optional.empty();
@@ -156,8 +156,9 @@ public final class ReplicaPolicy {
   }
 
   /**
-   * The one that the plan names, unless that has got a replica for another reason meanwhile. It may
-   * be draining: a removal that is cancelled goes back there.
+   * Returns the destination that the plan names, unless that server has got a replica for another
+   * reason meanwhile. The server may be draining, because a cancelled removal moves replicas back
+   * there.
    */
   private List<ServerId> destinations(Move planned) {
     return order.contains(planned.to())
@@ -185,7 +186,10 @@ public final class ReplicaPolicy {
         : Optional.of(new PlacementStep.Build(cause, candidates, place));
   }
 
-  /** Who may get a replica: other zones first, then as a plan has it, then by shares. */
+  /**
+   * Returns the servers that may get a replica, ordered by other zones first, then by the plan,
+   * then by shares.
+   */
   private List<ServerId> candidates(@Nullable ServerId replaced) {
     List<ServerId> staying =
         target.stream().filter(server -> !server.equals(replaced) && !isLost(server)).toList();
@@ -197,7 +201,10 @@ public final class ReplicaPolicy {
         .toList();
   }
 
-  /** First whom the plan puts in that place; last whom it needs for another, or empties. */
+  /**
+   * The server that the plan puts in that place ranks first. Servers that the plan needs for
+   * another place, or empties, rank last.
+   */
   private int rankInPlan(ServerId server, @Nullable ServerId replaced) {
     for (Move planned : situation.moves()) {
       if (planned.to().equals(server)) {
@@ -216,13 +223,15 @@ public final class ReplicaPolicy {
         : new PlacementStep.Wait();
   }
 
-  // ---- How a replica is doing.
+  // ---- The state of a replica.
 
   private boolean isWhole() {
     return order.stream().allMatch(this::isInSync);
   }
 
-  /** One whose server has gone is about to be taken out of the set: nothing relies on it. */
+  /**
+   * A replica whose server has gone doesn't count, because it is about to be taken out of the set.
+   */
   private boolean isInSync(ServerId server) {
     return entry.inSync().contains(server) && servers.isPresent(server);
   }

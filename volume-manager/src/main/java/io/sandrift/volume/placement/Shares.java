@@ -11,7 +11,7 @@ import java.util.Map;
 /** Ranks servers for one more replica of a volume, so that each comes near its share by weight. */
 public final class Shares {
 
-  /** Of its share, what a server still counts as lacking when it has all of it. */
+  /** The fraction of its share that a server counts as lacking even when it has its full share. */
   private static final double LEAST_LACK = 0.01;
 
   private final VolumeId volume;
@@ -37,8 +37,9 @@ public final class Shares {
   }
 
   /**
-   * The available servers. Each one's chance to be first is in proportion to what it lacks: all
-   * primaries choose at the same time, and would else all choose the same.
+   * Ranks the available servers. A server's chance to be first is proportional to the replicas that
+   * it lacks. The order is random because all primaries choose at the same time, and would
+   * otherwise all choose the same server.
    */
   List<ServerId> ranking(int partition) {
     return RendezvousPlacement.byScore(volume, partition, lacking);

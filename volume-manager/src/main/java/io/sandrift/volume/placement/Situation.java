@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a primary knows of a partition.
+ * A primary's knowledge of a partition.
  *
  * @param wanted how many replicas its volume asks for
  * @param overdue replicas that have been out of the set for too long, without catching up
  * @param isSteady whether the entry has been the same for some seconds
- * @param moves of this partition, in a plan that runs; those that are made included
+ * @param moves this partition's moves in a running plan, including finished moves
  */
 public record Situation(
     int partition,

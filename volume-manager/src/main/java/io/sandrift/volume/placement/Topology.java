@@ -8,10 +8,10 @@ import java.util.Set;
 /**
  * The servers, as placement sees them.
  *
- * @param present those that are registered now
- * @param away those that hold replicas and aren't registered
- * @param draining those of both kinds that are being emptied
- * @param removed those of the draining ones that won't come back
+ * @param present the servers that are registered now
+ * @param away the servers that hold replicas and aren't registered
+ * @param draining the servers of both kinds that are being emptied
+ * @param removed the draining servers that won't come back
  */
 public record Topology(
     Map<ServerId, Site> present,
@@ -20,10 +20,10 @@ public record Topology(
     Set<ServerId> removed) {
 
   /**
-   * What a server says of itself.
+   * A server's placement settings.
    *
-   * @param zone what fails together with it; empty if nothing does
-   * @param weight its share relative to the others, greater than 0
+   * @param zone its failure domain; empty if it names none
+   * @param weight its share relative to other servers, greater than 0
    */
   public record Site(String zone, double weight) {}
 
@@ -38,26 +38,27 @@ public record Topology(
     return present.containsKey(server);
   }
 
-  /** Whether it may be given replicas, and the lead. */
+  /** Whether the server may get replicas, and become a primary. */
   public boolean isAvailable(ServerId server) {
     return isPresent(server) && !draining.contains(server);
   }
 
-  /** Whether it was removed, and has stopped: nobody waits for it. */
+  /** Whether the server was removed and has stopped, so that no partition waits for it. */
   boolean hasLeft(ServerId server) {
     return !isPresent(server) && removed.contains(server);
   }
 
   /**
-   * Whether a quarter of the servers is away, and more than one. That is a switch or a power line
-   * rather than disks, and rebuilding all of it would fill the servers that are left.
+   * Whether a quarter of the servers, and more than one server, is down. That suggests a failed
+   * switch or power line rather than failed disks, and rebuilding all their data would fill the
+   * remaining servers.
    */
   public boolean isOutage() {
     long missing = away.stream().filter(server -> !hasLeft(server)).count();
     return missing > 1 && missing * 4 >= present.size() + missing;
   }
 
-  /** Whether one of the others is known to be in the server's zone. */
+  /** Whether one of the other servers is known to be in this server's zone. */
   boolean sharesZone(ServerId server, Collection<ServerId> others) {
     String zone = zone(server);
     return !zone.isEmpty()

@@ -1,8 +1,7 @@
 /**
- * Choosing the servers of a partition. Pure arithmetic: no I/O, no clock, no state.
+ * Chooses the servers of a partition. Pure arithmetic: no I/O, no clock, no state.
  *
- * <p>Called wherever a partition map is made or changed, on any thread. Imports load-monitor's
- * {@code ServerId}, the catalog's {@code VolumeId}, partition maps and a plan's {@code Move}.
+ * <p>Called wherever a partition map is made or changed, on any thread.
  */
 @NullMarked
 package io.sandrift.volume.placement;

@@ -11,11 +11,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Works out volumes' redundancy, and keeps each result for as long as its facts hold. So a look at
- * all volumes goes through the partitions of only those that have changed. Safe for all threads.
+ * Computes volumes' redundancy, and caches each result for as long as its inputs are unchanged. So
+ * a survey of all volumes visits the partitions of only the volumes that have changed. Safe for all
+ * threads.
  */
 public final class Assessments {
-  /** What holds for all volumes: who answers, with nothing to report, and the zones. */
+  /**
+   * The inputs that all volumes share: the servers that answer, without their reports, and the
+   * zones.
+   */
   private record Servers(Map<ServerId, Report> quiet, Map<ServerId, String> zones) {}
 
   private volatile Map<VolumeId, Redundancy> known = Map.of();
@@ -40,12 +44,12 @@ public final class Assessments {
     return new Round(servers, answers);
   }
 
-  /** Keeps the results of a look at all volumes, in place of the last. */
+  /** Caches the results of a survey of all volumes, in place of the previous results. */
   public void keep(List<Redundancy> results) {
     keepByVolume(results);
   }
 
-  /** The same; returns them by volume. */
+  /** Caches the results likewise, and returns them by volume. */
   public Map<VolumeId, Redundancy> keepByVolume(List<Redundancy> results) {
     Map<VolumeId, Redundancy> byVolume = new HashMap<>(2 * results.size());
     results.forEach(each -> byVolume.put(each.volume().id(), each));
@@ -71,7 +75,8 @@ public final class Assessments {
     }
 
     /**
-     * @param isClosed whether it is unused, so that no copy takes over before the next login
+     * @param isClosed whether the volume is unused, so that no replica takes over before the next
+     *     login
      */
     public Redundancy of(Volume volume, PackedMap map, boolean isClosed) {
       Map<ServerId, Report> reports = reported.getOrDefault(volume.lineage(), common.quiet());

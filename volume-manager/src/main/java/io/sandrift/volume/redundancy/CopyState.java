@@ -2,22 +2,22 @@ package io.sandrift.volume.redundancy;
 
 import java.util.Locale;
 
-/** What a server has of a partition, the best first. */
+/** The state of a server's copy of a partition, the best first. */
 public enum CopyState {
-  /** Every acknowledged write. */
+  /** The copy has every acknowledged write. */
   IN_SYNC,
-  /** Every flushed write; it lost power, or its disk failed a sync. */
+  /** The copy has every flushed write, but its server lost power, or its disk failed a sync. */
   UNSURE,
-  /** What was written until it left the set. */
+  /** The copy has the writes up to the time when it left the set. */
   STALE,
-  /** Nothing, or a first copy that isn't complete. */
+  /** The server has no data, or an incomplete first copy. */
   EMPTY,
   /** The server answers, but its disk has failed, or it can't open the volume. */
   FAILED,
   /** The server doesn't answer. */
   AWAY;
 
-  /** As the API writes it. */
+  /** The state's name in the API. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What keeps one server's copies from being made anew elsewhere, and what to do about it. */
+/**
+ * Explains what prevents one server's replicas from being rebuilt elsewhere, and what to do about
+ * it.
+ */
 public final class RemovalWords {
 
   private final ServerId server;
@@ -23,12 +26,12 @@ public final class RemovalWords {
     this.volumes = all.stream().filter(each -> each.isAt(server)).toList();
   }
 
-  /** The volumes in which one of its partitions can't be read anywhere. */
+  /** The volumes in which one of the server's partitions can't be read anywhere. */
   public List<VolumeName> unreachableVolumes() {
     return Redundancy.names(volumes, each -> !unreachable(each).isEmpty());
   }
 
-  /** Empty if there is no such volume. */
+  /** Explains those volumes; empty if there is no such volume. */
   public Optional<String> unreachableData() {
     List<VolumeName> names = unreachableVolumes();
     if (names.isEmpty()) {
@@ -45,7 +48,10 @@ public final class RemovalWords {
                 awaited.isEmpty() ? "" : "bring " + Words.listed(awaited) + " back, or "));
   }
 
-  /** Empty if the servers that answer are enough for all its volumes. */
+  /**
+   * Explains a lack of servers; empty if the servers that answer are enough for all of this
+   * server's volumes.
+   */
   public Optional<String> tooFewServers() {
     List<VolumeName> names = Redundancy.names(volumes, each -> !each.hasEnoughServers());
     return names.isEmpty()
@@ -57,7 +63,8 @@ public final class RemovalWords {
   }
 
   /**
-   * Empty unless no copy is being made, and some could only go to servers that are drained or full.
+   * Explains a lack of destinations. Empty unless no copy is being made, and some copies could only
+   * go to servers that are drained or full.
    */
   public Optional<String> noDestination(Set<ServerId> drained, Set<ServerId> full) {
     if ((drained.isEmpty() && full.isEmpty())

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * How many replicas a cluster can give a volume.
  *
- * @param servers how many it has, those that are away for now included
- * @param older those whose version knows no replicas
+ * @param servers the cluster's number of servers, including servers that are down for now
+ * @param older the servers whose version doesn't support replicas
  */
 public record ReplicaLimits(int servers, List<ServerId> older) {
 

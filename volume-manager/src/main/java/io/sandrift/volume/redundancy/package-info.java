@@ -1,9 +1,8 @@
 /**
- * How safe a volume's data are: the copies that it has and should have, what one more loss would
- * mean, and what a recovery would give up.
+ * How safe a volume's data are: the copies that it has and should have, the effect of one more
+ * loss, and the data that a recovery would give up.
  *
- * <p>Pure, and safe for all threads. The admin API gathers the facts and shows the results. Imports
- * the catalog, the partition map and {@code text}.
+ * <p>Pure, and safe for all threads. The admin API gathers the facts and shows the results.
  */
 @NullMarked
 package io.sandrift.volume.redundancy;

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Evens out how full servers are: from the one that is most above its share of the bytes to the one
- * that is most below, as long as a partition fits between. Each move lies within both gaps, so that
- * in all no more is moved than what is above.
+ * Evens out how full servers are. Partitions move from the server that is furthest above its share
+ * of the bytes to the server that is furthest below, as long as a partition fits into both gaps. So
+ * the total moved is no more than the servers' excess over their shares.
  */
 final class CapacityBalance {
 
@@ -23,7 +23,7 @@ final class CapacityBalance {
   /**
    * Adds the moves to a draft.
    *
-   * @return the least bytes that take every server to its share: the sum of what is above
+   * @return the fewest bytes that bring every server to its share: the sum of the excesses
    */
   static long apply(Draft draft) {
     List<ServerStanding> servers = draft.staying();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a plan is made from.
+ * The input of a plan.
  *
- * @param servers the ones that are alive, each once
+ * @param servers the live servers, each once
  * @param volumes all volumes, each once
  */
 public record ClusterStanding(List<ServerStanding> servers, List<VolumeStanding> volumes) {

@@ -14,23 +14,23 @@ import java.util.TreeSet;
 /**
  * A plan under construction: the proposed server for each copy. Used by one thread.
  *
- * <p>Room is counted carefully: a server that gives a partition away has its space back only when
- * the move has ended and its slots are zeroed, so that it doesn't count, whatever the order of the
- * moves.
+ * <p>Free space is counted conservatively. A server that gives a partition away gets the space back
+ * only when the move has ended and its slots are zeroed. So that space never counts as free,
+ * whatever the order of the moves.
  */
 final class Draft {
 
-  /** A copy by its place in the standing; copy 0 is the preferred leader's. */
+  /** Identifies a copy by its position in the standing; copy 0 is the preferred primary's. */
   record Place(int volume, int partition, int copy) {}
 
   private final ClusterStanding standing;
   private final PlanRequest request;
   private final List<List<Place>> places = new ArrayList<>();
 
-  /** By volume, partition and copy. */
+  /** The proposed servers, by volume, partition and copy. */
   private final List<List<List<ServerId>>> owners = new ArrayList<>();
 
-  /** The same by volume and server. */
+  /** The same assignment, indexed by volume and server. */
   private final List<Map<ServerId, Set<Place>>> held = new ArrayList<>();
 
   private final Map<ServerId, Long> room = new HashMap<>();
@@ -59,7 +59,10 @@ final class Draft {
     }
   }
 
-  /** The live servers that partitions may be with afterwards, by id: none that leaves or drains. */
+  /**
+   * The live servers that may hold partitions afterwards, by id. Excludes servers that leave or
+   * drain.
+   */
   List<ServerStanding> staying() {
     return servers.values().stream()
         .filter(server -> !request.remove().contains(server.id()) && !server.isDraining())
@@ -98,7 +101,10 @@ final class Draft {
     return partition(place).replicas().get(place.copy());
   }
 
-  /** Whether the partition's load goes where this copy goes: it leads, and will there. */
+  /**
+   * Whether the partition's load follows this copy: the copy is the primary, and will be the
+   * primary at its destination.
+   */
   boolean leads(Place place) {
     return place.copy() == 0 && origin(place).equals(partition(place).owner());
   }
@@ -140,7 +146,7 @@ final class Draft {
     return places.stream().mapToLong(this::bytes).sum();
   }
 
-  /** What a server would hold in partitions. */
+  /** The bytes that a server would hold in partitions. */
   long usedBytes(ServerId server) {
     long used = 0;
     for (int volume = 0; volume < volumes(); volume++) {
@@ -153,7 +159,10 @@ final class Draft {
     return room.getOrDefault(server, 0L);
   }
 
-  /** Whether the server can take the copy; what it had from the beginning, it can. */
+  /**
+   * Whether the server can take the copy. A server can always keep a copy that it had from the
+   * beginning.
+   */
   boolean fits(Place place, ServerId server) {
     return origin(place).equals(server) || (isFree(place, server) && bytes(place) <= room(server));
   }
@@ -163,7 +172,10 @@ final class Draft {
     return !partition(place).isAt(server) && !holders(place).contains(server);
   }
 
-  /** Whether a copy that needn't move may: it fits, costs no zone, and isn't still being made. */
+  /**
+   * Whether an optional move of the copy is allowed: the copy fits, the partition loses no zone,
+   * and the copy isn't still being built.
+   */
   boolean suits(Place place, ServerId server) {
     return fits(place, server)
         && partition(place).surplus().isEmpty()
@@ -198,7 +210,7 @@ final class Draft {
     held(place.volume(), to).add(place);
   }
 
-  /** What it has come to: volume by volume, the largest partitions last. */
+  /** Returns the resulting moves: volume by volume, the largest partitions last. */
   List<Move> moves() {
     List<Move> moves = new ArrayList<>();
     for (int v = 0; v < volumes(); v++) {
@@ -220,8 +232,9 @@ final class Draft {
   }
 
   /**
-   * A surplus copy at a server that leaves needs no new place, but the plan has to wait until it is
-   * dropped. So each is paired with a copy that stays, as a move that is under way already.
+   * A surplus copy on a leaving server needs no new place, but the plan has to wait until it is
+   * dropped. So each such copy is paired with a copy that stays, as a move that is already in
+   * progress.
    */
   private Optional<ServerId> replacedBy(Place staying) {
     PartitionStanding partition = partition(staying);

@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lowers the largest pressure: a hot partition leaves the server that has it, alone or in exchange
- * for a colder one, as long as that is worth its cost.
+ * Lowers the largest pressure: a hot partition leaves its server, alone or in exchange for a colder
+ * partition, as long as that is worth its cost.
  *
- * <p>Worth it: both servers are then under enough less than the busier one was, and the pressure
- * saved over the horizon is more than the copying costs meanwhile on both. That a third server is
- * as busy is no reason to wait: its turn comes next. Nothing is done while no server is under
- * pressure, nor while all are about equally so.
+ * <p>A step is worth its cost if both servers end up sufficiently below the busier server's
+ * previous pressure, and the pressure saved over the horizon exceeds the cost of copying on both
+ * servers. An equally busy third server is no reason to wait, because its turn comes next. Nothing
+ * is done while no server is under pressure, or while all servers have about equal pressure.
  */
 final class LoadBalance {
 
@@ -24,7 +24,7 @@ final class LoadBalance {
   /** Ratio of maximum to mean pressure at which rebalancing starts. */
   private static final double IMBALANCE = 1.15;
 
-  /** What one step must take off the busiest server's pressure. */
+  /** The least amount by which one step must lower the busiest server's pressure. */
   private static final double LEAST_GAIN = 0.01;
 
   /** For how long the present load is trusted to last, in seconds. */
@@ -33,7 +33,7 @@ final class LoadBalance {
   /** The pressure that copying puts on each of its two servers. */
   private static final double COPYING = 0.2;
 
-  /** A rate to reckon with when none is known: 50 MB/s. */
+  /** The copy rate to assume when none is known: 50 MB/s. */
   private static final double DEFAULT_RATE = 50e6;
 
   private static final int MAX_STEPS = 256;
@@ -42,9 +42,9 @@ final class LoadBalance {
   private static final int CANDIDATES = 32;
 
   /**
-   * A partition that changes its place, or two.
+   * A move of one partition, or a swap of two.
    *
-   * @param after the larger of the two servers' pressures then
+   * @param after the larger of the two servers' pressures after the step
    */
   private record Step(Place hot, ServerId to, @Nullable Place cold, double after) {}
 
@@ -58,7 +58,7 @@ final class LoadBalance {
     this.bytesPerSecond = bytesPerSecond > 0 ? bytesPerSecond : DEFAULT_RATE;
   }
 
-  /** Adds the moves to a draft, given the pressures that it leads to so far. */
+  /** Adds the moves to a draft, given the pressures that the draft leads to so far. */
   static void apply(Draft draft, Pressures pressures, double bytesPerSecond) {
     new LoadBalance(draft, pressures, bytesPerSecond).run();
   }

@@ -11,7 +11,7 @@ import io.sandrift.volume.partition.PartitionEntry;
  * @param volume the name of the carrier when the plan was made
  * @param volumeId of the lineage
  * @param partition 0 or more
- * @param bytes what is copied, as of the plan's making
+ * @param bytes the bytes to copy, as of the time when the plan was made
  */
 public record Move(
     VolumeName volume, VolumeId volumeId, int partition, ServerId from, ServerId to, long bytes) {
@@ -33,26 +33,26 @@ public record Move(
     }
   }
 
-  /** Whether the copy is still where it is to leave. */
+  /** Whether the copy is still on the source server. */
   public boolean isPending(PartitionEntry entry) {
     return entry.replicas().contains(from);
   }
 
   /**
-   * Whether there is something to take back: the destination has taken the copy's place, be that
-   * dropped yet or not. Not so if the copy was dropped, or rebuilt elsewhere, instead.
+   * Whether the move can be undone: the destination has taken the copy's place, whether or not the
+   * old copy is dropped yet. False if the copy was instead dropped, or rebuilt elsewhere.
    */
   public boolean isReversible(PartitionEntry entry) {
     int place = entry.replicas().indexOf(to);
     return place >= 0 && (!isPending(entry) || place < entry.replicas().indexOf(from));
   }
 
-  /** Whether the destination has all of it, be the old copy dropped yet or not. */
+  /** Whether the destination has the complete copy, whether or not the old copy is dropped yet. */
   public boolean hasArrived(PartitionEntry entry) {
     return isReversible(entry) && (!isPending(entry) || entry.inSync().contains(to));
   }
 
-  /** The way back. */
+  /** Returns the opposite move. */
   public Move reversed() {
     return new Move(volume, volumeId, partition, to, from, bytes);
   }

@@ -11,8 +11,8 @@ import java.util.Objects;
  * @param owner its primary; may be a server that isn't alive
  * @param usedBytes the extents of one copy
  * @param operationsPerSecond its load
- * @param replicas the servers that are to keep it, the preferred leader first
- * @param surplus those whose copies are dropped once all of these are in sync
+ * @param replicas the servers that are to keep it, the preferred primary first
+ * @param surplus the servers whose copies are dropped once all {@code replicas} are in sync
  */
 public record PartitionStanding(
     ServerId owner,
@@ -31,12 +31,12 @@ public record PartitionStanding(
     }
   }
 
-  /** One with a single copy. */
+  /** Creates a partition with a single copy. */
   public PartitionStanding(ServerId owner, long usedBytes, double operationsPerSecond) {
     this(owner, usedBytes, operationsPerSecond, List.of(owner), List.of());
   }
 
-  /** One of a volume that asks for {@code wanted} replicas. */
+  /** Creates a partition of a volume that asks for {@code wanted} replicas. */
   public static PartitionStanding of(
       PartitionEntry entry, int wanted, long usedBytes, double operationsPerSecond) {
     List<ServerId> all = entry.replicas();

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 /**
  * Which partitions go where.
  *
- * @param purpose what was asked for, in words
- * @param moves in the order in which they are made; those of one partition have no server in common
+ * @param purpose describes the request in words
+ * @param moves in the order in which they are made; the moves of one partition have no server in
+ *     common
  * @param leastBytes the minimum bytes that any plan with the same goal must move; see {@link
  *     Planner}
  * @param effects one for each server, by id
@@ -34,15 +35,15 @@ public record Plan(String purpose, List<Move> moves, long leastBytes, List<Serve
     }
   }
 
-  /** What is copied in all. */
+  /** The total bytes to copy. */
   public long bytes() {
     return moves.stream().mapToLong(Move::bytes).sum();
   }
 
   /**
-   * How long it takes.
+   * Estimates the plan's duration; empty if the rate is unknown.
    *
-   * @param bytesPerSecond at which rate; empty when 0 or less, as that isn't known then
+   * @param bytesPerSecond the copy rate; 0 or less if unknown
    */
   public Optional<Duration> duration(double bytesPerSecond) {
     return bytesPerSecond > 0
@@ -50,7 +51,7 @@ public record Plan(String purpose, List<Move> moves, long leastBytes, List<Serve
         : Optional.empty();
   }
 
-  /** The plan that takes back what this one did, last move first. */
+  /** Returns the plan that undoes this plan, last move first. */
   public Plan reversed() {
     List<Move> back = new ArrayList<>(moves.stream().map(Move::reversed).toList());
     Collections.reverse(back);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 
-/** A {@link Plan} as JSON: what the admin API gives, and what is kept in a file. */
+/** A {@link Plan} as JSON, for the admin API and for files. */
 public final class PlanJson {
 
   /** The format that this version writes, and the newest that it reads. */
@@ -51,10 +51,10 @@ public final class PlanJson {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Reads the output of {@link #encode}.
    *
-   * @throws IllegalArgumentException if it is no plan, or one of a newer format; the message says
-   *     what was expected
+   * @throws IllegalArgumentException if it is not a valid plan, or has a newer format; the message
+   *     says what was expected
    */
   public static Plan decode(JsonNode node) {
     try (JsonParser parser = node.traverse()) {
@@ -66,11 +66,11 @@ public final class PlanJson {
   }
 
   /**
-   * As {@link #decode}, while it comes in: memory holds the moves and nothing else, however the
-   * text is made up.
+   * As {@link #decode}, but streaming: memory holds only the moves, whatever else the text
+   * contains.
    *
    * @param parser at the plan's beginning; afterwards at its end
-   * @throws IOException if the text ends, or is no JSON
+   * @throws IOException if the text ends early, or is not JSON
    */
   public static Plan read(JsonParser parser) throws IOException {
     return new PlanReader(parser).read();

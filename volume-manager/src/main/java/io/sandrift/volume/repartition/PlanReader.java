@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanReader {
 
-  /** More than fit into ZooKeeper, where a plan that runs is kept. */
+  /** More moves than fit into ZooKeeper, where a running plan is kept. */
   static final int MOST_MOVES = 100_000;
 
-  /** Servers that a plan tells its effects on. */
+  /** The most servers for which a plan lists its effects. */
   static final int MOST_SERVERS = 10_000;
 
   private final JsonParser parser;
@@ -70,7 +70,7 @@ final class PlanReader {
     }
   }
 
-  /** It isn't a plan that can be judged any further. */
+  /** The input is so malformed that it can't be checked any further as a plan. */
   private static final class UnknownPlanException extends IllegalArgumentException {
     UnknownPlanException(String message) {
       super(message);

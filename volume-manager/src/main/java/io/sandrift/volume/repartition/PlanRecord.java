@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * A plan that runs, or has run.
  *
  * @param id a number, counted up over the cluster's life
- * @param plan while it goes back, the way back
- * @param bytesPerSecond the most that all its moves together copy; 0 for no limit
- * @param by who started it
- * @param ended when it was over; null before
- * @param note what went wrong, or how it ended, in words; may be empty
+ * @param plan the plan; the reversed plan while it is being undone
+ * @param bytesPerSecond the limit on the combined copy rate of its moves; 0 for no limit
+ * @param by the user who started it
+ * @param ended when it ended; null before
+ * @param note describes the failure or the outcome in words; may be empty
  * @param version in ZooKeeper
  */
 public record PlanRecord(
@@ -34,18 +34,20 @@ public record PlanRecord(
     }
   }
 
-  /** In another state; {@code now} is when it is over, if it is. */
+  /**
+   * Returns a copy in another state. If that state is final, {@code now} is the time of the end.
+   */
   public PlanRecord as(PlanState next, Instant now, String newNote) {
     return new PlanRecord(
         id, plan, next, bytesPerSecond, by, created, next.isOver() ? now : null, newNote, version);
   }
 
-  /** With another rate. */
+  /** Returns a copy with another rate. */
   public PlanRecord at(long newBytesPerSecond) {
     return new PlanRecord(id, plan, state, newBytesPerSecond, by, created, ended, note, version);
   }
 
-  /** With other moves. */
+  /** Returns a copy with other moves. */
   public PlanRecord with(Plan newPlan) {
     return new PlanRecord(id, newPlan, state, bytesPerSecond, by, created, ended, note, version);
   }

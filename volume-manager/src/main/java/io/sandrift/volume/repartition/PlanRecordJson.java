@@ -21,10 +21,10 @@ import java.util.zip.GZIPOutputStream;
 /** {@link PlanRecord}s and {@link MoveReport}s as the bytes of a znode: JSON, compressed. */
 final class PlanRecordJson {
 
-  /** What ZooKeeper accepts as one znode's data by default (jute.maxbuffer). */
+  /** ZooKeeper's default limit for one znode's data (jute.maxbuffer). */
   static final int MAX_BYTES = 0xfffff;
 
-  /** Longer ones aren't ours. */
+  /** No server writes a longer report. */
   private static final int MAX_REPORT_BYTES = 64 << 10;
 
   private PlanRecordJson() {}

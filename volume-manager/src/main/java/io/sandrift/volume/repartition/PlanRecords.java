@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The plans in ZooKeeper: {@code /sandrift/repartition/<id>}, with an ephemeral report beneath for
- * each server that makes moves. A volume has one plan at a time. How far a plan is, the partition
- * maps say; a record only says what is wanted.
+ * each server that makes moves. A volume has one plan at a time. A record holds only the goal; the
+ * partition maps show the progress.
  *
  * <p>Safe for all threads; blocks on ZooKeeper.
  */
@@ -40,15 +40,15 @@ public final class PlanRecords implements AutoCloseable {
 
   private static final String ROOT = "/sandrift/repartition";
 
-  /** How many plans that are over are kept. */
+  /** How many finished plans are kept. */
   static final int HISTORY = 50;
 
   private static final int ATTEMPTS = 20;
 
-  /** How the beginning of a plan ended. */
+  /** The result of starting a plan. */
   public sealed interface Beginning {
 
-    /** It runs. */
+    /** The plan is running. */
     record Begun(PlanRecord record) implements Beginning {}
 
     /** Another plan moves the same volumes. */
@@ -59,12 +59,13 @@ public final class PlanRecords implements AutoCloseable {
   private final InstantSource clock;
   private final CuratorCache cache;
 
-  /**
-   * What the cache holds of plans that aren't over, by path. Touched by the cache's thread only.
-   */
+  /** The cached unfinished plans, by path. Used only by the cache's thread. */
   private final Map<String, PlanRecord> notOver = new HashMap<>();
 
-  /** The same, sorted, for everyone: it is asked for with each piece that is copied. */
+  /**
+   * The same plans, sorted, for all threads. Precomputed, because the list is read for each piece
+   * that is copied.
+   */
   private volatile List<PlanRecord> cached = List.of();
 
   public PlanRecords(CuratorFramework zookeeper, InstantSource clock) {
@@ -76,7 +77,7 @@ public final class PlanRecords implements AutoCloseable {
   /**
    * Keeps a copy of all records from now on, for {@link #cached}.
    *
-   * @param onChange told of every change, on a thread of ZooKeeper's client; must not block
+   * @param onChange called after every change, on a thread of ZooKeeper's client; must not block
    */
   public void watch(Runnable onChange) {
     cache
@@ -92,7 +93,7 @@ public final class PlanRecords implements AutoCloseable {
     cache.start();
   }
 
-  /** The plans that aren't over, as this server last heard of them; needs {@link #watch}. */
+  /** The unfinished plans in this server's cache; needs {@link #watch}. */
   public List<PlanRecord> cached() {
     return cached;
   }
@@ -110,13 +111,13 @@ public final class PlanRecords implements AutoCloseable {
           notOver.put(path, record);
         }
       } catch (CatalogException e) {
-        LOG.warn("{} is left alone: {}", path, e.getMessage());
+        LOG.warn("Ignoring {}: {}", path, e.getMessage());
       }
     }
     cached = notOver.values().stream().sorted(Comparator.comparingLong(PlanRecord::id)).toList();
   }
 
-  /** Enters a plan that is to run, unless one of its volumes has another. */
+  /** Records a plan that is to run, unless one of its volumes has another plan. */
   public Beginning begin(Plan plan, long bytesPerSecond, String by) {
     return retrying(
         "begin a plan",
@@ -132,7 +133,8 @@ public final class PlanRecords implements AutoCloseable {
           PlanRecord record =
               new PlanRecord(
                   id, plan, PlanState.RUNNING, bytesPerSecond, by, clock.instant(), null, "", 0);
-          // The root's version makes sure that nobody else began one since the list was read.
+          // The root's version makes sure that no other plan was started since the list was
+          // read.
           zookeeper
               .transaction()
               .forOperations(
@@ -182,8 +184,8 @@ public final class PlanRecords implements AutoCloseable {
   /**
    * Changes a record by compare-and-set.
    *
-   * @param change given the record as it is; may be called again when somebody else was quicker,
-   *     and returns its argument to leave it as it is
+   * @param change gets the current record, and returns its argument to leave the record unchanged;
+   *     may be called again after a concurrent change
    * @return the record as it is now; empty if there is none of that id
    */
   public Optional<PlanRecord> update(long id, UnaryOperator<PlanRecord> change) {
@@ -205,7 +207,7 @@ public final class PlanRecords implements AutoCloseable {
         });
   }
 
-  /** Tells what this server is doing; it is forgotten when the server's session ends. */
+  /** Publishes this server's progress. The report vanishes when the server's session ends. */
   public void report(long id, MoveReport report) {
     String path = path(id) + "/" + report.server();
     retrying(
@@ -220,14 +222,14 @@ public final class PlanRecords implements AutoCloseable {
                   .withMode(CreateMode.EPHEMERAL)
                   .forPath(path, PlanRecordJson.encode(report));
             } catch (KeeperException.NoNodeException gone) {
-              // So is the plan.
+              // The plan's znode is gone, so no report is needed.
             }
           }
           return true;
         });
   }
 
-  /** This server does nothing more for the plan. */
+  /** Removes this server's report, once it does nothing more for the plan. */
   public void withdrawReport(long id, ServerId server) {
     retrying(
         "report on plan " + id,
@@ -235,13 +237,13 @@ public final class PlanRecords implements AutoCloseable {
           try {
             zookeeper.delete().forPath(path(id) + "/" + server);
           } catch (KeeperException.NoNodeException e) {
-            // There was none.
+            // There was no report.
           }
           return true;
         });
   }
 
-  /** What servers are doing for a plan now, by id. */
+  /** Returns the servers' current reports for a plan, by id. */
   public List<MoveReport> reports(long id) {
     return retrying(
         "read the reports on plan " + id,
@@ -254,7 +256,7 @@ public final class PlanRecords implements AutoCloseable {
                     PlanRecordJson.decodeReport(
                         zookeeper.getData().forPath(path(id) + "/" + child)));
               } catch (KeeperException.NoNodeException e) {
-                // Withdrawn meanwhile.
+                // The report was withdrawn meanwhile.
               }
             }
           } catch (KeeperException.NoNodeException e) {
@@ -277,7 +279,7 @@ public final class PlanRecords implements AutoCloseable {
           .creatingParentsIfNeeded()
           .forPath(ROOT, "0".getBytes(StandardCharsets.US_ASCII));
     } catch (KeeperException.NodeExistsException e) {
-      // As after the first time.
+      // The root exists already, as it does on every call but the first.
     }
   }
 

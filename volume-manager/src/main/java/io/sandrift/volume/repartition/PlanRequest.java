@@ -14,11 +14,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What a plan is to achieve.
+ * The goal of a plan.
  *
  * @param add servers that are to get their share
- * @param remove servers that are to have nothing any more
- * @param rebalance what is evened out besides
+ * @param remove servers that are to be emptied
+ * @param rebalance the quantity to balance in addition
  * @param volumes the volumes whose partitions may move; empty means all
  */
 public record PlanRequest(
@@ -43,18 +43,19 @@ public record PlanRequest(
     return new PlanRequest(Set.of(server), Set.of(), Rebalance.NONE, Set.of());
   }
 
-  /** A plan by which a server gives all away. */
+  /** A plan that empties a server. */
   public static PlanRequest removing(ServerId server) {
     return new PlanRequest(Set.of(), Set.of(server), Rebalance.NONE, Set.of());
   }
 
-  /** A plan that evens out. */
+  /** A plan that rebalances the servers. */
   public static PlanRequest rebalancing(Rebalance rebalance) {
     return new PlanRequest(Set.of(), Set.of(), rebalance, Set.of());
   }
 
   /**
-   * The same with the carriers of the volumes that it names; a name that none of these has stays.
+   * Returns a copy that names the carriers of the named volumes. A name that none of the given
+   * volumes has is kept.
    */
   public PlanRequest forCarriersOf(Collection<Volume> all) {
     Map<VolumeId, VolumeName> byLineage =

@@ -1,7 +1,7 @@
 package io.sandrift.volume.repartition;
 
 /**
- * What becomes of a plan.
+ * The states of a plan.
  *
  * <pre>
  *   RUNNING ◀──▶ PAUSED          a move that can't be made ──▶ FAILED
@@ -13,13 +13,13 @@ package io.sandrift.volume.repartition;
 public enum PlanState {
   /** Its moves are being made. */
   RUNNING,
-  /** No move is begun, and the one under way has been broken off. */
+  /** No move is started, and the move in progress has been aborted. */
   PAUSED,
-  /** It was cancelled, and the moves that were made are being taken back. */
+  /** The plan was cancelled, and its finished moves are being undone. */
   GOING_BACK,
   /** All moves are made. */
   DONE,
-  /** It was cancelled; nothing goes on. */
+  /** The plan was cancelled, and no move is running. */
   CANCELLED,
   /** A move could not be made in any of many attempts; the record's note says why. */
   FAILED;

@@ -14,17 +14,17 @@ import java.util.stream.IntStream;
 /**
  * Makes plans.
  *
- * <p>The least possible bytes, which no plan to the same end can go below, are: for a server that
- * leaves, all that it has; for one that joins, its share by weight of each volume's bytes, less
- * what it has of them; for a rebalancing by capacity, what servers have above their shares. A plan
- * moves no more than that for servers that join or leave: partitions are indivisible, so that a
- * server that joins may get up to one partition less than its share, never more.
+ * <p>No plan with the same goal can move fewer bytes than these. For a leaving server: all of its
+ * bytes. For a joining server: its share by weight of each volume's bytes, less the bytes that it
+ * has already. For a rebalancing by capacity: the servers' excess over their shares. A plan moves
+ * no more than that for servers that join or leave. Partitions are indivisible, so a joining server
+ * may get up to one partition less than its share, but never more.
  *
- * <p>A server's share is counted in partitions of each volume (so that every volume stays striped
- * over all), and which partitions go is chosen so that the bytes come to the same share.
+ * <p>A server's share is counted in partitions of each volume, so that every volume stays striped
+ * over all servers. The partitions are chosen so that the bytes come to the same share.
  *
- * <p>Each replica counts as a partition. No server gets two of one, and a partition comes into
- * fewer zones only if a server that leaves can't be emptied otherwise.
+ * <p>Each replica counts as a partition. No server gets two replicas of one partition, and a
+ * partition ends up in fewer zones only if a leaving server can't be emptied otherwise.
  */
 public final class Planner {
 
@@ -40,7 +40,7 @@ public final class Planner {
   }
 
   /**
-   * Plans.
+   * Makes a plan.
    *
    * @param bytesPerSecond the rate at which the plan would run, for weighing a move's cost; 0 or
    *     less when unknown
@@ -66,7 +66,8 @@ public final class Planner {
     List<Move> moves = draft.moves();
     long bytes = moves.stream().mapToLong(Move::bytes).sum();
     if (request.rebalance() == Rebalance.LOAD && request.add().isEmpty()) {
-      // Which pressures can be reached with how few bytes nobody knows without trying all.
+      // The fewest bytes that reach a given pressure can't be known without trying all
+      // plans.
       leastBytes = bytes;
     }
     return new Planning.Planned(
@@ -113,7 +114,7 @@ public final class Planner {
     return Optional.empty();
   }
 
-  /** Why nothing moves to a server that is being emptied. */
+  /** Explains why nothing moves to a server that is being emptied. */
   public static String drains(ServerId server) {
     return "server '"
         + server
@@ -131,14 +132,14 @@ public final class Planner {
             .collect(Collectors.joining(", ", " (alive: ", ")"));
   }
 
-  /** Whether partitions are there, of the volumes that the plan is for or of others. */
+  /** Whether the server holds partitions of any volume, even of a volume outside the plan. */
   private boolean isKnown(ServerId server) {
     return standing.volumes().stream()
         .flatMap(volume -> volume.partitions().stream())
         .anyMatch(partition -> partition.isAt(server));
   }
 
-  /** Whether a server has copies that no primary that is alive could make anew. */
+  /** Whether a server has copies that no live primary could rebuild. */
   private boolean isIrreplaceable(ServerId server) {
     return IntStream.range(0, draft.volumes())
         .filter(draft::mayMove)
@@ -185,7 +186,7 @@ public final class Planner {
     return Optional.empty();
   }
 
-  /** How many partitions of the volume a server lacks to its share. */
+  /** How many of the volume's partitions a server lacks to reach its share. */
   private double want(int volume, ServerStanding server) {
     return share(server) * draft.copies(volume).size() - draft.owned(volume, server.id()).size();
   }
@@ -269,8 +270,8 @@ public final class Planner {
   }
 
   /**
-   * A partition for a server that joins: of the server that has most of the volume for its weight,
-   * the one whose size is nearest to {@code ideal}.
+   * Picks a partition for a joining server. It comes from the server that has most of the volume
+   * for its weight, and is the partition whose size is nearest to {@code ideal}.
    */
   private Optional<Place> take(int volume, ServerId to, double ideal, double most) {
     List<ServerStanding> donors =
@@ -295,7 +296,10 @@ public final class Planner {
     return Optional.empty();
   }
 
-  /** Whether a server would lead fewer of its copies of a volume than all do on average. */
+  /**
+   * Whether a server would be the primary for no more of its copies of a volume than the average
+   * server.
+   */
   private boolean lacksLeads(int volume, ServerId server) {
     List<Place> owned = draft.owned(volume, server);
     long leads = owned.stream().filter(place -> place.copy() == 0).count();

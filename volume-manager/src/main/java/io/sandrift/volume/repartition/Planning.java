@@ -1,15 +1,15 @@
 package io.sandrift.volume.repartition;
 
-/** How the making of a plan ended. */
+/** The result of making a plan. */
 public sealed interface Planning {
 
-  /** There is one; it has no moves if all is as it should be. */
+  /** A plan was made. It has no moves if nothing needs to change. */
   record Planned(Plan plan) implements Planning {}
 
   /**
-   * It can't be done.
+   * No plan is possible.
    *
-   * @param reason why, with the numbers, and what to do
+   * @param reason explains why, with the numbers, and says what to do
    */
   record Refused(String reason) implements Planning {}
 }

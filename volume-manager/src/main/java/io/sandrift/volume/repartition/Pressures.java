@@ -5,13 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a draft would do to the servers' pressures.
+ * Estimates a draft's effect on the servers' pressures.
  *
- * <p>A server's pressure is taken to be its partitions' doing, each in proportion to its
- * operations. A partition takes its part along, scaled by the two servers' weights: what is a tenth
- * of a server is a twentieth of one of twice the weight. It is an estimate; what other things load
- * a server with stays where it is only in so far as it shows in no partition. What secondaries do
- * isn't counted apart.
+ * <p>A server's pressure is attributed to its partitions, in proportion to their operations. A
+ * moving partition takes its part along, scaled by the two servers' weights: a tenth of one server
+ * is a twentieth of a server with twice the weight. This is an estimate. Other load stays on its
+ * server only as far as it shows in no partition. The work of secondaries isn't counted separately.
  */
 final class Pressures {
 
@@ -48,7 +47,7 @@ final class Pressures {
     return pressures.getOrDefault(server, 0.0);
   }
 
-  /** What a partition puts on a server, wherever it is now. */
+  /** The pressure that a partition would put on a server, wherever the partition is now. */
   double of(PartitionStanding partition, ServerId at) {
     double total = operations.getOrDefault(partition.owner(), 0.0);
     if (total <= 0) {

@@ -1,8 +1,8 @@
 package io.sandrift.volume.repartition;
 
-/** What a plan evens out among the servers that stay. */
+/** The quantity that a plan balances among the servers that stay. */
 public enum Rebalance {
-  /** Nothing beyond what servers that come and go need. */
+  /** Nothing beyond the moves that joining and leaving servers need. */
   NONE,
   /** The used fraction of each server's capacity. */
   CAPACITY,

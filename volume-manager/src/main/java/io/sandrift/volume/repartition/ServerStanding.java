@@ -6,12 +6,12 @@ import java.util.Objects;
 /**
  * A live server, as the planner sees it.
  *
- * @param weight its share of partitions relative to the others, greater than 0
- * @param capacityBytes what its store may hold in all
- * @param freeBytes what new extents can still take; space that is held in reserve isn't free
+ * @param weight its share of partitions relative to other servers, greater than 0
+ * @param capacityBytes its store's total capacity
+ * @param freeBytes the space available for new extents; reserved space isn't free
  * @param pressure its load, 1.0 being saturated; 0 when unknown
  * @param isDraining whether it is being emptied, so that nothing is to move there
- * @param zone what fails together with it; empty if nothing does
+ * @param zone its failure domain; empty if it names none
  */
 public record ServerStanding(
     ServerId id,
@@ -33,7 +33,7 @@ public record ServerStanding(
     }
   }
 
-  /** One that names no zone. */
+  /** Creates a server without a zone. */
   public ServerStanding(
       ServerId id,
       double weight,

@@ -11,9 +11,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One snapshot in each period, as early as can be. A period that has passed is never made up for.
+ * Takes one snapshot in each period, as early as possible. A missed period is never made up for.
  *
- * @param keep how many of its snapshots stay
+ * @param keep how many of its snapshots are kept
  * @param next when it runs again
  * @param lastError why its last run failed; empty if it didn't
  */
@@ -37,12 +37,12 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
     next = next.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** A new one, which is due at once. */
+  /** Creates a schedule that is due at once. */
   public static Schedule starting(Interval every, int keep, Instant now) {
     return new Schedule(every, keep, now, "");
   }
 
-  /** What is wrong with it, in words. */
+  /** Describes the schedule's problem, if it has one. */
   public Optional<String> trouble(Instant now) {
     if (!lastError.isEmpty()) {
       return Optional.of(lastError);
@@ -57,7 +57,10 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
     return !now.isBefore(next) || wasClockAhead;
   }
 
-  /** The same for a whole period, so that two servers can't take two snapshots for it. */
+  /**
+   * Returns the snapshot's name. It is the same throughout a period, so that two servers can't take
+   * two snapshots for one period.
+   */
   String snapshotName(Instant now) {
     DateTimeFormatter form = every.isWholeDays() ? DAY : MINUTE;
     return "auto-" + every + "-" + form.format(every.periodOf(now).atOffset(ZoneOffset.UTC));
@@ -68,9 +71,9 @@ public record Schedule(Interval every, int keep, Instant next, String lastError)
   }
 
   /**
-   * Its own snapshots but for the newest {@code keep} and those that are published.
+   * Returns this schedule's snapshots, except the newest {@code keep} and any that are published.
    *
-   * @param snapshots all of the volume, the oldest first
+   * @param snapshots all snapshots of the volume, the oldest first
    */
   List<Point> expired(List<Point> snapshots) {
     List<Point> own = snapshots.stream().filter(this::hasTaken).toList();

@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes the snapshots that are due, and deletes those that have expired. Safe for all threads.
  *
- * <p>It remembers nothing. Any server may go on where another has died, and two may run at once: a
- * period's snapshot has one name, and the lineage takes a name once.
+ * <p>The runner keeps no state. Any server may continue where another has died, and two may run at
+ * once: a period's snapshot has one name, and the lineage accepts each name only once.
  */
 public final class ScheduleRunner {
 
-  /** What the server does for it; both block. */
+  /** The server's operations that the runner uses; both block. */
   public interface Actions {
     void take(SnapshotName name, String schedule);
 
@@ -102,7 +102,8 @@ public final class ScheduleRunner {
   private Schedule run(Volume volume, Schedule schedule) {
     Instant begun = clock.instant();
     try {
-      // Before, too: a lowered keep may be what makes room for the next snapshot.
+      // Prune before taking, too: a lowered keep may be needed to make room for the next
+      // snapshot.
       prune(volume, schedule.every());
       take(volume, schedule, schedule.snapshotName(begun));
       prune(volume, schedule.every());
@@ -133,7 +134,7 @@ public final class ScheduleRunner {
     }
   }
 
-  /** Goes by the schedule as it is now: a user may have asked to keep more. */
+  /** Prunes by the schedule's current settings, because a user may have asked to keep more. */
   private void prune(Volume volume, Interval every) {
     List<Point> snapshots = lineages.read(volume.lineage()).snapshotsOf(volume.id());
     List<Point> expired =

@@ -25,7 +25,7 @@ public final class Schedules implements AutoCloseable {
   private final ZnodeTable<Timetable> table;
 
   /**
-   * @param zookeeper started by the caller, and closed by it after this
+   * @param zookeeper the caller starts it, and closes it after this object
    */
   public Schedules(CuratorFramework zookeeper) {
     this.zookeeper = zookeeper;
@@ -60,7 +60,7 @@ public final class Schedules implements AutoCloseable {
         .count();
   }
 
-  /** Of all volumes that have schedules, by name. */
+  /** Returns the timetables of all volumes that have schedules, by name. */
   public List<Timetable> all() {
     List<String> paths =
         Znodes.children(zookeeper, ROOT).stream().map(id -> ROOT + "/" + id).toList();

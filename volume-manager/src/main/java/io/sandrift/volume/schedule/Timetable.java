@@ -19,7 +19,10 @@ public record Timetable(
 
   static final int MAX_SCHEDULES = 8;
 
-  /** Leaves room for the snapshot that is taken before the oldest goes, and for some by hand. */
+  /**
+   * Leaves room for the snapshot that is taken before the oldest is deleted, and for some manual
+   * snapshots.
+   */
   static final int MAX_KEPT = LineageRules.MAX_SNAPSHOTS - 12;
 
   public Timetable {
@@ -54,9 +57,9 @@ public record Timetable(
   }
 
   /**
-   * With these schedules alone. One that it has already stays due when it was.
+   * Returns a timetable with only these schedules. An existing schedule keeps its next due time.
    *
-   * @throws IllegalArgumentException if a volume can't have them
+   * @throws IllegalArgumentException if a volume can't have these schedules
    */
   public Timetable replaced(List<Schedule> wanted) {
     return with(wanted.stream().map(each -> find(each.every()).orElse(each).keeping(each.keep())));
@@ -66,7 +69,7 @@ public record Timetable(
     return with(schedules.stream().filter(each -> !each.every().equals(every)));
   }
 
-  /** With a run's outcome; what a user has changed or removed meanwhile stays so. */
+  /** Records a run's outcome, and keeps any change or removal that a user has made meanwhile. */
   Timetable after(Schedule run) {
     return with(
         schedules.stream()

@@ -45,7 +45,7 @@ final class TimetableJson {
   }
 
   /**
-   * @throws CatalogException if the znode holds no schedules, or those of a newer format
+   * @throws CatalogException if the znode is not a valid timetable, or has a newer format
    */
   static Timetable decode(ChildData znode) {
     try {

@@ -1,9 +1,9 @@
 /**
- * Snapshots that are taken and deleted by the clock.
+ * Takes and deletes snapshots on a schedule.
  *
- * <p>A {@code Schedule} decides, {@code Schedules} keeps them in ZooKeeper for the admin API, and
- * the node has the {@code ScheduleRunner} act. The last two block, so never on an event loop.
- * Imports the catalog and lineages.
+ * <p>A {@code Schedule} decides, {@code Schedules} keeps the schedules in ZooKeeper for the admin
+ * API, and the node drives the {@code ScheduleRunner}. The last two block, so they must never run
+ * on an event loop.
  */
 @NullMarked
 package io.sandrift.volume.schedule;

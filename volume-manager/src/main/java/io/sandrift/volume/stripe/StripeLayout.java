@@ -38,7 +38,7 @@ public record StripeLayout(int unitBytes, int partitions) {
     return (int) (offset & (unitBytes - 1));
   }
 
-  /** How many of the {@code length} bytes from {@code offset} on lie in the first one's unit. */
+  /** How many of the {@code length} bytes from {@code offset} on lie in the first byte's unit. */
   public int lengthInUnit(long offset, long length) {
     return (int) Math.min(length, unitBytes - offsetInUnit(offset));
   }

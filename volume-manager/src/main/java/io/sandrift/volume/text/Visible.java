@@ -1,20 +1,23 @@
 package io.sandrift.volume.text;
 
 /**
- * Makes the characters visible that would do something instead of being read: control characters,
- * which move a terminal's cursor or begin a line that nobody logged, and those that turn the
- * direction of what follows.
+ * Escapes characters that would act on a display instead of being shown. These are control
+ * characters, which can move a terminal's cursor or forge a log line, and characters that reverse
+ * the direction of the following text.
  */
 public final class Visible {
 
   private Visible() {}
 
-  /** The text on one line; what would act is written as in Java, such as {@code \}{@code u001b}. */
+  /**
+   * Returns the text on one line. Such characters are escaped as in Java, such as {@code \}{@code
+   * u001b}.
+   */
   public static String line(String text) {
     return visible(text, false);
   }
 
-  /** As {@link #line}, but lines stay lines. */
+  /** As {@link #line}, but keeps line breaks. */
   public static String lines(String text) {
     return visible(text, true);
   }

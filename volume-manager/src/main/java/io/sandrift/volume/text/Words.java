@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
-/** Counts and lists as they stand in sentences. */
+/** Formats counts and lists for sentences. */
 public final class Words {
 
   private static final int MOST_LISTED = 8;

@@ -1,6 +1,6 @@
 /**
- * Text that came from elsewhere, as people may see it: in a terminal, a log, the audit log. Called
- * wherever such text leaves. Also counts and lists in sentences. Pure.
+ * Makes text from untrusted sources safe to show in a terminal, a log or the audit log. Called
+ * wherever such text is output. Also formats counts and lists for sentences. Pure.
  */
 @NullMarked
 package io.sandrift.volume.text;

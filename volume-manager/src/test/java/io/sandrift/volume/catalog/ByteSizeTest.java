@@ -34,7 +34,7 @@ class ByteSizeTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "GiB", "-1GiB", "1..5G", "10 apples", "0x10", "1e9", "٣GiB", "1 G i B"})
-  void whatIsNoSizeIsRefusedWithAnExample(String text) {
+  void anInvalidSizeIsRefusedWithAnExample(String text) {
     assertThatThrownBy(() -> ByteSize.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + text + "'")
@@ -43,7 +43,7 @@ class ByteSizeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"9999999999TiB", "8192PiB", "0.3B", "9223372036854775808"})
-  void whatIsNoWholeNumberOfBytesInRangeIsRefused(String text) {
+  void aSizeThatIsNotWholeBytesInRangeIsRefused(String text) {
     assertThatThrownBy(() -> ByteSize.parse(text)).hasMessageContaining("whole number of bytes");
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What stays of deleted volumes in a real ZooKeeper, and for how long. */
+/** Tests the marks that deleted volumes leave in a real ZooKeeper, and how long they stay. */
 @Timeout(120)
 class DeletionMarksTest {
 
@@ -65,7 +65,7 @@ class DeletionMarksTest {
   }
 
   @Test
-  void whatAServerHasSaidBeforeADeletionSaysNothingOfIt() {
+  void aConfirmationFromBeforeADeletionDoesNotCoverIt() {
     deleted("a", ALPHA);
     long before = marks.latest();
     VolumeId gone = deleted("b", ALPHA);
@@ -76,7 +76,7 @@ class DeletionMarksTest {
   }
 
   @Test
-  void aServerThatHadPartitionsIsWaitedForHoweverLongItIsAway() {
+  void aServerThatHadPartitionsIsWaitedForHoweverLongItIsDown() {
     VolumeId gone = deleted("a", BETA);
     marks.confirm(ALPHA, marks.latest());
     later = Duration.ofDays(3650);
@@ -85,7 +85,7 @@ class DeletionMarksTest {
   }
 
   @Test
-  void oneThatIsAwayAndHadNoneIsWaitedForAMonth() {
+  void anAbsentServerWithoutPartitionsIsWaitedForAMonth() {
     deleted("a", ALPHA);
     marks.confirm(ALPHA, marks.latest());
     later = DeletionMarks.LEFTOVERS_LIMIT.minusHours(1);
@@ -95,7 +95,7 @@ class DeletionMarksTest {
   }
 
   @Test
-  void oneThatWasEmptiedForGoodIsNotWaitedFor() {
+  void aRemovedServerIsNotWaitedFor() {
     deleted("a", ALPHA);
     marks.confirm(ALPHA, marks.latest());
     marks.sweep(Set.of(ALPHA), BETA::equals);
@@ -103,7 +103,7 @@ class DeletionMarksTest {
   }
 
   @Test
-  void whatElseIsKeptUnderTheVolumesIdGoesWithTheMark() throws Exception {
+  void otherZnodesUnderTheVolumesIdAreDeletedWithTheMark() throws Exception {
     VolumeId gone = deleted("a", ALPHA);
     zookeeper.create().creatingParentsIfNeeded().forPath("/sandrift/access/" + gone);
     zookeeper.create().creatingParentsIfNeeded().forPath("/sandrift/nexuses/" + gone + "/one");
@@ -114,14 +114,14 @@ class DeletionMarksTest {
   }
 
   @Test
-  void aWordThatWasCopiedFromAnotherEnsembleCountsForNothing() {
+  void aConfirmationCopiedFromAnotherEnsembleIsIgnored() {
     deleted("a", ALPHA);
     marks.confirm(ALPHA, Long.MAX_VALUE);
     marks.confirm(BETA, marks.latest());
     assertThat(sweep(BOTH)).isOne();
   }
 
-  /** As many as servers before this one have left, which named no servers in them. */
+  /** Earlier versions left this many marks behind, and named no servers in them. */
   @Test
   void moreMarksThanOneAnswerOfZooKeeperHoldsAreRemoved() throws Exception {
     VolumeId one = deleted("a", ALPHA);
@@ -146,7 +146,7 @@ class DeletionMarksTest {
     BOTH.forEach(each -> marks.confirm(each, marks.latest()));
   }
 
-  /** Twice, as no mark is removed at first sight. */
+  /** Sweeps twice, because no mark is removed the first time that it is seen. */
   private int sweep(Set<ServerId> present) {
     marks.sweep(present, id -> false);
     return marks.sweep(present, id -> false);

@@ -38,7 +38,7 @@ class LimitsTest {
   }
 
   @Test
-  void aClassFillsInWhatAVolumeLeavesOpen() {
+  void aClassSuppliesTheLimitsThatAVolumeDoesNotSet() {
     Limits ofClass = new Limits(5000, 1 << 30, Burst.parse("2x:60s"), 500);
 
     assertThat(new Limits(100, 0, Burst.NONE, 0).orElse(ofClass))

@@ -24,7 +24,7 @@ class VolumePropertiesTest {
   private static final VolumeName NAME = new VolumeName("demo");
   private static final VolumeSpec SPEC = VolumeSpec.of(NAME, 1L << 30);
 
-  /** As the first release wrote it. */
+  /** A record as the first release wrote it. */
   private static final String RECORD =
       "{\"format\":1,\"id\":\"59cd9ab3-fa6b-4cf4-aae7-b65d6185e7b7\",\"name\":\"demo\","
           + "\"sizeBytes\":1073741824,\"blockBytes\":512,\"stripeUnitBytes\":1048576,"
@@ -39,7 +39,7 @@ class VolumePropertiesTest {
           3);
 
   @Test
-  void aRecordInZooKeeperHasTheBytesThatItAlwaysHad() throws Exception {
+  void aRecordInZooKeeperKeepsItsReleasedBytes() throws Exception {
     assertThat(text(VolumeJson.encode(VOLUME))).isEqualTo(RECORD);
     assertThat(text(VolumeJson.encode(VOLUME.changed(json("{'multipath':true}")))))
         .isEqualTo(RECORD.replace("}", ",\"multipath\":true}"));
@@ -52,7 +52,7 @@ class VolumePropertiesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"partitions", "stripeUnitBytes", "blockBytes", "serviceClass", "id"})
-  void aRecordThatLacksWhatAllHaveIsRefusedAndNotFilledIn(String field) throws Exception {
+  void aRecordWithoutARequiredFieldIsRefusedAndNotFilledIn(String field) throws Exception {
     ObjectNode damaged = (ObjectNode) JSON.readTree(RECORD);
     damaged.remove(field);
     assertThatThrownBy(() -> VolumeJson.decode(bytes(damaged.toString()), 0))
@@ -61,7 +61,7 @@ class VolumePropertiesTest {
   }
 
   @Test
-  void whatANewerVersionAddedToARecordOutlivesAChange() throws Exception {
+  void fieldsOfANewerVersionSurviveAChange() throws Exception {
     byte[] newer = bytes(RECORD.replace("}", ",\"multipath\":true,\"colour\":\"blue\"}"));
     Volume changed =
         VolumeJson.decode(newer, 0).changed(json("{'sizeBytes':2147483648,'multipath':false}"));
@@ -76,7 +76,7 @@ class VolumePropertiesTest {
 
   @ParameterizedTest
   @MethodSource("properties")
-  void theLimitsThatAreToldAreThoseThatHold(VolumeProperty property) {
+  void theDocumentedLimitsAreEnforced(VolumeProperty property) {
     JsonNode schema = property.schema();
     List<Long> allowed = new ArrayList<>();
     List<Long> refused = new ArrayList<>();
@@ -109,7 +109,7 @@ class VolumePropertiesTest {
 
   @ParameterizedTest
   @MethodSource("properties")
-  void aValueOfAnotherTypeIsRefusedWithWhatIsExpected(VolumeProperty property) {
+  void aValueOfAnotherTypeIsRefusedWithTheExpectedType(VolumeProperty property) {
     ObjectNode asked = VolumeProperties.write(SPEC).putNull(property.field());
     assertThatThrownBy(() -> VolumeProperties.read(NAME, asked))
         .isInstanceOf(IllegalArgumentException.class)
@@ -117,7 +117,7 @@ class VolumePropertiesTest {
   }
 
   @Test
-  void whoAsksForAVolumeAgainNeedNotSayWhatHasChangedSince() throws Exception {
+  void aRepeatedCreationNeedNotNameLaterChanges() throws Exception {
     VolumeSpec now = VolumeProperties.change(SPEC, json("{'multipath':true}"));
     assertThat(VolumeProperties.difference(now, json("{'sizeBytes':1073741824}"))).isEmpty();
     assertThat(
@@ -127,7 +127,7 @@ class VolumePropertiesTest {
   }
 
   @Test
-  void aRepeatedCreationComparesOnlyWhatItSays() throws Exception {
+  void aRepeatedCreationComparesOnlyTheGivenProperties() throws Exception {
     VolumeSpec there =
         VolumeProperties.read(NAME, json("{'sizeBytes':1073741824,'partitions':8,'replicas':2}"));
     assertThat(VolumeProperties.difference(there, json("{'sizeBytes':1073741824}"))).isEmpty();
@@ -148,7 +148,7 @@ class VolumePropertiesTest {
   }
 
   @Test
-  void whatIsFixedDoesNotChange() throws Exception {
+  void fixedPropertiesDoNotChange() throws Exception {
     assertThat(VolumeProperties.change(SPEC, json("{'partitions':8}"))).isEqualTo(SPEC);
   }
 

@@ -40,7 +40,7 @@ class VolumeSpecTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"iqn.2026-11.io.sandrift:", "iqn.2001-04.com.example:demo", "demo"})
-  void aNameThatIsNoneOfOurTargetsLeadsNowhere(String target) {
+  void aForeignTargetNameHasNoVolume(String target) {
     assertThat(VolumeName.ofTarget(target)).isEmpty();
   }
 

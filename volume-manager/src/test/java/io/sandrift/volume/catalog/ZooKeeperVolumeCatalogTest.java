@@ -76,7 +76,7 @@ class ZooKeeperVolumeCatalogTest {
   }
 
   @Test
-  void ofManyWhoCreateOneNameAtOnceExactlyOneDoes() throws Exception {
+  void exactlyOneOfManyConcurrentCreationsOfANameSucceeds() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(8);
     try {
       Callable<Creation> create = () -> catalog.create(SPEC);
@@ -138,14 +138,14 @@ class ZooKeeperVolumeCatalogTest {
   }
 
   @Test
-  void whatIsNotThereIsNeitherFoundNorGrownNorDeleted() {
+  void aMissingVolumeIsNeitherFoundNorGrownNorDeleted() {
     assertThat(catalog.find(NAME)).isEmpty();
     assertThat(catalog.grow(NAME, 1 << 20)).isEmpty();
     assertThat(catalog.delete(NAME)).isEmpty();
   }
 
   @Test
-  void aDeletedVolumeTakesAllThatLiesBeneathItAlong() throws Exception {
+  void deletingAVolumeDeletesAllZnodesBeneathIt() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     maps.findOrPlace(volume, () -> entries(ALPHA));
     assertThat(catalog.delete(NAME)).contains(volume);
@@ -169,7 +169,7 @@ class ZooKeeperVolumeCatalogTest {
   }
 
   @Test
-  void aWatcherHearsOfWhatIsThereAndOfEachChange() {
+  void aWatcherIsNotifiedOfExistingVolumesAndEachChange() {
     List<String> heard = new CopyOnWriteArrayList<>();
     Volume volume = catalog.create(SPEC).volume();
     catalog.watch(
@@ -199,7 +199,7 @@ class ZooKeeperVolumeCatalogTest {
   }
 
   @Test
-  void aWatcherHearsOfAVolumeWhoseRecordWasMended() throws Exception {
+  void aWatcherIsNotifiedOfAVolumeWhoseRecordWasRepaired() throws Exception {
     byte[] record = VolumeJson.encode(catalog.create(SPEC).volume());
     String path = ZooKeeperVolumeCatalog.path(NAME);
     zookeeper.setData().forPath(path, new byte[0]);
@@ -261,7 +261,7 @@ class ZooKeeperVolumeCatalogTest {
   }
 
   @Test
-  void ofTwoChangesOfOneMapVersionOnlyTheFirstIsMade() {
+  void onlyTheFirstOfTwoChangesToOneMapVersionIsMade() {
     Volume volume = catalog.create(SPEC).volume();
     PartitionMap map = maps.findOrPlace(volume, () -> entries(ALPHA));
     PartitionMap moved = map.moved(3, List.of(BETA), List.of(BETA));

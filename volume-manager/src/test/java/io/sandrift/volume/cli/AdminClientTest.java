@@ -54,7 +54,7 @@ class AdminClientTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http://ann:s3cret@server", "ann:s3cret@server", "ann:s3/cret@server:1"})
-  void anAddressThatIsNoneIsToldWithoutAPassword(String address) {
+  void anInvalidAddressIsReportedWithoutItsPassword(String address) {
     assertThatThrownBy(() -> AdminClient.at(address, null, null))
         .hasMessageContaining("server")
         .hasMessageNotContaining("cret");
@@ -62,12 +62,12 @@ class AdminClientTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%s", "http://%s", "http://%s/", "http://%s/v1", "http://%s/v1/", "%s\r"})
-  void anAddressWillDoAsServersPrintIt(String form) {
+  void anAddressIsAcceptedAsServersPrintIt(String form) {
     assertThat(client(form).get("/v1/things?after=b").path("things")).hasSize(1);
   }
 
   @Test
-  void whatAServerQuotesDoesNothingToTheTerminal() {
+  void textQuotedByAServerCannotControlTheTerminal() {
     server.createContext(
         "/v1/refused",
         exchange -> {

@@ -28,7 +28,7 @@ class AuthorityFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "\ufeff"})
-  void itIsReadWithOrWithoutAByteOrderMark(String mark, @TempDir Path directory)
+  void theFileIsReadWithOrWithoutAByteOrderMark(String mark, @TempDir Path directory)
       throws IOException {
     Path file = Files.writeString(directory.resolve("ca.pem"), mark + CERTIFICATE);
     assertThatNoException().isThrownBy(() -> AdminTls.trusting(file.toString()));

@@ -29,7 +29,7 @@ class TextFileTest {
   }
 
   @Test
-  void whatMustStayAsItIsKeepsItsMark() throws Exception {
+  void anExactReadKeepsTheByteOrderMark() throws Exception {
     assertThat(TextFile.exact(file(MARK + "secret"))).isEqualTo(MARK + "secret");
   }
 
@@ -50,7 +50,7 @@ class TextFileTest {
   }
 
   @Test
-  void aCharacterOfAnotherEncodingIsToldWithItsLine() throws Exception {
+  void aCharacterOfAnotherEncodingIsReportedWithItsLine() throws Exception {
     Path file = file("server.id: a\ndata-dir: /srv/büro\nlog.format: text\n".getBytes(ISO_8859_1));
     assertThatThrownBy(() -> TextFile.read(file)).hasMessageContaining("line 2");
   }
@@ -89,7 +89,7 @@ class TextFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a-secret \n", "\ta-secret\n", "a-secret\u00a0\n", "a-secret\u200b\n"})
-  void aSecretThatIsSetMayNotBeginOrEndUnseen(String content) throws Exception {
+  void aNewSecretMayNotBeginOrEndWithAnInvisibleCharacter(String content) throws Exception {
     Path file = secret(content);
     assertThatThrownBy(() -> SecretFile.fresh(file))
         .isInstanceOf(IOException.class)

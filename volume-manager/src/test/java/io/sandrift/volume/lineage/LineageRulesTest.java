@@ -121,7 +121,7 @@ class LineageRulesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"db", "db:", ":monday", "db:Monday", "db:a:b", "db:a/b"})
-  void theseNameNoSnapshot(String text) {
+  void malformedSnapshotNamesAreRefused(String text) {
     assertThatThrownBy(() -> SnapshotName.parse(text)).hasMessageContaining("such as");
   }
 

@@ -32,7 +32,7 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void oneCutCoversAVolumeItsCloneAndAStranger() {
+  void aSingleCutCoversAVolumeItsCloneAndAnUnrelatedVolume() {
     take("db:monday");
     List<Volume> volumes = List.of(db, cloned("test"), migrated("log"));
     take("db:x", "test:x", "log:x");
@@ -132,7 +132,7 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void anothersEqualChangeIsNotTakenForOnesOwn() {
+  void anEqualChangeByAnotherClientIsNotMistakenForOurOwn() {
     take("db:monday");
     try (MeddledClient client = meddled()) {
       Lineages late = at(client.overtakenBy(() -> lineages.delete(MONDAY)));
@@ -141,7 +141,7 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void aWatcherHearsOfWhatIsThereAndOfChanges() throws Exception {
+  void aWatcherIsNotifiedOfExistingLineagesAndOfChanges() throws Exception {
     take("db:monday");
     BlockingQueue<Lineage> heard = new LinkedBlockingQueue<>();
     try (AutoCloseable watch = lineages.watch(heard::add)) {
@@ -152,7 +152,7 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void whatWasMadeIsCountedWhateverItsNumbers() {
+  void branchesAndPointsAreCountedDespiteGapsInTheirNumbers() {
     now = now.plusSeconds(1000);
     take("db:monday");
     cloned("test");
@@ -171,7 +171,7 @@ class LineagesTest extends WithLineages {
   }
 
   @Test
-  void aTransactionThatZooKeeperWouldChokeOnIsNotSent() throws Exception {
+  void aTransactionTooLargeForZooKeeperIsNotSent() throws Exception {
     List<CuratorOp> large =
         List.of(zookeeper.transactionOp().create().forPath("/sandrift/large", new byte[1 << 20]));
     assertThatThrownBy(() -> Znodes.commit(zookeeper, large))

@@ -73,7 +73,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
       mirror.catchUp();
     }
 
-    // The rest is for pings.
+    // The margin allows for pings.
     assertThat(requests() - before).isBetween(10L, 13L);
   }
 
@@ -91,7 +91,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
   }
 
   @Test
-  void changedMapsAreToldWithoutAsking() throws Exception {
+  void changedMapsAreReportedWithoutACatchUp() throws Exception {
     List<Volume> volumes = List.of(placed("old"), migrated("recent"));
     mirror.start();
     mirror.watchMaps(map -> heard.add(map.unpack().toString()));
@@ -102,7 +102,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
   }
 
   @Test
-  void aNamesakeIsToldAsAnotherVolume() throws Exception {
+  void aNewVolumeOfTheSameNameIsReportedAsAnotherVolume() throws Exception {
     Volume first = migrated("db");
     listen();
 
@@ -165,7 +165,7 @@ class CatalogMirrorTest extends WithZooKeeper implements VolumeListener {
   }
 
   @Test
-  void changesAreToldAcrossTheEndOfASession() throws Exception {
+  void changesAreReportedAcrossTheEndOfASession() throws Exception {
     Volume volume = migrated("db");
     try (CuratorFramework own =
         CuratorFrameworkFactory.newClient(

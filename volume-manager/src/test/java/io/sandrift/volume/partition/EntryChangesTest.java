@@ -31,7 +31,7 @@ class EntryChangesTest extends WithZooKeeper {
   }
 
   @Test
-  void theFollowerHasWhatWasWrittenWithoutReadingIt() throws Exception {
+  void theFollowerGetsTheWrittenMapWithoutReadingIt() throws Exception {
     long before = requests();
     for (int partition = 0; partition < 10; partition++) {
       changes.change(follower, partition, at(2, B)).get();
@@ -68,7 +68,7 @@ class EntryChangesTest extends WithZooKeeper {
   }
 
   @Test
-  void ofTwoChangesOfOneEntryInOneWriteTheFirstWins() throws Exception {
+  void theFirstOfTwoChangesToOneEntryInOneWriteWins() throws Exception {
     CompletableFuture<PartitionMap> second;
     try (AutoCloseable held = answersHeld()) {
       changes.change(follower, 1, at(2, A));
@@ -85,7 +85,7 @@ class EntryChangesTest extends WithZooKeeper {
   }
 
   @Test
-  void aRefreshIsNotAnsweredByALookThatBeganBeforeIt() throws Exception {
+  void aRefreshIsNotAnsweredByAReadThatBeganBeforeIt() throws Exception {
     CompletableFuture<PartitionMap> later;
     try (AutoCloseable held = answersHeld()) {
       follower.refresh(follower.current());
@@ -135,7 +135,7 @@ class EntryChangesTest extends WithZooKeeper {
   }
 
   @Test
-  void withoutAnswersAllEndsAndWhatWasNotSentIsDropped() throws Exception {
+  void withoutAnswersAllRequestsFailAndUnsentChangesAreDropped() throws Exception {
     try (AutoCloseable held = answersHeld()) {
       for (CompletableFuture<PartitionMap> asked :
           List.of(

@@ -82,7 +82,7 @@ class MapMigrationTest extends WithZooKeeper {
   }
 
   @Test
-  void theFirstReplicaTakesTheMapAlong() throws Exception {
+  void theFirstReplicaMigratesTheMap() throws Exception {
     PartitionEntry grown = at(1, A).placedAt(List.of(A, B));
     PartitionMap written = new EntryChanges(zookeeper).change(followerOf(volume), 0, grown).get();
     assertThat(migrated()).containsExactly(volume.id());
@@ -102,7 +102,7 @@ class MapMigrationTest extends WithZooKeeper {
   }
 
   @Test
-  void aLookFindsAMapThatMigratesBetweenItsTwoReads() throws Exception {
+  void aRefreshFindsAMapThatMigratesBetweenItsTwoReads() throws Exception {
     PartitionMapFollower follower = followerOf(volume);
     CompletableFuture<PartitionMap> look;
     try (AutoCloseable held = answersHeld()) {
@@ -147,7 +147,7 @@ class MapMigrationTest extends WithZooKeeper {
   }
 
   @Test
-  void aMapThatAnOlderServersDeletionLeftGoesWithTheMark() throws Exception {
+  void aMapLeftByAnOlderServersDeletionIsRemovedWithTheMark() throws Exception {
     migrate();
     zookeeper
         .delete()

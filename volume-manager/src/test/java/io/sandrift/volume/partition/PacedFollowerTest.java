@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose pace has it wait for seconds. */
+/** Tests a follower whose pace makes it wait for seconds. */
 @Tag("S12")
 class PacedFollowerTest extends WithZooKeeper {
 
@@ -32,7 +32,7 @@ class PacedFollowerTest extends WithZooKeeper {
   }
 
   @Test
-  void aChangeWaitsUntilSomebodyExpectsOne() throws Exception {
+  void aChangeIsNotReadUntilACallerExpectsIt() throws Exception {
     moveToB(volume, 0);
     settle();
     assertThat(follower.current().version()).isZero();

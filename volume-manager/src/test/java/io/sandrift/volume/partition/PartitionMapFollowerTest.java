@@ -68,7 +68,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void eachChangeIsHeardOfOnceAndInOrder() throws Exception {
+  void eachChangeIsReportedOnceAndInOrder() throws Exception {
     try (PartitionMapFollower follower = follower()) {
       follower.start();
       PartitionMap map = first;
@@ -82,8 +82,8 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aLookFindsWhatNobodyHasToldYet() throws Exception {
-    // Not started: it hears of nothing by itself.
+  void aRefreshFindsAChangeThatNoWatchHasReported() throws Exception {
+    // The follower is not started, so it has no watch.
     try (PartitionMapFollower follower = follower()) {
       PartitionMap newer =
           maps.replace(volume.name(), first.moved(0, List.of(B), List.of(B))).orElseThrow();
@@ -93,7 +93,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aLookForWhatIsKnownAlreadyAsksNobody() throws Exception {
+  void aRefreshSendsNoRequestIfANewerMapIsKnown() throws Exception {
     try (PartitionMapFollower follower = follower()) {
       maps.replace(volume.name(), first.moved(0, List.of(B), List.of(B)));
       get(follower.refresh(first));
@@ -103,7 +103,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aLookWithoutZooKeeperFails() throws Exception {
+  void aRefreshWithoutZooKeeperFails() throws Exception {
     try (PartitionMapFollower follower = follower()) {
       server.stop();
       assertThatThrownBy(() -> get(follower.refresh(first))).isInstanceOf(ExecutionException.class);
@@ -111,7 +111,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void manyLooksAtOnceAllHaveAnAnswer() throws Exception {
+  void manyConcurrentRefreshesAreAllAnswered() throws Exception {
     try (PartitionMapFollower follower = follower()) {
       maps.replace(volume.name(), first.moved(0, List.of(B), List.of(B)));
       CompletableFuture<?>[] all = new CompletableFuture<?>[100];
@@ -148,7 +148,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aServerThatIsVeryLateDoesNotReplaceItEither() throws Exception {
+  void aLateServerDoesNotReplaceANamesakesMapAfterTheMarkIsGone() throws Exception {
     catalog.delete(SPEC.name());
     PartitionMap theirs = maps.findOrPlace(catalog.create(SPEC).volume(), () -> allAt(B));
     zookeeper.delete().forPath(ZooKeeperVolumeCatalog.deletedPath(volume.id()));
@@ -168,7 +168,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void whatAnEarlierVolumeLeftBehindIsReplaced() throws Exception {
+  void aMapLeftByAnEarlierVolumeIsReplaced() throws Exception {
     catalog.delete(SPEC.name());
     Volume namesake = catalog.create(SPEC).volume();
     zookeeper
@@ -181,7 +181,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void ofServersThatPlaceAtOnceTheFirstOneWins() throws Exception {
+  void theFirstOfServersThatPlaceAtOnceWins() throws Exception {
     catalog.delete(SPEC.name());
     Volume fresh = catalog.create(SPEC).volume();
     List<CompletableFuture<PartitionMap>> all =
@@ -196,7 +196,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void ofAVolumeThatIsGoneNoWatchIsLeft() throws Exception {
+  void aDeletedVolumeLeavesNoWatch() throws Exception {
     int before = watches();
     for (int i = 0; i < 100; i++) {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
@@ -213,7 +213,8 @@ class PartitionMapFollowerTest {
         catalog.delete(gone.name());
       }
     }
-    // What is on its way yet ends within the deadline, or was left behind.
+    // A watch that is still being removed goes within the deadline; any other watch was
+    // leaked.
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (watches() > before) {
       assertThat(System.nanoTime())
@@ -224,7 +225,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aChangeThatWasMadeUnderALostSessionIsHeardOfAfterIt() throws Exception {
+  void aChangeMadeDuringALostSessionIsReportedAfterwards() throws Exception {
     try (PartitionMapFollower follower = follower()) {
       follower.start();
       maps.replace(volume.name(), first.moved(0, List.of(B), List.of(B)));
@@ -240,7 +241,7 @@ class PartitionMapFollowerTest {
   }
 
   @Test
-  void aMapThatCouldNotBeTakenUpIsReadAgain() throws Exception {
+  void aMapThatCouldNotBeAppliedIsReadAgain() throws Exception {
     maps.replace(volume.name(), first.moved(0, List.of(B), List.of(B)));
     AtomicBoolean hasFailed = new AtomicBoolean();
     Consumer<PartitionMap> failsOnce =
@@ -255,7 +256,7 @@ class PartitionMapFollowerTest {
     }
   }
 
-  /** As the server counts them: it keeps some that its client has forgotten. */
+  /** Counts the watches at the ZooKeeper server, which keeps some that its client has forgotten. */
   private int watches() throws Exception {
     return (Integer)
         ManagementFactory.getPlatformMBeanServer()

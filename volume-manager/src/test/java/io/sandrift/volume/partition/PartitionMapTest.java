@@ -34,7 +34,7 @@ class PartitionMapTest {
   }
 
   @Test
-  void aServerThatReturnsToTheSetDoesNotTakeTheLeadBack() {
+  void aServerThatReturnsToTheSetDoesNotBecomePrimaryAgain() {
     PartitionEntry entry = PartitionEntry.first(List.of(A, B)).without(Set.of(A)).with(A);
     assertThat(entry).isEqualTo(new PartitionEntry(3, List.of(A, B), List.of(B, A)));
     assertThat(entry.primary()).isEqualTo(B);
@@ -70,7 +70,7 @@ class PartitionMapTest {
   }
 
   @Test
-  void anEntryWithAStrangerInSyncIsRefused() {
+  void anEntryWithANonReplicaInSyncIsRefused() {
     assertThatThrownBy(() -> new PartitionEntry(1, List.of(A), List.of(B)))
         .hasMessageContaining("not a part");
   }

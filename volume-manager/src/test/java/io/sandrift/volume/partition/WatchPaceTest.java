@@ -27,7 +27,7 @@ class WatchPaceTest {
   }
 
   @Test
-  void ofVeryManyFewAreReadDuringTheTakeoversAndAllInTime() {
+  void fewOfVeryManyMapsAreReadDuringTheTakeoversAndAllInTime() {
     pace.shareAmong(100);
     assertThat(delays(10_000))
         .allMatch(delay -> delay <= WatchPace.LONGEST_NANOS)
@@ -36,7 +36,7 @@ class WatchPaceTest {
   }
 
   @Test
-  void afterACalmAFewAreReadAtOnceAgainAndNoMore() {
+  void afterAQuietTimeOnlyAFewMapsAreReadAtOnce() {
     pace.shareAmong(10);
     delays(10_000);
     now += WatchPace.LONGEST_NANOS;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** One ZooKeeper for a class of tests, empty for each of them. */
+/** One ZooKeeper for a class of tests, emptied for each test. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 public abstract class WithZooKeeper {
@@ -62,7 +62,7 @@ public abstract class WithZooKeeper {
     return volume;
   }
 
-  /** The same in a cluster whose servers all know snapshots. */
+  /** A volume with all partitions at A, in a cluster whose servers all support snapshots. */
   protected Volume migrated(String name) {
     Volume volume = placed(name);
     maps.migrate(volume.name());
@@ -84,14 +84,17 @@ public abstract class WithZooKeeper {
         .orElseThrow();
   }
 
-  /** One that has read the map once, and hears of nothing by itself. */
+  /** A follower that has read the map once, and has no watch. */
   PartitionMapFollower followerOf(Volume volume) {
     PartitionMapFollower follower = maps.follower(volume.name(), mapOf(volume), map -> {});
     follower.look().join();
     return follower;
   }
 
-  /** Until this is closed, requests are carried out, but only blocking ones hear their answer. */
+  /**
+   * Until the result is closed, requests are carried out, but only blocking requests get their
+   * answer.
+   */
   protected AutoCloseable answersHeld() throws Exception {
     CompletableFuture<Void> released = new CompletableFuture<>();
     zookeeper

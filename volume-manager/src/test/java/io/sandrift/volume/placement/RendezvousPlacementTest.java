@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class RendezvousPlacementTest {
 
-  /** Of sums of weights. */
+  /** The tolerance for rounding errors in sums of weights. */
   private static final double ROUNDING = 1e-9;
 
   @Property(tries = 200)

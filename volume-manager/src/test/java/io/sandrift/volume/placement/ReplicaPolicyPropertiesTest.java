@@ -24,12 +24,15 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
-/** The policy under losses, returns, drains, plans and other wishes, in an order by the seed. */
+/**
+ * Tests the policy under losses, returns, drains, plans and changed replica counts, in an order
+ * chosen by the seed.
+ */
 @Tag("S12")
 class ReplicaPolicyPropertiesTest {
 
   @Property(tries = 300)
-  void nothingIsDroppedUnlessAllThatAreWantedAreInSync(@ForAll long seed) {
+  void nothingIsDroppedUnlessAllWantedReplicasAreInSync(@ForAll long seed) {
     Random random = new Random(seed);
     ModelPartition partition = anyPartition(random);
     for (int i = 0; i < 60; i++) {
@@ -45,7 +48,7 @@ class ReplicaPolicyPropertiesTest {
   }
 
   @Property(tries = 300)
-  void itComesToRestAndWithAllBackInAsManyZonesAsThereAre(@ForAll long seed) {
+  void placementSettlesInAsManyZonesAsPossibleOnceAllServersAreBack(@ForAll long seed) {
     Random random = new Random(seed);
     ModelPartition partition = anyPartition(random);
     for (int i = 0; i < 60; i++) {

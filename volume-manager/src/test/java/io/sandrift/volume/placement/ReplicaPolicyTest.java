@@ -40,12 +40,12 @@ class ReplicaPolicyTest {
   }
 
   @Test
-  void aServerThatIsAwayIsWaitedFor() {
+  void aServerThatIsDownIsWaitedFor() {
     assertThat(without("b", "xyz").settle()).isEmpty();
   }
 
   @Test
-  void oneLostServerOfThreeIsReplaced() {
+  void aSingleLostServerOfThreeIsReplaced() {
     ModelPartition partition = without("b", "xyz");
     partition.overdue.add(id('b'));
     assertThat(partition.settle()).containsExactly("acb/a", "acb/ac", "ac/ac");
@@ -53,14 +53,14 @@ class ReplicaPolicyTest {
 
   @ParameterizedTest
   @CsvSource({"xxxxxxxx, false", "xxxxxxxxx, true"})
-  void nothingIsRebuiltWhileAQuarterOfTheServersIsAway(String zones, boolean isRebuilt) {
+  void nothingIsRebuiltWhileAQuarterOfTheServersIsDown(String zones, boolean isRebuilt) {
     ModelPartition partition = without("bc", zones);
     partition.overdue.add(id('b'));
     assertThat(partition.step()).isEqualTo(isRebuilt);
   }
 
   @Test
-  void aRemovedServerIsReplacedAtOnceWhoeverElseIsAway() {
+  void aRemovedServerIsReplacedAtOnceEvenIfOthersAreDown() {
     ModelPartition partition = without("bcd", "xxxxx");
     partition.draining.add(id('b'));
     partition.removed.add(id('b'));
@@ -77,7 +77,7 @@ class ReplicaPolicyTest {
   }
 
   @Test
-  void theLeadReturnsOnlyOnceTheSetIsSteady() {
+  void thePrimaryRoleReturnsOnlyOnceTheSetIsSteady() {
     ModelPartition partition = new ModelPartition("xy", 2, "ab", "ba");
     partition.isSteady = false;
     assertThat(partition.settle()).isEmpty();
@@ -86,7 +86,7 @@ class ReplicaPolicyTest {
   }
 
   @Test
-  void aDrainingServerGivesTheLeadAwayAndKeepsItsCopy() {
+  void aDrainingServerHandsOverThePrimaryRoleAndKeepsItsCopy() {
     ModelPartition partition = new ModelPartition("xyz", 2, "ab", "ab");
     partition.draining.add(id('a'));
     assertThat(partition.settle()).containsExactly("ab/ba");
@@ -147,7 +147,7 @@ class ReplicaPolicyTest {
     assertThat(partition.settle()).startsWith("ac/a").endsWith("bc/bc");
   }
 
-  /** A partition at a and b, while these servers are away. */
+  /** A partition at a and b, while these servers are down. */
   private static ModelPartition without(String away, String zones) {
     ModelPartition partition = new ModelPartition(zones, 2, "ab", "a");
     partition.away.addAll(ids(away));

@@ -29,7 +29,7 @@ class RedundancyTest {
     "2, 2, ab, a, b, WRITES_WAITING, 1, DATA_UNREACHABLE",
     "3, 2, abc, ab, c, DEGRADED, 2, WRITES_WAIT"
   })
-  void theStateFollowsTheMapAndWhoAnswers(
+  void theStateFollowsTheMapAndTheServersThatAnswer(
       int wanted,
       int minInSync,
       String replicas,
@@ -57,7 +57,7 @@ class RedundancyTest {
   }
 
   @Test
-  void anUnsureMemberWaitsForTheOneThatIsAway() {
+  void anUnsureMemberWaitsForTheAbsentMember() {
     assertThat(pair().waiting("a", 9, true).away("b").judged().awaited())
         .isEqualTo(Set.of(id("b")));
   }
@@ -94,7 +94,7 @@ class RedundancyTest {
   }
 
   @Test
-  void onlyWhoHasTheLastCopyIsIndispensable() {
+  void onlyTheServerWithTheLastCopyIsIndispensable() {
     Redundancy volume = pair().partition("ac", "a").judged();
     assertThat(ids("abc"))
         .map(volume::lossOf)

@@ -56,7 +56,7 @@ final class Scene {
     return this;
   }
 
-  /** These servers say so of the last partition, and that they don't lead it. */
+  /** These servers report this state for the last partition, and that they are not its primary. */
   Scene waiting(String servers, long lastInSync, boolean isUnsure) {
     for (ServerId server : ids(servers)) {
       reports

@@ -31,7 +31,7 @@ class PlanExamplesTest {
   // ---- Room.
 
   @Test
-  void aFiftiethOfADiskIsLeftToThoseWhoWriteThere() {
+  void twoPercentOfADiskIsLeftForClientWrites() {
     ServerStanding full = new ServerStanding(B, 1, 100 * GIB, 12 * GIB, 0, false);
     assertThat(full.roomBytes()).isEqualTo(10 * GIB);
     assertThat(new ServerStanding(B, 1, 100 * GIB, GIB, 0, false).roomBytes()).isZero();
@@ -44,7 +44,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void allThatGoesToAServerTogetherFitsThere() {
+  void allPartitionsSentToAServerFitThereTogether() {
     List<ServerStanding> servers =
         List.of(idle(A), new ServerStanding(B, 1, 100 * GIB, 12 * GIB, 0, false));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 6, 4)).bytes()).isEqualTo(10 * GIB);
@@ -73,7 +73,7 @@ class PlanExamplesTest {
   // ---- Servers that join or leave.
 
   @Test
-  void aServerThatJoinsTakesFromWhoHasMost() {
+  void aServerThatJoinsTakesFromTheServerThatHasMost() {
     Plan plan =
         plan(
             PlanRequest.adding(C), List.of(idle(A), idle(B), idle(C)), volume(0, A, A, A, A, B, B));
@@ -110,7 +110,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void whatAServerThatJoinsHasAlreadyCounts() {
+  void theExistingPartitionsOfAJoiningServerCount() {
     Plan plan =
         plan(
             PlanRequest.adding(B),
@@ -153,7 +153,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void ofTwoServersThatLackAsMuchTheOneWithMoreRoomTakesIt() {
+  void theServerWithMoreRoomTakesThePartitionWhenTwoLackAsMuch() {
     List<ServerStanding> servers =
         List.of(idle(A), idle(B), new ServerStanding(C, 1, 100 * GIB, 50 * GIB, 0, false));
     assertThat(plan(PlanRequest.removing(A), servers, on(A, 1)).moves())
@@ -181,7 +181,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void whatALeavingServerHadIsSharedAmongTheOthers() {
+  void aLeavingServersPartitionsAreSharedAmongTheOthers() {
     Plan plan =
         plan(
             PlanRequest.removing(A),
@@ -192,7 +192,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void aRefusalNamesWhatIsMissingAndWhatIsThere() {
+  void aRefusalNamesTheNeededAndTheAvailableSpace() {
     List<ServerStanding> servers = List.of(idle(B), idle(A));
     assertThat(refusal(PlanRequest.adding(C), servers, on(A, 1)))
         .isEqualTo("server 'c' is not alive; start it, then repeat (alive: a, b)");
@@ -204,7 +204,7 @@ class PlanExamplesTest {
   // ---- Rebalancing.
 
   @Test
-  void byCapacityALargerDiskHoldsMore() {
+  void balancingByCapacityGivesALargerDiskMore() {
     List<ServerStanding> servers =
         List.of(idle(A), new ServerStanding(B, 1, 200 * GIB, 200 * GIB, 0, false));
     Plan plan =
@@ -218,7 +218,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void byCapacityTheLargestPartitionThatFitsBetweenGoes() {
+  void balancingByCapacityMovesTheLargestPartitionThatFitsBothGaps() {
     Plan plan =
         plan(
             PlanRequest.rebalancing(Rebalance.CAPACITY),
@@ -229,7 +229,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void byLoadTheBusyServerGivesHalfOfWhatIsAskedOfIt() {
+  void balancingByLoadMovesHalfOfTheBusyServersLoad() {
     List<ServerStanding> servers =
         List.of(new ServerStanding(A, 1, 100 * GIB, 50 * GIB, 0.8, false), idle(B));
     VolumeStanding volume =
@@ -250,7 +250,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void byLoadAStrongerServerFeelsAPartitionLess() {
+  void aPartitionAddsLessPressureToAStrongerServer() {
     List<ServerStanding> servers =
         List.of(
             new ServerStanding(A, 1, 100 * GIB, 50 * GIB, 0.8, false),
@@ -266,7 +266,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void byLoadTwoServersThatAreEquallyBusyBothGiveToAnIdleOne() {
+  void twoEquallyBusyServersBothGiveToAnIdleServer() {
     List<ServerStanding> servers = List.of(busy(A, 0.8), busy(B, 0.8), idle(C));
     Plan plan =
         plan(
@@ -281,7 +281,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void byLoadServersThatAreAboutEquallyBusyAreLeftAlone() {
+  void balancingByLoadLeavesAboutEquallyBusyServersAlone() {
     Plan plan =
         plan(
             PlanRequest.rebalancing(Rebalance.LOAD),
@@ -308,10 +308,10 @@ class PlanExamplesTest {
     assertThat(plan.moves()).extracting(Move::to).containsExactlyInAnyOrder(A, B);
   }
 
-  // ---- What is kept of a plan.
+  // ---- Plans as values and as JSON.
 
   @Test
-  void theWayBackTellsWhatItWillBeLike() {
+  void aReversedPlanListsItsEffects() {
     Plan plan = plan(PlanRequest.removing(A), List.of(idle(A), idle(B)), on(A, 1, 2));
     Plan back = plan.reversed();
     assertThat(back.purpose()).isEqualTo("undo remove a");
@@ -323,7 +323,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void aPurposeSaysAllThatWasAskedFor() {
+  void aPurposeDescribesTheWholeRequest() {
     assertThat(
             new PlanRequest(Set.of(B, A), Set.of(C), Rebalance.LOAD, Set.of(new VolumeName("v"))))
         .hasToString("add a, add b, remove c, rebalance load, volume v");
@@ -340,7 +340,7 @@ class PlanExamplesTest {
   }
 
   @Test
-  void whatCannotBeReadAsAPlanSaysWhy() {
+  void anUnreadablePlanIsRefusedWithAReason() {
     ObjectNode node = JsonNodeFactory.instance.objectNode();
     assertThatThrownBy(() -> PlanJson.decode(node)).hasMessageContaining("no repartition plan");
     assertThatThrownBy(() -> PlanJson.decode(node.arrayNode()))
@@ -400,7 +400,7 @@ class PlanExamplesTest {
         new VolumeName("v0"), new VolumeId(new UUID(0, 0)), List.of(partitions));
   }
 
-  /** A volume of which one server has all: so many GiB in each partition. */
+  /** A volume that is wholly on one server, with the given GiB in each partition. */
   private static VolumeStanding on(ServerId server, long... gib) {
     return new VolumeStanding(
         new VolumeName("v0"),

@@ -67,7 +67,7 @@ class PlanRecordsTest {
   }
 
   @Test
-  void whatOneServerChangesAnotherHearsOf() {
+  void anotherServerIsNotifiedOfAChangedPlan() {
     records.watch(() -> {});
     PlanRecord begun = begun(plan(VolumeId.random(), 1));
     await().atMost(SOON).until(() -> records.cached().equals(List.of(begun)));
@@ -84,7 +84,7 @@ class PlanRecordsTest {
   }
 
   @Test
-  void aReportLastsAsLongAsTheOneWhoMadeIt() {
+  void aReportLastsAsLongAsItsServersSession() {
     PlanRecord begun = begun(plan(VolumeId.random(), 1));
     MoveReport report = new MoveReport(A, "partition 0 of v to b", 5, 10, 2.5);
     try (CuratorFramework elsewhere = ENSEMBLE.client();
@@ -97,7 +97,7 @@ class PlanRecordsTest {
   }
 
   @Test
-  void onlySoManyPlansThatAreOverAreKept() {
+  void theHistoryOfFinishedPlansIsLimited() {
     PlanRecord oldest = begun(plan(VolumeId.random(), 1));
     records.update(oldest.id(), record -> record.as(PlanState.DONE, NOW, ""));
     for (int i = 0; i <= PlanRecords.HISTORY; i++) {

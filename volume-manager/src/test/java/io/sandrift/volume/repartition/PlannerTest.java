@@ -54,7 +54,7 @@ class PlannerTest {
   }
 
   @Property(tries = 100)
-  void ofAVolumeWithEqualPartitionsAServerThatJoinsGetsItsShareToWithinOne(
+  void aJoiningServerGetsItsShareOfEqualPartitionsToWithinOne(
       @ForAll @IntRange(min = 1, max = 12) int servers,
       @ForAll @IntRange(min = 1, max = 400) int percent) {
     double weight = percent / 100.0;
@@ -111,8 +111,7 @@ class PlannerTest {
   }
 
   @Property(tries = 200)
-  void rebalancingByCapacityMovesNoMoreThanWhatIsAboveAndLeavesNobodyFurtherAbove(
-      @ForAll long seed) {
+  void rebalancingByCapacityMovesOnlyTheExcessAndLeavesTheFullestServerNoFuller(@ForAll long seed) {
     ClusterStanding standing = random(seed, 1000 * GIB);
     Plan plan = planned(standing, PlanRequest.rebalancing(Rebalance.CAPACITY));
     assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
@@ -166,7 +165,8 @@ class PlannerTest {
     ClusterStanding after = carriedOut(standing, planned(standing, request));
     Plan again = planned(after, request);
     if (kind == 0) {
-      // What it took is its share of the volumes together; seen again from there, at most one more.
+      // The server took its share of all volumes together. Planning again from there moves
+      // at most one more partition.
       assertThat(again.bytes()).isLessThanOrEqualTo(again.leastBytes());
     } else {
       assertThat(again.moves()).as("seed %d", seed).isEmpty();
@@ -265,7 +265,7 @@ class PlannerTest {
 
   @Test
   @Tag("S3")
-  void aGainThatCopyingWouldCostMoreThanIsLeftAlone() {
+  void aMoveWhoseCopyingCostsMoreThanItGainsIsNotPlanned() {
     ServerId hot = new ServerId("s0");
     ServerId cold = new ServerId("s1");
     ClusterStanding standing =
@@ -289,7 +289,7 @@ class PlannerTest {
 
   @Test
   @Tag("S3")
-  void nothingMovesWhileNobodyIsUnderPressure() {
+  void nothingMovesWhileNoServerIsUnderPressure() {
     ClusterStanding standing =
         new ClusterStanding(
             List.of(
@@ -403,7 +403,8 @@ class PlannerTest {
     for (int i = 0; i < count; i++) {
       ServerId id = new ServerId("s" + i);
       double weight = 0.5 + random.nextDouble() * 2;
-      // Not as they are now, so that there is something to do.
+      // Place by weights that differ from the servers' current weights, so that the plan has
+      // something to do.
       weights.put(id, 0.5 + random.nextDouble() * 2);
       servers.add(
           new ServerStanding(

@@ -46,7 +46,7 @@ class ReplicaPlansTest {
   }
 
   @Test
-  void tooFewServersForTheReplicasAreRefusedWithTheWayOut() {
+  void tooFewServersForTheReplicasAreRefusedWithARemedy() {
     assertThat(((Planning.Refused) plan("xy", removing("a"), "ab")).reason())
         .contains("has 2 replicas", "only 1 server", "'sandrift volume replicas v 1'");
   }
@@ -59,7 +59,7 @@ class ReplicaPlansTest {
   }
 
   @Test
-  void aServerThatJoinsGetsItsShareOfCopiesAndOfLeads() {
+  void aServerThatJoinsGetsItsShareOfCopiesAndOfPrimaries() {
     String[] partitions = "ab bc ca ac ba cb ab bc ca ac ba cb".split(" ", -1);
     assertThat(planned(plan("wxyz", PlanRequest.adding(new ServerId("d")), partitions)).moves())
         .hasSize(6)
@@ -68,7 +68,7 @@ class ReplicaPlansTest {
   }
 
   @Test
-  void eveningOutCostsNoZone() {
+  void rebalancingLosesNoZone() {
     assertThat(
             moves(plan("xyy", PlanRequest.rebalancing(Rebalance.CAPACITY), "ab", "ab", "ab", "ab")))
         .containsExactly("0 b>c");

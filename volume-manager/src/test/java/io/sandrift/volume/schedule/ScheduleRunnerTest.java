@@ -46,19 +46,19 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   @Test
-  void itTakesOneAnHourAndKeepsTheNewest() {
+  void anHourlyScheduleTakesOneSnapshotAnHourAndKeepsTheNewest() {
     runAt("09:30", "10:00", "11:00", "11:59");
     assertThat(snapshots()).containsExactly(auto("1000"), auto("1100"));
   }
 
   @Test
-  void itDoesNotCatchUp() {
+  void missedPeriodsAreNotMadeUp() {
     runAt("09:30", "15:20", "15:21");
     assertThat(snapshots()).containsExactly(auto("0900"), auto("1500"));
   }
 
   @Test
-  void itLeavesOthersSnapshotsAndPublishedOnes() {
+  void aScheduleKeepsForeignAndPublishedSnapshots() {
     take(name("mine"), "");
     take(name("daily"), "1d");
     runAt("09:30");
@@ -69,7 +69,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
   }
 
   @Test
-  void whatAUserHasDeletedIsNotTakenAgain() {
+  void aSnapshotThatAUserDeletedIsNotTakenAgain() {
     runAt("09:30");
     delete(name(auto("0900")));
     runAt("09:31");
@@ -155,7 +155,7 @@ class ScheduleRunnerTest extends WithZooKeeper implements ScheduleRunner.Actions
         db, timetable -> timetable.replaced(List.of(Schedule.starting(HOURLY, count, now))));
   }
 
-  /** Each time as another server. */
+  /** Runs at each of these times, each time as another server. */
   private void runAt(String... times) {
     for (String time : times) {
       now = at(time);

@@ -34,18 +34,18 @@ class ScheduleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "1", "0m", "30s", "1M", "-1h", "367d", "99999999999999999999w"})
-  void theseAreNoIntervals(String text) {
+  void invalidIntervalsAreRefused(String text) {
     assertThatThrownBy(() -> Interval.parse(text)).hasMessageContaining("interval");
   }
 
   @Test
-  void aClockThatWasAYearAheadDoesNotStopIt() {
+  void aClockThatWasAYearAheadDoesNotStopTheSchedule() {
     assertThat(schedule("1h", 1).succeeded(TUESDAY.plus(Duration.ofDays(365))).isDue(TUESDAY))
         .isTrue();
   }
 
   @Test
-  void oneThatNobodyRunsIsInTrouble() {
+  void aScheduleThatNoServerRunsIsInTrouble() {
     Instant limit = TUESDAY.plus(Schedule.LATE);
     assertThat(schedule("1h", 1).trouble(limit)).isEmpty();
     assertThat(schedule("1h", 1).trouble(limit.plusSeconds(1))).isPresent();
@@ -66,7 +66,7 @@ class ScheduleTest {
   }
 
   @Test
-  void anotherKeepDoesNotMakeItDue() {
+  void changingKeepDoesNotMakeAScheduleDue() {
     Schedule done = schedule("1h", 1).succeeded(TUESDAY);
     assertThat(timetable(done).replaced(List.of(schedule("1h", 5))).schedules())
         .containsExactly(done.keeping(5));

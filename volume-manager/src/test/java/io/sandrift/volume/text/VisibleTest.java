@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class VisibleTest {
 
   @Test
-  void whatPeopleWriteStaysAsItIs() {
+  void ordinaryTextIsUnchanged() {
     String text = "Büro 7: 日本語, emoji 😀";
     assertThat(Visible.line(text)).isSameAs(text);
   }
@@ -25,7 +25,7 @@ class VisibleTest {
   }
 
   @Test
-  void textCannotTurnTheDirectionOfWhatFollows() {
+  void textCannotReverseTheDirectionOfLaterText() {
     assertThat(Visible.line("abc\u202etxt.exe")).isEqualTo("abc\\u202etxt.exe");
   }
 }

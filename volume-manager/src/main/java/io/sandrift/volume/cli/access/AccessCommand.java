@@ -65,10 +65,11 @@ public final class AccessCommand implements Runnable {
   }
 
   /**
-   * The list after something was removed from it.
+   * Returns the access list after a removal.
    *
-   * @param what it was about, for the message
-   * @throws CommandFailure if nothing of the kind was there: it may be there under another name
+   * @param what names the removed entry, for the message
+   * @throws CommandFailure if there was no such entry, because the intended entry may exist under
+   *     another name
    */
   static JsonNode changed(JsonNode before, JsonNode after, String what) {
     if (before.equals(after)) {

@@ -54,7 +54,7 @@ public final class UserCommand implements Runnable {
     return USERS + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
   }
 
-  /** A user with the token that is shown this once. */
+  /** Shows a user with its token, which is displayed only this once. */
   static TextTable withToken(JsonNode user) {
     return TextTable.ofPairs()
         .row("Name", user.path("name").asText())

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code sandrift audit}: what happened. */
+/** {@code sandrift audit}: shows the audit log. */
 @Command(
     name = "audit",
     description = {
@@ -91,7 +91,7 @@ public final class AuditCommand implements Runnable {
           path + AdminClient.parameter("kind", kinds.isEmpty() ? "all" : String.join(",", kinds)));
     } catch (CommandFailure e) {
       if (kinds.isEmpty() && String.valueOf(e.getMessage()).contains("unknown parameter 'kind'")) {
-        // An older server, which knows changes only.
+        // The server is older, and logs only changes.
         return server.get(path);
       }
       throw e;

@@ -69,7 +69,7 @@ final class LoadViews {
     return table;
   }
 
-  /** The service classes whose intake an instance is, as its node's own list has it. */
+  /** The service classes of which an instance is the intake, according to its node's own list. */
   private static String intakeOf(JsonNode node, String instance) {
     List<String> classes = new ArrayList<>();
     for (JsonNode intake : node.path("intakes")) {

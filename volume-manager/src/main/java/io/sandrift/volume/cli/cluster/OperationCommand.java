@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift operation}: what goes on in the cluster. */
+/** {@code sandrift operation}: the cluster's long-running operations. */
 @Command(
     name = "operation",
     description = {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift store}: what the servers keep on their disks. */
+/** {@code sandrift store}: commands about the data on the servers' disks. */
 @Command(
     name = "store",
     description = "Look after what the servers keep on their disks.",

@@ -23,8 +23,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code sandrift top}. In a terminal it draws on the alternate screen, which is left again at the
- * end, however that comes; elsewhere it prints one table after the other.
+ * {@code sandrift top}. In a terminal it draws on the alternate screen, and restores the normal
+ * screen however it ends. Elsewhere it prints one table after the other.
  */
 @Command(
     name = "top",
@@ -77,7 +77,8 @@ public final class TopCommand implements Runnable {
     }
     AdminClient client = admin.connect();
     PrintWriter out = spec.commandLine().getOut();
-    // The first look fails as every command does: the address may be wrong.
+    // A failure of the first request ends the command, as for any other command, because
+    // the address may be wrong.
     JsonNode first = client.get("/v1/load");
     if (once) {
       draw(out, first);
@@ -136,7 +137,7 @@ public final class TopCommand implements Runnable {
     out.flush();
   }
 
-  /** Ends the show at 'q' or at the end of the input. */
+  /** Stops the display at 'q' or at the end of the input. */
   private void watchInput() {
     InputStream in = System.in;
     Thread watcher =
@@ -148,7 +149,7 @@ public final class TopCommand implements Runnable {
                   read = in.read();
                 }
               } catch (IOException e) {
-                // An input that can't be read has ended.
+                // Treat an unreadable input as ended.
               }
               quit.countDown();
             },

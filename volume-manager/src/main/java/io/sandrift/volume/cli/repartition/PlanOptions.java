@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** The options that say what a plan is to achieve. */
 final class PlanOptions {
 
-  /** What can be evened out. */
+  /** The quantities that a plan can balance. */
   enum Goal {
     capacity,
     load

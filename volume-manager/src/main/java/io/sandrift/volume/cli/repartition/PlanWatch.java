@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Tells how far a plan is, until it is over. Used by one thread. */
+/** Prints a plan's progress until it is over. Used by one thread. */
 final class PlanWatch {
 
   private static final Set<String> OVER = Set.of("done", "cancelled", "failed");

@@ -43,7 +43,7 @@ final class RepartitionPlanCommand implements Runnable {
   public void run() {
     JsonNode plan = shared.connect().post("/v1/repartition/plan", options.request());
     if (save != null && TextFile.isStandard(save)) {
-      // Nothing else may come between: the next program reads it.
+      // Print nothing else, because another program reads this output.
       shared.out().println(plan.toPrettyString());
       shared.out().flush();
       return;

@@ -8,7 +8,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Plans as people read them. */
+/** Formats plans for people. */
 public final class RepartitionViews {
 
   /** A plan's table has no more rows than this; the whole plan is in its JSON. */

@@ -62,7 +62,10 @@ final class PolicySetCommand implements Runnable {
     tellIfUnused(answer, shared.err());
   }
 
-  /** A mistyped class has a policy as well, which holds for nothing. */
+  /**
+   * Warns if no volume has the class. A mistyped class gets a policy too, which then applies to
+   * nothing.
+   */
   static void tellIfUnused(JsonNode policy, PrintWriter err) {
     if (policy.path("volumes").asInt(1) == 0) {
       String service = policy.path("serviceClass").asText();

@@ -21,7 +21,7 @@ public final class SnapshotArgument {
     return Objects.requireNonNull(name, "picocli requires it");
   }
 
-  /** Where the admin API has it. */
+  /** The snapshot's path in the admin API. */
   String path() {
     return SnapshotCommand.SNAPSHOTS + "/" + name();
   }

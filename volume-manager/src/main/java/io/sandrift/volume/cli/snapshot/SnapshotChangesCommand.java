@@ -67,7 +67,7 @@ final class SnapshotChangesCommand implements Runnable {
                 Words.counted(count, "range"), new ByteSize(dataBytes), new ByteSize(zeroBytes)));
   }
 
-  /** Asks for the first part at once, and for the others as they are needed. */
+  /** Requests the first part at once, and further parts as they are needed. */
   private Stream<JsonNode> ranges() {
     AdminClient server = shared.connect();
     String since = names.size() == 2 ? "since=" + names.get(0) + "&" : "";

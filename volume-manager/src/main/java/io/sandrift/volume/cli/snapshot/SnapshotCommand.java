@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sandrift snapshot}: a volume's past. */
+/** {@code sandrift snapshot}: commands about volumes' snapshots. */
 @Command(
     name = "snapshot",
     description = {

@@ -24,7 +24,7 @@ final class SnapshotMixin extends AdminMixin {
   static final String NOT_FOUND_LINE = "3:there is no such volume or snapshot";
   static final String CONFLICT_LINE = "4:it exists already, is in use, or a limit is reached";
 
-  /** Prints a result that people get as a sentence. */
+  /** Prints a result, as a sentence in the table format. */
   void tell(JsonNode result, String sentence) {
     print(result, () -> TextTable.headed(sentence));
   }

@@ -88,7 +88,10 @@ final class SnapshotScheduleCommand implements Runnable {
     print(shared, server.put(path(volume), body));
   }
 
-  /** Else {@code --every 1h remove db} would remove all, and {@code --admin} be passed over. */
+  /**
+   * Refuses options before a subcommand. Otherwise {@code --every 1h remove db} would remove all
+   * schedules, and {@code --admin} would be ignored.
+   */
   private void requireNothingBefore(CommandSpec subcommand) {
     if (!shared.command().commandLine().getParseResult().matchedArgs().isEmpty()) {
       throw new ParameterException(

@@ -31,7 +31,7 @@ public final class SnapshotViews {
     return table;
   }
 
-  /** Of snapshots whose space wasn't counted. */
+  /** Returns the table for snapshots whose space wasn't counted. */
   static TextTable brief(JsonNode snapshots) {
     TextTable table = TextTable.headed("NAME", "TAKEN", "SIZE", "NOTES");
     for (JsonNode snapshot : snapshots) {
@@ -77,7 +77,7 @@ public final class SnapshotViews {
     return table;
   }
 
-  /** What deleting it would bring. */
+  /** Describes the effect of deleting the snapshot. */
   static String deletion(JsonNode snapshot) {
     String name = snapshot.path("name").asText();
     return snapshot.has("ownBytes")

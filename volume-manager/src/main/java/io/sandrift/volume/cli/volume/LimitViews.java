@@ -23,7 +23,7 @@ final class LimitViews {
         property -> true);
   }
 
-  /** Adds a volume's use and those limits that are set, if the server tells them. */
+  /** Adds a volume's use and the limits that are set, if the server reports them. */
   static void addTo(TextTable pairs, JsonNode volume) {
     if (volume.has("limits")) {
       addRows(pairs, volume, volume, property -> isSet(property, volume.path("limits")));

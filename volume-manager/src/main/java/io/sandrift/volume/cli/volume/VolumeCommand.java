@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
     })
 public final class VolumeCommand implements Runnable {
 
-  /** Where the admin API keeps the volumes. */
+  /** This command's model, which picocli injects. */
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override

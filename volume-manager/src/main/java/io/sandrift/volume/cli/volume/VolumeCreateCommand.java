@@ -114,7 +114,7 @@ final class VolumeCreateCommand implements Runnable {
             .asInt();
   }
 
-  /** Rounds the size up to whole blocks, and tells a mistake even when no server runs. */
+  /** Rounds the size up to whole blocks, and reports a mistake even when no server runs. */
   private void check(VolumeName name, ObjectNode request, int blockBytes) {
     try {
       if (blockBytes > 0) {

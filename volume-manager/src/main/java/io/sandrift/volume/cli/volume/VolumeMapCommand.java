@@ -88,7 +88,7 @@ final class VolumeMapCommand implements Runnable {
     return table;
   }
 
-  /** {@code ok}, or what isn't. */
+  /** Returns {@code ok}, or the problem. */
   private static String state(JsonNode partition) {
     StringJoiner state = new StringJoiner(", ").setEmptyValue("ok");
     if (!partition.path("served").asBoolean(true)) {

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 class DisconnectOptionTest {
 
   @Test
-  void whoIsStillThereCanBeDisconnected() throws Exception {
+  void remainingSessionsComeWithAdviceToDisconnect() throws Exception {
     assertThat(remaining("{\"sessions\":[{},{}]}"))
         .startsWith("2 sessions go on")
         .contains("with --disconnect");
   }
 
   @Test
-  void whoseSessionCouldNotBeEndedIsNotToldToTryTheSame() throws Exception {
+  void failedDisconnectDoesNotSuggestDisconnectAgain() throws Exception {
     assertThat(remaining("{\"sessions\":[{}],\"disconnected\":[]}"))
         .startsWith("1 session goes on")
         .contains("older version")
