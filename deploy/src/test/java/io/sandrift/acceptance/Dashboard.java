@@ -8,7 +8,7 @@ import java.util.List;
 /** The dashboard as its user sees it: pages, and the dialog of an action. */
 final class Dashboard {
 
-  /** What the dialog of an action showed before and after it was run. */
+  /** The text of an action's dialog, before and after the action was run. */
   record Done(String plan, String command, String outcome) {}
 
   private final Browser browser;

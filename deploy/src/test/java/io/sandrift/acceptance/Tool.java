@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs programs that are not ours: initiators and their test suites. */
 final class Tool {
 
-  /** What a program printed (both streams) and how it ended. */
+  /** A program's output (both streams) and its exit code. */
   record Result(int exitCode, String output) {
 
     /** The result itself, after making sure that the program succeeded. */

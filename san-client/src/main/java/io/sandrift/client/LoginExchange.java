@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoginExchange {
 
-  /** What to do after a response. */
+  /** The next step after a response. */
   sealed interface Step {}
 
   /** Send the next request. */

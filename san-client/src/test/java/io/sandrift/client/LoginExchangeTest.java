@@ -115,7 +115,7 @@ class LoginExchangeTest {
   }
 
   @Test
-  void oneSecretForBothWaysIsRefused() {
+  void theSameSecretForBothDirectionsIsRefused() {
     ChapCredentials same = new ChapCredentials("disk", ChapSecret.of("a-secret-of-alice"));
     assertThatThrownBy(() -> InitiatorOptions.DEFAULT.withChap(ALICE, same))
         .isInstanceOf(IllegalArgumentException.class)

@@ -90,7 +90,7 @@ public final class Worker implements Executor, AutoCloseable {
     return result;
   }
 
-  /** The same for a task without a result. */
+  /** Queues a task without a result; the future fails in the same cases. */
   public CompletableFuture<?> submit(Runnable task) {
     return submit(
         () -> {
@@ -122,7 +122,7 @@ public final class Worker implements Executor, AutoCloseable {
     return every(pause, pause, task);
   }
 
-  /** The same with another delay before the first run. */
+  /** Repeats a task, with a separate delay before the first run. */
   public Future<?> every(Duration first, Duration pause, Runnable task) {
     return scheduled(
         () ->
@@ -148,7 +148,7 @@ public final class Worker implements Executor, AutoCloseable {
     return whileNeeded(() -> pause, round);
   }
 
-  /** The same with a pause that changes. */
+  /** Repeats a task only while there is work, with a pause that may change. */
   public Rounds whileNeeded(Supplier<Duration> pause, BooleanSupplier round) {
     return new Rounds(this, pause, round);
   }

@@ -17,7 +17,7 @@ public enum OutputFormat {
   table,
   /** For programs; the admin API's own fields. */
   json,
-  /** The same as YAML. */
+  /** The admin API's own fields, as YAML. */
   yaml;
 
   /**

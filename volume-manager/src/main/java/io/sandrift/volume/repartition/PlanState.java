@@ -11,7 +11,7 @@ package io.sandrift.volume.repartition;
  * </pre>
  */
 public enum PlanState {
-  /** Its moves are being made. */
+  /** The plan's moves are being made. */
   RUNNING,
   /** No move is started, and the move in progress has been aborted. */
   PAUSED,

@@ -36,7 +36,7 @@ public record IntakeChange(
     }
   }
 
-  /** The same change with another successor. */
+  /** Returns a copy of this change with another successor. */
   public IntakeChange with(ServerId next) {
     return new IntakeChange(
         kind,

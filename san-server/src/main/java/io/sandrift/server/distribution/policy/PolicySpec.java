@@ -73,7 +73,7 @@ public record PolicySpec(String policy, Map<String, String> values) {
     return new PolicySpec(policy, possible);
   }
 
-  /** What kind of policy it is. */
+  /** Returns the description of this spec's policy. */
   public PolicyKind kind() {
     return PolicyCatalog.kind(policy);
   }

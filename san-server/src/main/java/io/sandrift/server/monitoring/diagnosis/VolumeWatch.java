@@ -42,7 +42,7 @@ final class VolumeWatch {
   private final Map<Session, Traffic> trafficBefore = new HashMap<>();
   private final Map<ServerId, Long> requestsBefore;
 
-  /** Has a list for each server that is pinged. */
+  /** The measured round trips, with one list for each server that is pinged. */
   private final Map<ServerId, List<Long>> roundTripNanos = new HashMap<>();
 
   VolumeWatch(WatchedServer server, Volume watched, StoreTally store) {

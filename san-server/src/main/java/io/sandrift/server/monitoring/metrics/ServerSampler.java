@@ -92,7 +92,7 @@ public final class ServerSampler implements Sampler {
       long gcMillis,
       StoreActivity store) {}
 
-  /** What the sessions did in a window. */
+  /** The sessions' activity in one window. */
   private record Commands(
       int sessions, double p50Micros, double p99Micros, List<SessionLoad> clients) {}
 

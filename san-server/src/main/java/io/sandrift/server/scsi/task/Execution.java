@@ -78,7 +78,9 @@ public sealed interface Execution {
   /** Receives the end of a {@link Later}; the rules of {@link ResponseListener} hold. */
   @FunctionalInterface
   interface DataListener {
-    /** Ends the command; whoever receives {@code dataIn} (empty when there is none) releases it. */
+    /**
+     * Ends the command. The listener releases {@code dataIn}, which is empty if there are no data.
+     */
     void done(Response response, ByteBuf dataIn);
   }
 }

@@ -106,7 +106,7 @@ class AuditTrailTest {
   }
 
   @Test
-  void oneHostsFloodHidesNeitherOtherHostsNorChanges() {
+  void aFloodFromOneHostHidesNeitherOtherHostsNorChanges() {
     trail.record(change(-1, "ann", "PUT /x"));
     for (int i = 0; i < 100; i++) {
       refuse("10.0.0.1", "iqn.host-" + i);

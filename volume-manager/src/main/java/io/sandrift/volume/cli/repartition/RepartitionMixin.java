@@ -4,7 +4,7 @@ import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
 import picocli.CommandLine.Command;
 
-/** What the commands of {@code sandrift repartition} share. */
+/** The shared parts of the commands of {@code sandrift repartition}. */
 @Command(
     exitCodeList = {
       ExitCode.OK_LINE,

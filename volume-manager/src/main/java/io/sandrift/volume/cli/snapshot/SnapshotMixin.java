@@ -8,7 +8,7 @@ import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
 import picocli.CommandLine.Command;
 
-/** What commands about snapshots share. */
+/** The shared parts of the commands about snapshots. */
 @Command(
     exitCodeList = {
       ExitCode.OK_LINE,
