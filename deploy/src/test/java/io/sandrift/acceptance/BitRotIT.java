@@ -48,6 +48,7 @@ class BitRotIT {
     copies.createVolume("twice", 2);
     copies.createVolume("past", 2);
     copies.createVolume("once", 1);
+    copies.createVolume("split", 2);
     copies.awaitWhole();
   }
 
@@ -123,6 +124,28 @@ class BitRotIT {
     }
     assertThat(read("once", 0, WRITTEN_BYTES)).isEqualTo(image);
     assertThat(status()).doesNotContain("damaged");
+  }
+
+  @Test
+  @Tag("long")
+  void aScrubReportsAndRepairsACopyThatDiffersThoughItsChecksumsMatch() throws Exception {
+    byte[] image = fill("split");
+    snapshot("split:before");
+    Server secondary = cluster.server(copies.primaryOf("split") == cluster.server(1) ? 2 : 1);
+    Rot.flipUnnoticed(cluster.dataOf(secondary), image, BLOCK);
+
+    String output = cluster.sandrift("store", "scrub", "--rate", "1GiB");
+
+    assertThat(output).containsPattern(secondary.id() + " +0 +65536 +yes +split");
+    assertThat(Rot.isWhole(cluster.dataOf(secondary), image, BLOCK)).isTrue();
+    assertDescribed("/v1/scrub");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(cluster.get(cluster.server(1), "/v1/alerts"))
+                    .contains("CopiesDiffered", "split at byte 0"));
+    assertThat(cluster.sandrift("store", "scrub", "--rate", "1GiB")).doesNotContain("DIFFERED IN");
   }
 
   private static void assertMediumError(int offset) {

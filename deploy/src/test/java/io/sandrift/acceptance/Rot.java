@@ -29,6 +29,19 @@ final class Rot {
     return place.isPresent();
   }
 
+  /** The same, and takes the block's checksum away, so that only another copy can tell. */
+  static void flipUnnoticed(Path data, byte[] image, int offset) throws IOException {
+    Place place = find(data, image, offset).orElseThrow();
+    Path sums =
+        place
+            .file()
+            .resolveSibling(place.file().getFileName().toString().replace("extents", "sums"));
+    flip(data, image, offset);
+    try (FileChannel file = FileChannel.open(sums, StandardOpenOption.WRITE)) {
+      file.write(ByteBuffer.allocate(Long.BYTES), (long) place.position() / BLOCK * Long.BYTES);
+    }
+  }
+
   static boolean isWhole(Path data, byte[] image, int offset) throws IOException {
     return find(data, image, offset).isPresent();
   }

@@ -137,7 +137,7 @@ public final class LineageStore implements Stage, ExtentUsage {
 
   /** False if a failed sync may have left data in the page cache that the disk lacks. */
   public boolean isCacheTrusted() {
-    return store.isHealthy() && !store.hasLostPower();
+    return store.isHealthy() && !store.run().followsFailedSync();
   }
 
   /** No unit from this one on has anything. */

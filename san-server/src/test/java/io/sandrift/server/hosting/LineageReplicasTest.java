@@ -18,6 +18,9 @@ import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.fencing.NexusEpochZnodes;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.protocol.Answer;
+import io.sandrift.server.replication.protocol.Difference;
+import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -255,6 +258,54 @@ class LineageReplicasTest {
 
     soon(() -> map().entry(0).inSync().contains(B));
     assertThat(allocated(B)).isEqualTo(UNIT);
+  }
+
+  @Test
+  void aCopyThatWasInterruptedByARestartSendsNothingTwice() throws Exception {
+    write(0, SIZE);
+    Replication source = servers.get(A).replication;
+    AtomicInteger allowed = new AtomicInteger(20);
+    source.paceBy(
+        new JoinPace() {
+          @Override
+          public long due(VolumeId id, int partition, ServerId to, int bytes) {
+            return 0;
+          }
+
+          @Override
+          public long untilTurn(VolumeId id, int partition, ServerId to) {
+            return allowed.getAndUpdate(left -> Math.max(0, left - 1)) > 0 ? 0 : 1_000_000;
+          }
+        });
+    soon(
+        () -> {
+          source.place(volume.id(), 0, 1, List.of(A, B));
+          return source.copiedBytes() >= 20 << 16;
+        });
+
+    restart(B, 0);
+    allowed.set(Integer.MAX_VALUE);
+    place(A, B);
+
+    assertCopies(A, B);
+    assertThat(source.copiedBytes()).isLessThan(SIZE + UNIT);
+  }
+
+  @Test
+  void aComparisonFindsAndFreesAUnitThatOnlyTheSecondaryHas() {
+    place(A, B);
+    ByteBuf stray = Unpooled.wrappedBuffer(new byte[BLOCK]).setByte(0, 1);
+    io(done -> servers.get(B).copy().write(3 * UNIT, stray, 0, BLOCK, done)).join();
+
+    assertThat(
+            await()
+                .atMost(Duration.ofSeconds(30))
+                .until(
+                    () -> servers.get(B).replication.compare(volume.id(), 3).join(),
+                    Answer.Compared.class::isInstance))
+        .isEqualTo(new Answer.Compared(List.of(new Difference(B, new Range(UNIT, 1 << 16)))));
+    assertCopies(A, B);
+    assertThat(allocated(B)).isZero();
   }
 
   @Test
