@@ -193,6 +193,21 @@ tests:
               description: "None of it was served. Check the disk, and run 'sandrift store scrub'."
               runbook: docs/checksums.md#blocks-are-damaged
 
+  - name: copies that differed are an alert
+    interval: 1m
+    input_series:
+      - series: sandrift_scrub_differing_bytes_total{job="sandrift",instance="s1:8480"}
+        values: 0 0 65536x5
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SandriftCopiesDiffered
+        exp_alerts:
+          - exp_labels: {severity: critical, job: sandrift, instance: "s1:8480"}
+            exp_annotations:
+              summary: "a scrub at s1:8480 has found copies with different data"
+              description: "'sandrift store scrub --status' names the volumes and offsets. Check those data."
+              runbook: docs/checksums.md#copies-differed
+
   - name: overcommit that two servers report is one alert
     interval: 1m
     input_series:

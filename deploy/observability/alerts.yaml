@@ -163,6 +163,15 @@ groups:
           description: "None of it was served. Check the disk, and run 'sandrift store scrub'."
           runbook: docs/checksums.md#blocks-are-damaged
 
+      - alert: SandriftCopiesDiffered
+        expr: increase(sandrift_scrub_differing_bytes_total[1d]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "a scrub at {{ $labels.instance }} has found copies with different data"
+          description: "'sandrift store scrub --status' names the volumes and offsets. Check those data."
+          runbook: docs/checksums.md#copies-differed
+
       - alert: SandriftStoreStalled
         expr: sandrift_store_stalled_ratio > 0.2
         for: 5m

@@ -51,6 +51,7 @@ class AlertRulesIT {
 
   private static final List<String> COLLECTING = List.of("MemoryShort");
   private static final List<String> ROTTEN = List.of("BlocksDamaged", "ChecksumErrors");
+  private static final List<String> DIFFERING = List.of("CopiesDiffered");
   private static final List<String> SLOW = List.of("LatencyHigh", "Saturated", "Imbalanced");
   private static final List<String> HUNG = List.of("StoreStalled");
   private static final List<String> AFTER_A_HANG = List.of("FlushSlow");
@@ -120,6 +121,7 @@ class AlertRulesIT {
             Stream.of(
                     COLLECTING,
                     ROTTEN,
+                    DIFFERING,
                     SLOW,
                     HUNG,
                     AFTER_A_HANG,
@@ -158,6 +160,27 @@ class AlertRulesIT {
     assertThat(Rot.flip(cluster.dataOf(holderOf("rotten")), DATA, 0)).isTrue();
     run("store scrub --no-wait");
     awaitFiring(ROTTEN);
+  }
+
+  @Test
+  @Order(2)
+  void aCopyChangesWithItsChecksum() throws Exception {
+    awaitSilence(DIFFERING);
+    byte[] data = new byte[MIB];
+    new Random(2).nextBytes(data);
+    cluster.createVolume("split", Map.of("sizeBytes", MIB, "partitions", 1, "replicas", 2));
+    await()
+        .atMost(SOON)
+        .until(
+            () -> cluster.get(cluster.server(1), "/v1/volumes/split").contains("2 copies in sync"));
+    try (BlockDevice volume = open("split")) {
+      volume.write(0, ByteBuffer.wrap(data));
+    }
+    Rot.flipUnnoticed(cluster.dataOf(holderOf("split")), data, 0);
+    run("store scrub --no-wait");
+
+    awaitFiring(DIFFERING);
+    run("volume delete split --yes --force");
   }
 
   @Test

@@ -40,6 +40,8 @@ public final class RunRecord {
 
   private boolean hasUnreportedLoss;
 
+  private volatile boolean followsFailedSync;
+
   public RunRecord(FileLayer layer, Path path) {
     this.layer = layer;
     this.path = path;
@@ -54,6 +56,7 @@ public final class RunRecord {
   public synchronized boolean hasKeptAllWrites() throws IOException {
     List<String> lines = read();
     boolean hasKept = lines.contains(CLOSED) || (isSameBoot(lines) && !wasRemounted(lines));
+    followsFailedSync = lines.contains(SYNC_FAILED);
     hasUnreportedLoss = !hasKept || lines.contains(LOSS_UNREPORTED);
     return hasKept;
   }
@@ -64,6 +67,11 @@ public final class RunRecord {
    */
   public synchronized boolean hasUnreportedLoss() {
     return hasUnreportedLoss;
+  }
+
+  /** Whether the page cache may still show what the last run failed to write to the disk. */
+  public boolean followsFailedSync() {
+    return followsFailedSync;
   }
 
   /** Changes with the page cache that holds unsynced writes; empty if that can't be told. */
