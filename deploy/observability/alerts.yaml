@@ -218,6 +218,6 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "ZooKeeper is older than the data of some volumes"
-          description: "They are not opened, and nothing of them is freed. 'sandrift cluster status' says what to do."
-          runbook: docs/operating.md#zookeeper-is-away
+          summary: "ZooKeeper is older than the data"
+          description: "Volumes are not served, and nothing is freed. 'sandrift cluster status' says what to do."
+          runbook: docs/recovery.md#zookeeper

@@ -304,7 +304,7 @@ class AlertRulesIT {
     FaultyDisk.delete(live);
     Tool.run(SOON, "cp", "-a", backup.toString(), live.toString()).expectSuccess();
     cluster.zookeeper().restart();
-    cluster.restartAll();
+    cluster.launchAll();
     awaitFiring(ZOOKEEPER_RESTORED);
   }
 

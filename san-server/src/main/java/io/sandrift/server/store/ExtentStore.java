@@ -264,7 +264,11 @@ public final class ExtentStore implements AutoCloseable {
 
   /** Finds a file system that has shut down, without waiting for I/O to fail. */
   public void checkFileSystem() {
-    hasFileSystemFailed = FileSystemProbe.hasFailed(directory, "store.json");
+    boolean hasFailed = FileSystemProbe.hasFailed(directory, "store.json");
+    if (hasFailed && !hasFileSystemFailed) {
+      LOG.error("the file system of {} has shut down or is read-only; see dmesg", directory);
+    }
+    hasFileSystemFailed = hasFailed;
   }
 
   /** Whether flushes can succeed; false from the first failed sync on. */
