@@ -394,10 +394,15 @@ final class RunningCluster implements AutoCloseable {
 
   /** Starts all again after {@link #killAll}, and waits until they are ready. */
   void restartAll() throws Exception {
+    launchAll();
+    awaitReady();
+  }
+
+  /** The same without waiting, for servers that won't become ready. */
+  void launchAll() throws IOException {
     for (Server server : servers()) {
       server.launch();
     }
-    awaitReady();
   }
 
   /** Writes what each server has printed, in all its processes, to a file of its name. */
