@@ -86,7 +86,7 @@ class AccessIT {
   }
 
   @Test
-  void aUserThatIsTiedToAnInitiatorIsNobodyElse() throws Exception {
+  void aChapUserTiedToAnInitiatorIsRefusedForOtherInitiators() throws Exception {
     String list =
         cluster.sandrift(
             "access",

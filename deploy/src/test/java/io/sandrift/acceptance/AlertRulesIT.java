@@ -185,7 +185,7 @@ class AlertRulesIT {
 
   @Test
   @Order(3)
-  void oneServersDiskIsSlowUnderLoad() throws Exception {
+  void aSlowDiskUnderLoadFiresItsAlert() throws Exception {
     awaitSilence(SLOW);
     try (BlockDevice volume = single("slow", MIB)) {
       volume.write(0, ByteBuffer.allocate(MIB).put(0, DATA, 4096, MIB - 4096));

@@ -62,7 +62,7 @@ class BitRotIT {
   }
 
   @Test
-  void twoCopiesThatRotInNeighbouringBlocksLoseNothingAndAreMendedByARead() throws Exception {
+  void twoCopiesThatRotInNeighbouringBlocksLoseNothingAndAreRepairedByARead() throws Exception {
     byte[] image = fill("twice");
     assertThat(flip(cluster.server(1), image, 0)).isTrue();
     assertThat(flip(cluster.server(2), image, BLOCK)).isTrue();
@@ -75,7 +75,7 @@ class BitRotIT {
 
   @Test
   @Tag("long")
-  void aScrubMendsWhatOnlyASnapshotShowsAtPrimaryAndSecondary() throws Exception {
+  void aScrubRepairsSnapshotOnlyBlocksAtPrimaryAndSecondary() throws Exception {
     fill("past");
     snapshot("past:sunday");
     byte[] monday = fill("past");

@@ -119,7 +119,7 @@ class DashboardIT {
   @Test
   @Tag("S1")
   @Tag("S10")
-  void itShowsEveryServersLoadLive() throws Exception {
+  void theDashboardShowsEveryServersLoadLive() throws Exception {
     dashboard.open("/servers");
     dashboard.awaitCount(".card .pressure", 3);
     dashboard.open("/");

@@ -48,7 +48,7 @@ class SplitIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void oneStepsAsideUntilTheLinkIsBackAndTheOtherServesEverything(boolean isSilent)
+  void aCutOffServerDropsItsSessionsUntilTheLinkIsBackAndTheOtherServesAll(boolean isSilent)
       throws Exception {
     try (RawLogin stays = login(cluster.server(1));
         RawLogin leaves = login(cluster.server(2))) {

@@ -143,7 +143,7 @@ class ManifestsTest {
   }
 
   @Test
-  void nobodyIsSpokenToInTheClear() throws Exception {
+  void allDeployedConnectionsAreEncrypted() throws Exception {
     for (Node server : servers().values()) {
       assertEncrypted(accepted(environment(server.map("environment"))));
     }

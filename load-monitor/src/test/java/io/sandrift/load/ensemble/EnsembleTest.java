@@ -51,7 +51,7 @@ class EnsembleTest {
   }
 
   @Test
-  void whatTheClusterKeepsIsForItAlone() throws Exception {
+  void onlyTheClustersUserCanAccessItsZnodes() throws Exception {
     try (CuratorFramework ours = settled(ensemble(US, false));
         CuratorFramework stranger = started(ensemble(null, false))) {
       fill(ours);
@@ -68,7 +68,7 @@ class EnsembleTest {
   }
 
   @Test
-  void whatAnOpenClusterKeptIsForItAloneOnceItHasAName() throws Exception {
+  void anOpenClustersZnodesAreProtectedOnceItHasAUser() throws Exception {
     try (CuratorFramework before = settled(ensemble(null, false))) {
       fill(before);
       assertThat(before.getACL().forPath("/sandrift/volumes/a")).isEqualTo(Ids.OPEN_ACL_UNSAFE);
@@ -109,7 +109,7 @@ class EnsembleTest {
   }
 
   @Test
-  void whatIsForTheClusterAloneCanBeOpenedAgain() throws Exception {
+  void protectedZnodesCanBeOpenedAgain() throws Exception {
     try (CuratorFramework ours = settled(ensemble(US, false))) {
       fill(ours);
     }
@@ -120,7 +120,7 @@ class EnsembleTest {
   }
 
   @Test
-  void whoHasNoNameIsToldThatThereIsOne() throws Exception {
+  void anonymousClientIsToldToSetZooKeeperUser() throws Exception {
     settled(ensemble(US, false)).create().forPath("/sandrift");
     try (CuratorFramework nobody = started(ensemble(null, false))) {
       assertThatThrownBy(() -> ensemble(null, false).settle(nobody))
@@ -130,7 +130,7 @@ class EnsembleTest {
   }
 
   @Test
-  void whoHasAnotherPasswordIsToldSo() throws Exception {
+  void clientWithAWrongPasswordIsToldSo() throws Exception {
     settled(ensemble(US, false)).create().forPath("/sandrift");
     Ensemble other = ensemble(new Identity(Scheme.DIGEST, "sandrift", "another"), false);
     try (CuratorFramework client = started(other)) {

@@ -81,7 +81,7 @@ class ReservationTest {
 
   @Test
   @Tag("M6")
-  void whatAnEarlierMasterDecidedIsRefused() throws Exception {
+  void aReservationByAnEarlierMasterIsRefused() throws Exception {
     assertThat(reserve(7).ok()).isTrue();
     DistributionMessages.Done late = reserve(6);
     assertThat(late.ok()).isFalse();

@@ -171,7 +171,7 @@ class SlaveRoleTest {
 
   @Test
   @Tag("M6")
-  void whatAMasterOfAnEarlierEpochSaysIsDecidedHere() {
+  void aSelectionByAnEarlierMasterIsReplacedByALocalDecision() {
     masterSelects(C, 6);
     assertThat(decided()).isEqualTo(SELF);
   }
@@ -187,7 +187,7 @@ class SlaveRoleTest {
 
   @Test
   @Tag("M5")
-  void whoRefusesIsPassedOverTwiceAndThenNobodyIsAsked() {
+  void noServerIsAskedAfterTwoRefusals() {
     master = Optional.empty();
     decided();
     for (ServerId full : List.of(B, C)) {

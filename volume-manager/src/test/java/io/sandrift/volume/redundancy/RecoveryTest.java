@@ -58,7 +58,7 @@ class RecoveryTest {
   }
 
   @Test
-  void itNeedsTheWordThatAbsentMembersAreOff() {
+  void recoveryNeedsConfirmationThatAbsentMembersAreOff() {
     assertThat(from("b").obstacle(Set.of(), Set.of()).orElseThrow()).endsWith("--is-off a");
     assertThat(from("b").obstacle(A, Set.of())).isEmpty();
   }
@@ -69,7 +69,7 @@ class RecoveryTest {
   }
 
   @Test
-  void itIsRefusedWhileAMemberThatCouldLeadAnswers() {
+  void recoveryIsRefusedWhileAPossiblePrimaryAnswers() {
     scene.says("a", Report.NOTHING);
     assertThat(from("b").obstacle(A, Set.of()).orElseThrow()).contains("nothing to recover");
   }

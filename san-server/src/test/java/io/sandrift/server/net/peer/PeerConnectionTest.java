@@ -102,7 +102,7 @@ class PeerConnectionTest {
   }
 
   @Test
-  void whatHasBeenAnsweredIsNoLongerExpectedWhateverTheAnswer() {
+  void anAnsweredRequestIsNoLongerExpectedWhateverItsStatus() {
     for (int i = 0; i < 40; i++) {
       submit(Operation.READ);
     }

@@ -180,7 +180,7 @@ class PeersOverLoopbackTest {
   }
 
   @Test
-  void whatTheStoreSaysReachesTheNexus() throws Exception {
+  void theStoresErrorsReachTheNexus() throws Exception {
     Route routed = routed();
     ByteBuf data = Unpooled.wrappedBuffer(new byte[4]);
     for (IoStatus status : List.of(IoStatus.NO_SPACE, IoStatus.MEDIUM_ERROR)) {
@@ -437,7 +437,7 @@ class PeersOverLoopbackTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"apart", "unknown to the other", ""})
-  void whatIsSetApartIsServedOnTheLoopOfThatNameIfThereIsOne(String lane) throws Exception {
+  void aLanesCallsAreServedOnThePeersLaneOfThatNameIfItHasOne(String lane) throws Exception {
     Lanes lanes = lane.isEmpty() ? Lanes.NONE : new Lanes(Map.of(lane, loop));
     try (PeerLinks others = links(SECURITY, link.address(), lanes)) {
       CallLinks calls = new CallLinks(server, others, loop);

@@ -255,7 +255,7 @@ class ServingHandlerTest {
   }
 
   @Test
-  void whatFollowsAnImpossibleRequestIsNotCarriedOut() {
+  void requestsAfterAnInvalidRequestAreNotCarriedOut() {
     EmbeddedChannel channel = served();
     int handle = open(channel, 1).handle();
     byte[] both =

@@ -217,7 +217,7 @@ class CopyCommandsTest {
   }
 
   @Test
-  void whatTakesNoSpaceIsCopiedAsNoSpace() {
+  void unallocatedBlocksStayUnallocatedInTheCopy() {
     second.get().initiator.send("41 00 00 00 00 00 00 02 00 00", random(1));
     assertThat(copy(list(1, both(), segment(0, 1, 512, 0, 0)))).isEqualTo("GOOD");
     assertThat(second.get().replica.allocatedUnits()).isZero();
