@@ -77,7 +77,7 @@ final class SimulatedServer {
     maps = new PartitionMaps(zookeeper);
     changes = new EntryChanges(zookeeper);
     epochs = new NexusEpochZnodes(zookeeper, id.value());
-    lost = new LostLogins(id, zookeeper, new LivingPeers());
+    lost = new LostLogins(id, zookeeper, new LivingPeers(), () -> false);
     abandoned = new AbandonedLogins(zookeeper, new LivingPeers(), lost);
     membership = new Membership(zookeeper);
     monitor =
@@ -123,7 +123,8 @@ final class SimulatedServer {
             "simulated",
             Instant.now()));
     monitor.start();
-    new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT).start();
+    new ClusterUnits(id, new LivingPeers(), zookeeper, SESSION_TIMEOUT, () -> false)
+        .start(volume -> CompletableFuture.completedFuture(null));
   }
 
   /**

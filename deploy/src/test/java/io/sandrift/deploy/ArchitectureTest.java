@@ -225,8 +225,7 @@ class ArchitectureTest {
                   "MasterElection",
                   "PlanRecords",
                   "PartitionMapFollower",
-                  "ZooKeeperVolumeCatalog",
-                  "LineageZnodes"))
+                  "ZooKeeperVolumeCatalog"))
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(CuratorCache.class);

@@ -10,6 +10,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +43,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
   private final VolumeCatalog catalog;
-  private final Function<Consumer<Lineage>, AutoCloseable> watchOfLineages;
+  private final CatalogMirror mirror;
   private final VolumeLifecycle life;
   private final LineageLifecycle hosted;
   private final OnlineVolumes online;
@@ -51,7 +51,6 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   private final Duration lookEvery;
   private final Worker thread = new Worker("volumes");
 
-  private volatile AutoCloseable lineageWatch = () -> {};
   private volatile Runnable beforeClone = () -> {};
 
   // ---- Touched by the thread only.
@@ -70,14 +69,14 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   CatalogFollower(
       VolumeCatalog catalog,
-      Function<Consumer<Lineage>, AutoCloseable> watchOfLineages,
+      CatalogMirror mirror,
       VolumeLifecycle life,
       LineageLifecycle hosted,
       OnlineVolumes online,
       DeletedVolumes deleted,
       Duration lookEvery) {
     this.catalog = catalog;
-    this.watchOfLineages = watchOfLineages;
+    this.mirror = mirror;
     this.life = life;
     this.hosted = hosted;
     this.online = online;
@@ -86,7 +85,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   /** See {@link Hosting#start}. */
-  void start() {
+  void start(Runnable beforeLaterClones) {
     agreedWith = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
@@ -100,19 +99,15 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
       throw new CatalogException("the volumes can't be presented: " + e.getCause(), e);
     }
     deleted.freeAllBut(volumes.stream().map(Volume::lineage).collect(Collectors.toSet()));
+    beforeClone = beforeLaterClones;
     catalog.watch(this);
-    lineageWatch = watchOfLineages.apply(this::lineageChanged);
+    mirror.watchLineages(this::lineageChanged);
     thread.every(lookEvery, this::look);
   }
 
   @Override
   public void close() {
     thread.close();
-    try {
-      lineageWatch.close();
-    } catch (Exception e) {
-      log.debug("The watch of the lineages ends with the ZooKeeper session", e);
-    }
   }
 
   /** What was deleted between {@link #start}'s own listing and the watch is removed now. */
@@ -154,11 +149,6 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   private void tellGate(Lineage lineage) {
     online.lineage(lineage.id()).ifPresent(open -> open.owned().lineageGate().follow(lineage));
-  }
-
-  /** See {@link Hosting#beforeEachClone}. */
-  void beforeEachClone(Runnable step) {
-    beforeClone = step;
   }
 
   /** See {@link Hosting#catchUp}. */

@@ -9,7 +9,6 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** The volumes of the catalog at this server, from start to stop. Safe for all threads. */
 public final class Hosting implements ServedVolumes, AutoCloseable {
@@ -44,31 +42,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
 
   /**
-   * One that keeps every volume open.
-   *
    * @param online what the others ask, empty until {@link #start}
    * @param onOnline told of each volume that can be mounted from now on, on {@code volumes}
-   */
-  public Hosting(
-      VolumeOpener opener,
-      ExtentStore store,
-      VolumeCatalog catalog,
-      VolumeTargets targets,
-      OnlineVolumes online,
-      Consumer<Volume> onOnline) {
-    this(
-        opener,
-        store,
-        catalog,
-        opener.lineages()::watch,
-        targets,
-        online,
-        onOnline,
-        LOOK_EVERY,
-        Integer.MAX_VALUE);
-  }
-
-  /**
    * @param keptOpen with more lineages than this, each is opened only when it is needed
    */
   public Hosting(
@@ -80,26 +55,14 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       OnlineVolumes online,
       Consumer<Volume> onOnline,
       int keptOpen) {
-    this(
-        opener,
-        store,
-        catalog,
-        listener -> {
-          mirror.watchLineages(listener);
-          return () -> {};
-        },
-        targets,
-        online,
-        onOnline,
-        LOOK_EVERY,
-        keptOpen);
+    this(opener, store, catalog, mirror, targets, online, onOnline, LOOK_EVERY, keptOpen);
   }
 
   Hosting(
       VolumeOpener opener,
       ExtentStore store,
       VolumeCatalog catalog,
-      Function<Consumer<Lineage>, AutoCloseable> watchOfLineages,
+      CatalogMirror mirror,
       LunPresenter presentation,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
@@ -114,17 +77,19 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.life =
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
-        new CatalogFollower(catalog, watchOfLineages, life, lineages, online, deleted, lookEvery);
+        new CatalogFollower(catalog, mirror, life, lineages, online, deleted, lookEvery);
   }
 
   /**
    * Presents what the catalog has now, frees what was deleted while this server was away, and
    * follows the catalog from then on.
    *
+   * @param beforeClone runs before each later clone is presented. It may block; if it throws, the
+   *     clone is tried again
    * @throws io.sandrift.volume.catalog.CatalogException if the catalog can't be read
    */
-  public void start() {
-    follower.start();
+  public void start(Runnable beforeClone) {
+    follower.start(beforeClone);
     opener.serveBy(id -> open(id, Duration.ZERO));
     if (!keepsAllOpen()) {
       follower.submit(
@@ -275,13 +240,5 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    */
   CompletableFuture<Boolean> freeDeleted(DeletionMarks marks) {
     return follower.freeDeleted(marks);
-  }
-
-  /**
-   * Sets a step that runs before a new clone is presented. It may block; if it throws, the clone is
-   * tried again.
-   */
-  public void beforeEachClone(Runnable step) {
-    follower.beforeEachClone(step);
   }
 }

@@ -51,13 +51,6 @@ public final class OnlineVolumes implements HostedLineages {
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
-  private Runnable onArrival = () -> {};
-
-  /** Of a server that keeps every volume open. */
-  public OnlineVolumes() {
-    this.known = KnownLineages.NONE;
-  }
-
   public OnlineVolumes(CatalogMirror mirror, ExtentStore store) {
     this.known = new MirroredLineages(mirror, store);
   }
@@ -83,13 +76,6 @@ public final class OnlineVolumes implements HostedLineages {
 
   public synchronized List<ClosableLineage> allClosable() {
     return List.copyOf(lineages.values());
-  }
-
-  /**
-   * @param listener run whenever a volume comes online; must not block
-   */
-  public synchronized void tellArrivals(Runnable listener) {
-    onArrival = listener;
   }
 
   @Override
@@ -222,9 +208,8 @@ public final class OnlineVolumes implements HostedLineages {
     Volume volume = disk.volume();
     if (!disk.disk().isSnapshot()) {
       named.put(volume.name(), disk);
-      if (volumes.put(volume.id(), disk) == null) {
-        onArrival.run();
-      }
+      if (volumes.put(volume.id(), disk) == null) {}
+
     } else if (!contains(disk)) {
       snapshots.computeIfAbsent(volume.id(), id -> new ArrayList<>()).add(disk);
     }

@@ -52,7 +52,7 @@ public final class VolumeOpener {
   private final EventLoop loop;
   private final Supplier<Map<ServerId, Double>> weights;
   private final Duration patience;
-  private volatile Consumer<Lineage> guard = lineage -> {};
+  private final Consumer<Lineage> guard;
 
   /**
    * Kept when the opening of a volume fails and is tried again: its gates know who has been let in
@@ -62,6 +62,7 @@ public final class VolumeOpener {
 
   /**
    * @param loop for what this server itself does with volumes
+   * @param guard runs before a lineage is opened, and throws to refuse it
    * @param weights the servers that a new volume may be placed at, this one among them
    * @param patience how long a request may wait for an owner that can't be reached
    */
@@ -74,7 +75,9 @@ public final class VolumeOpener {
       Replication replication,
       EventLoop loop,
       Supplier<Map<ServerId, Double>> weights,
+      Consumer<Lineage> guard,
       Duration patience) {
+    this.guard = guard;
     this.self = self;
     this.store = store;
     this.zookeeper = zookeeper;
@@ -158,13 +161,6 @@ public final class VolumeOpener {
   /** Opens a volume or a snapshot. Blocks on ZooKeeper. */
   OpenLun open(OpenLineage lineage, PublishedLun disk) {
     return OpenLun.of(lineage, disk, loop);
-  }
-
-  /**
-   * @param check throws if a lineage may not be opened as ZooKeeper has it
-   */
-  public void guardBy(Consumer<Lineage> check) {
-    guard = check;
   }
 
   Lineages lineages() {

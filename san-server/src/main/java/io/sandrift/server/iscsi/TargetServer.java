@@ -96,6 +96,7 @@ public final class TargetServer implements AutoCloseable {
   private volatile boolean isClosing;
   private volatile int portalGroup = PortalGroup.COMMON;
   private volatile ClientDistribution distribution = ClientDistribution.NONE;
+  private volatile boolean isStarted;
   private volatile TargetGuard guard = TargetGuard.NONE;
   private volatile Predicate<InetAddress> proxies = address -> false;
   private volatile Consumer<String> onColdReset = target -> {};
@@ -196,24 +197,12 @@ public final class TargetServer implements AutoCloseable {
   }
 
   private ListenerOptions listening() {
+    if (!isStarted) {
+      throw new IllegalStateException("a portal must not open before the target server is started");
+    }
     Class<? extends ServerChannel> type =
         isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     return new ListenerOptions(eventLoops, type, SEND_MARKS, this::accept);
-  }
-
-  /** Enables measurement of new sessions; existing ones aren't counted. */
-  public void measureBy(CommandMeter commandMeter) {
-    meter = commandMeter;
-  }
-
-  /** Tells of all sessions; to be called before the first portal opens. */
-  public void watchSessions(SessionWatcher sessionWatcher) {
-    watcher = sessionWatcher;
-  }
-
-  /** Says which portal group this server's portals are, for targets with several paths. */
-  public void inPortalGroup(int tag) {
-    portalGroup = tag;
   }
 
   int portalGroup() {
@@ -223,14 +212,6 @@ public final class TargetServer implements AutoCloseable {
   /** Has clients distributed over servers from now on; before, they are served here. */
   public void distributeBy(ClientDistribution clientDistribution) {
     distribution = clientDistribution;
-  }
-
-  /**
-   * Tells of each TARGET COLD RESET that arrives here, by the target's name, once its sessions here
-   * are ending.
-   */
-  public void tellOfColdResets(Consumer<String> listener) {
-    onColdReset = listener;
   }
 
   /** Tells of each login that is refused from now on. */
@@ -313,9 +294,25 @@ public final class TargetServer implements AutoCloseable {
 
   // ---- What connections use.
 
-  /** Who may see and use the targets from now on; before the first portal opens. */
-  public void guardBy(TargetGuard targetGuard) {
-    guard = targetGuard;
+  /**
+   * Connects the parts that every session needs. No portal opens before this.
+   *
+   * @param guard decides who may see and use the targets
+   * @param portalGroup the tag of this server's portals, for targets with several paths
+   * @param onColdReset told the target of each TARGET COLD RESET, once its sessions here are ending
+   */
+  public void start(
+      TargetGuard guard,
+      int portalGroup,
+      SessionWatcher watcher,
+      CommandMeter meter,
+      Consumer<String> onColdReset) {
+    this.guard = guard;
+    this.portalGroup = portalGroup;
+    this.watcher = watcher;
+    this.meter = meter;
+    this.onColdReset = onColdReset;
+    isStarted = true;
   }
 
   /**

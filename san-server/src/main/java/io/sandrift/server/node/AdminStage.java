@@ -85,7 +85,8 @@ import java.util.List;
  *
  * @param address with the port that it really has
  */
-record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
+record AdminStage(
+    HostPort address, NodeStatus status, HistoryRounds history, SnapshotRoom snapshotRoom) {
 
   static AdminStage open(
       NodeSettings settings,
@@ -107,9 +108,8 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     ZooKeeperLink link =
         parts.add(new ZooKeeperLink(ground.zookeeper(), ground.ensemble().connectString(), clock));
     PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
-    UsageQuery shares = new UsageQuery(status, volumes.hosting(), questions);
     CatalogMirror mirror = volumes.mirror();
-    shares.tellOfAll(mirror::volumes);
+    UsageQuery shares = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);
     VolumeCatalog catalog = volumes.catalog();
     PartitionMaps maps = new PartitionMaps(ground.zookeeper());
     Repartitioner repartitioner = balance.repartitioner();
@@ -137,11 +137,11 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                 volumes.replication(),
                 () -> {
                   ground.store().checkFileSystem();
-                  return volumes.replication().isDiskOut();
+                  return !ground.store().health().isWorking();
                 }),
+            distribution::isRemoved,
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
-    redundancies.knowRemovalsBy(distribution::isRemoved);
     load.measurements().tell(ServerMetrics.REPLICA_COPIED, volumes.replication()::copiedBytes);
     load.measurements().tell(ServerMetrics.TAKEOVERS, volumes.replication()::takeovers);
     GoneServers gone = new GoneServers(ground.zookeeper(), status, redundancies, shares);
@@ -168,7 +168,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
     ZooKeeperUsers users = parts.add(new ZooKeeperUsers(ground.zookeeper()));
     users.start();
     Snapshots snapshots = volumes.snapshots();
-    snapshots.requireRoomBy(new SnapshotRoom(volumes.online(), shares)::require);
+    SnapshotRoom room = new SnapshotRoom(volumes.online(), shares);
 
     LineageLookup families = new LineageLookup(catalog, mirror);
     Qos qos = volumes.qos();
@@ -219,6 +219,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
                 .warningOf(history::warnings),
             new SnapshotsResource(
                 snapshots,
+                room,
                 families,
                 parts.add(new SnapshotSizes(snapshots::usage)),
                 volumes.hosting(),
@@ -272,7 +273,7 @@ record AdminStage(HostPort address, NodeStatus status, HistoryRounds history) {
         address.getAddress().isAnyLocalAddress()
             ? cluster.peers().advertised()
             : settings.get(ServerSettings.ADMIN_ADDRESS);
-    return new AdminStage(listed.withPort(server.port()), status, rounds);
+    return new AdminStage(listed.withPort(server.port()), status, rounds, room);
   }
 
   private static JsonNode replaced(ServerId self, String words, Clock clock) {

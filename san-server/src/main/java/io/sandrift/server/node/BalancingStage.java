@@ -71,8 +71,8 @@ record BalancingStage(
                 load,
                 load::isDraining,
                 load::slowdown,
+                volumes.mirror(),
                 clock));
-    repartitioner.findMapsIn(volumes.mirror());
     volumes.replication().paceBy(repartitioner.joinPace());
 
     Reconciler reconciler =
@@ -84,12 +84,14 @@ record BalancingStage(
                 volumes.replication(),
                 cluster.peers().calls(),
                 repartitioner.orders(),
-                () -> volumes.replication().isDiskOut() ? 0 : store.roomForReplicas(),
+                () -> ground.store().health().isWorking() ? store.roomForReplicas() : 0,
+                volumes.idle()::follow,
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();
-    reconciler.tellOutlook(volumes.idle()::follow);
+
     cluster.onMembersChanged(reconciler::call);
     refuseOlderMoves(cluster.peers().calls());
+    Set<ServerId> self = Set.of(ground.self());
     IsolationWatch isolation =
         parts.add(
             new IsolationWatch(
@@ -99,15 +101,11 @@ record BalancingStage(
                 ground.zookeeper(),
                 volumes.online(),
                 cluster.portals().server(),
-                volumes.splits()));
-    Set<ServerId> self = Set.of(ground.self());
-    isolation.sleepWhile(
-        () ->
-            cluster.membership().members().size() <= 1
-                && self.containsAll(volumes.mirror().holders()));
-    isolation.watchDisk(volumes.replication()::isDiskHung);
-    volumes.lost().watchDisk(isolation::hasHungForLong);
-    cluster.units().watchDisk(isolation::hasHungForLong);
+                volumes.splits(),
+                ground.store().health(),
+                () ->
+                    cluster.membership().members().size() <= 1
+                        && self.containsAll(volumes.mirror().holders())));
     cluster.onMembersChanged(isolation::wake);
     volumes.mirror().watchMaps(map -> isolation.wake());
     return new BalancingStage(repartitioner, reconciler, distribution, isolation, view);

@@ -9,7 +9,6 @@ import io.sandrift.server.hosting.lun.ClusterUnits;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
@@ -26,6 +25,7 @@ record ClusterStage(
     TargetPortals portals,
     Peers peers,
     ClusterUnits units,
+    ColdResets resets,
     ExecutorService longWork) {
 
   /** How long the start waits for the other servers' word on the volumes' reservations. */
@@ -43,13 +43,20 @@ record ClusterStage(
         parts.add(
             Peers.open(settings, ground.self(), ground.zookeeper(), membership, portals.server()));
     ClusterUnits units =
-        new ClusterUnits(ground.self(), peers.calls(), ground.zookeeper(), ground.sessionTimeout());
-    ClusterStage cluster = new ClusterStage(membership, portals, peers, units, longWork);
+        new ClusterUnits(
+            ground.self(),
+            peers.calls(),
+            ground.zookeeper(),
+            ground.sessionTimeout(),
+            ground.store().health()::hasHungForLong);
+
     ColdResets resets =
-        new ColdResets(ground.self(), () -> List.copyOf(cluster.servers()), peers.calls());
+        new ColdResets(
+            ground.self(),
+            () -> membership.members().stream().map(Member::id).toList(),
+            peers.calls());
     resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));
-    portals.server().tellOfColdResets(resets::tell);
-    return cluster;
+    return new ClusterStage(membership, portals, peers, units, resets, longWork);
   }
 
   /** The servers that run now. */
@@ -76,9 +83,9 @@ record ClusterStage(
   }
 
   /** Takes part in the agreement on logical units; this server is a member already. */
-  void agreeOnUnits(OpenParts parts) {
+  void agreeOnUnits(VolumeStage volumes, OpenParts parts) {
     onMembersChanged(units::membersChanged);
-    parts.add(units).start();
+    parts.add(units).start(volume -> volumes.hosting().shutOutRevoked(volume, volumes.lost()));
     units.awaitKnown(UNITS_LIMIT);
   }
 }

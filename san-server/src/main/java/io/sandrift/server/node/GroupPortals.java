@@ -73,19 +73,15 @@ final class GroupPortals {
   }
 
   /** Takes part in holding them; this server can redirect logins by now. */
-  void start(StorageStage ground, ClusterStage cluster, OpenParts parts) throws SetupException {
+  void start(StorageStage ground, ClusterStage cluster, BooleanSupplier isCutOff, OpenParts parts)
+      throws SetupException {
     for (Wanted one : wanted) {
       try {
-        start(one, ground, cluster, parts);
+        start(one, ground, cluster, isCutOff, parts);
       } catch (IOException e) {
         throw refusal(one.portal(), e);
       }
     }
-  }
-
-  /** See {@link GroupPortal#standAsideWhile}; after the start. */
-  void standAsideWhile(BooleanSupplier isCutOff) {
-    elected.forEach(portal -> portal.standAsideWhile(isCutOff));
   }
 
   /** Those that a server holds, {@code host:port}. */
@@ -96,7 +92,12 @@ final class GroupPortals {
         .toList();
   }
 
-  private void start(Wanted one, StorageStage ground, ClusterStage cluster, OpenParts parts)
+  private void start(
+      Wanted one,
+      StorageStage ground,
+      ClusterStage cluster,
+      BooleanSupplier isCutOff,
+      OpenParts parts)
       throws IOException {
     TargetServer server = cluster.portals().server();
     HostPort forwardedTo = one.forwardedTo();
@@ -123,7 +124,8 @@ final class GroupPortals {
             ground.self(),
             ground.zookeeper(),
             cluster.peers().calls(),
-            cluster::servers);
+            cluster::servers,
+            isCutOff);
     elected.add(parts.add(portal));
     portal.start();
   }

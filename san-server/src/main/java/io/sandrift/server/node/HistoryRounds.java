@@ -207,12 +207,12 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
             damage ->
                 findings.add(
                     new Finding(AlertType.BLOCKS_DAMAGED, "server " + self + " " + damage)));
-    if (ground.store().hasDiskFailed()) {
+    if (ground.store().health().hasFailed()) {
       findings.add(
           new Finding(
               AlertType.DISK_FAILED,
               "the disk of server " + self + " has failed; check it, then restart"));
-    } else if (volumes.replication().isDiskHung()) {
+    } else if (ground.store().health().isHung()) {
       findings.add(
           new Finding(
               AlertType.DISK_HUNG, "the disk of server " + self + " doesn't answer; check it"));

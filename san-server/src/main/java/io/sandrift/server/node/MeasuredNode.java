@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 /** Shows the sampler this server's sessions, partitions and store. */
 final class MeasuredNode implements MeasuredServer {
@@ -31,7 +30,7 @@ final class MeasuredNode implements MeasuredServer {
   private final VolumeTargets targets;
   private final HostedLineages volumes;
   private final Qos qos;
-  private final BooleanSupplier isDiskOut;
+
   private volatile StoreUsage lastUsage = new StoreUsage(0, 0, 0);
 
   MeasuredNode(
@@ -40,9 +39,8 @@ final class MeasuredNode implements MeasuredServer {
       TargetPortals portals,
       VolumeTargets targets,
       HostedLineages volumes,
-      Qos qos,
-      BooleanSupplier isDiskOut) {
-    this.isDiskOut = isDiskOut;
+      Qos qos) {
+
     this.self = self;
     this.store = store;
     this.portals = portals;
@@ -93,7 +91,7 @@ final class MeasuredNode implements MeasuredServer {
   public StoreActivity storeActivity() {
     store.checkFileSystem();
     StoreActivity activity = store.activity();
-    return isDiskOut.getAsBoolean() ? activity.stalled() : activity;
+    return store.health().isWorking() ? activity : activity.stalled();
   }
 
   @Override

@@ -134,7 +134,7 @@ public final class Node implements AutoCloseable {
     AdminStage admin =
         AdminStage.open(settings, address, ground, cluster, volumes, balance, clock, parts);
     Member self = self(ground, cluster, admin);
-    join(self, ground, cluster, volumes, balance);
+    join(self, ground, cluster, volumes, balance, admin);
     admin.status().registered(self, cluster.membership());
     admin.history().start();
     Worker restarts = parts.add(new Worker("restart"));
@@ -181,30 +181,28 @@ public final class Node implements AutoCloseable {
       StorageStage ground,
       ClusterStage cluster,
       VolumeStage volumes,
-      BalancingStage balance)
+      BalancingStage balance,
+      AdminStage admin)
       throws SetupException {
     NodeLoad load = volumes.load();
     Distribution distribution = balance.distribution();
     load.open(ground.zookeeper(), cluster.membership());
     register(cluster.membership(), self);
     balance.isolation().start();
-    cluster.agreeOnUnits(parts);
-    load.start();
-    load.useAvailability(distribution);
-    load.useIntakes(distribution::announcedIntakes);
+    cluster.agreeOnUnits(volumes, parts);
+    load.start(distribution, distribution::announcedIntakes);
     balance.startDistribution();
     volumes.forgetDeleted(ground, cluster, distribution::isDraining, clock, parts);
     parts.add(new MapUpgrade(ground, cluster, volumes, balance.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balance.startRepartition(settings);
-    parts.add(new ScheduleRounds(ground, cluster, volumes, clock)).start();
+    parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
     // The first things of a stop, while everything still runs.
     AutoCloseable sessions = cluster.portals().server()::endSessions;
     parts.add(sessions);
     AutoCloseable leaving = distribution::leave;
     parts.add(leaving);
-    cluster.portals().group().start(ground, cluster, parts);
-    cluster.portals().group().standAsideWhile(balance.isolation()::standsAside);
+    cluster.portals().group().start(ground, cluster, balance.isolation()::standsAside, parts);
   }
 
   private static void register(Membership membership, Member self) throws SetupException {

@@ -38,7 +38,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +63,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final ServerSampler sampler;
   private final Qos qos;
   private volatile Availability availability = Availability.EVERYTHING;
+  private final CommandMeasure commands = new CommandMeasure(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
   private volatile @Nullable LoadMonitor monitor;
   private volatile @Nullable NodeDirectory nodes;
@@ -76,17 +76,15 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       VolumeTargets targets,
       HostedLineages volumes,
       Qos qos,
-      BooleanSupplier isDiskOut,
       Clock clock)
       throws SetupException {
     this.self = self;
     this.clock = clock;
     this.store = store;
     this.qos = qos;
-    this.server = new MeasuredNode(self, store, portals, targets, volumes, qos, isDiskOut);
+    this.server = new MeasuredNode(self, store, portals, targets, volumes, qos);
     this.reporter = reporter(settings);
-    CommandMeasure commands = new CommandMeasure(measurements);
-    portals.server().measureBy(commands);
+
     LoadGauges.tell(measurements, portals.server().dataInFlight());
     this.sampler =
         new ServerSampler(
@@ -161,7 +159,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   }
 
   /** Starts measuring and publishing load. */
-  void start() {
+  void start(Availability known, Supplier<List<NodeIntake>> announced) {
+    availability = known;
+    intakes = announced;
     monitor().start();
     nodes().start();
     ServiceReporter toNode = reporter;
@@ -206,16 +206,6 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         : toNode
             .ask(claim)
             .thenApply(report -> report.flatMap(node -> node.intake(claim.service())));
-  }
-
-  /** What this node's list is told of the intakes from now on. */
-  void useIntakes(Supplier<List<NodeIntake>> announced) {
-    intakes = announced;
-  }
-
-  /** Where draining and types of service are known from now on. */
-  void useAvailability(Availability known) {
-    availability = known;
   }
 
   /** The monitor; there is one since {@link #open}. */
@@ -278,5 +268,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       made.close();
     }
     measurements.close();
+  }
+
+  CommandMeasure commands() {
+    return commands;
   }
 }

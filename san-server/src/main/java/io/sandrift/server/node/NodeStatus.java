@@ -87,7 +87,7 @@ final class NodeStatus implements ServerStatus {
     store.checkFileSystem();
     if (!store.isHealthy()) {
       obstacles.add("the store could not make data durable; check the disk, then restart");
-    } else if (store.hasDiskFailed()) {
+    } else if (store.health().hasFailed()) {
       obstacles.add("the disk or its file system has failed; check them, then restart");
     }
     isolation.get().ifPresent(obstacles::add);

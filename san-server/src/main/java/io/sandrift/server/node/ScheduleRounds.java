@@ -4,6 +4,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
+import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
@@ -26,11 +27,18 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final ServerId self;
   private final Membership membership;
   private final Snapshots snapshots;
+  private final SnapshotRoom room;
   private final ScheduleRunner runner;
   private final Schedules schedules;
   private final Worker threads = new Worker("schedules", THREADS);
 
-  ScheduleRounds(StorageStage ground, ClusterStage cluster, VolumeStage volumes, Clock clock) {
+  ScheduleRounds(
+      StorageStage ground,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      SnapshotRoom room,
+      Clock clock) {
+    this.room = room;
     this.self = ground.self();
     this.membership = cluster.membership();
     this.snapshots = volumes.snapshots();
@@ -48,7 +56,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
 
   @Override
   public void take(SnapshotName name, String schedule) {
-    snapshots.take(List.of(name), schedule);
+    snapshots.take(List.of(name), schedule, room::require);
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.login.Authentication;
@@ -96,7 +97,12 @@ record VolumeStage(
             mirror);
     TargetPortals portals = cluster.portals();
     Authentication authentication = ChapFiles.authentication(settings);
-    LostLogins lost = new LostLogins(ground.self(), ground.zookeeper(), cluster.peers().calls());
+    LostLogins lost =
+        new LostLogins(
+            ground.self(),
+            ground.zookeeper(),
+            cluster.peers().calls(),
+            ground.store().health()::hasHungForLong);
     AbandonedLogins abandoned =
         new AbandonedLogins(ground.zookeeper(), cluster.peers().calls(), lost);
     VolumeTargets targets =
@@ -149,15 +155,8 @@ record VolumeStage(
     NodeLoad load =
         parts.add(
             new NodeLoad(
-                settings,
-                ground.self(),
-                ground.store(),
-                portals,
-                targets,
-                online,
-                qos,
-                replication::isDiskOut,
-                clock));
+                settings, ground.self(), ground.store(), portals, targets, online, qos, clock));
+
     parts.add(replication).start();
     UnresponsiveServers rollCall =
         new UnresponsiveServers(ground.self(), cluster.peers().calls(), System::nanoTime);
@@ -171,9 +170,9 @@ record VolumeStage(
             replication,
             portals.server().eventLoops().next(),
             () -> weights(settings, ground.self(), cluster, load, rollCall),
+            guard::beforeOpening,
             settings.get(ServerSettings.PEER_PATIENCE));
 
-    opener.guardBy(guard::beforeOpening);
     Hosting hosting =
         parts.add(
             new Hosting(
@@ -194,7 +193,7 @@ record VolumeStage(
                 ground.ledger(),
                 cluster.peers().calls(),
                 cluster::servers,
-                ground.store()::hasDiskFailed,
+                ground.store().health()::hasFailed,
                 settings.get(ServerSettings.VOLUME_CLOSE_AFTER)));
     load.measurements().tell(ServerMetrics.VOLUMES_OPEN, () -> online.allHosted().size());
     load.measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
@@ -210,25 +209,15 @@ record VolumeStage(
       access.start();
       imports.start();
       guard.start(clone -> access.change(clone.id(), list -> list.opened(false)));
-      portals
-          .server()
-          .guardBy(
-              new ImportGuard(
-                  new VolumeGuard(access, targets::idOf, authentication),
-                  imports,
-                  access,
-                  targets::idOf));
       ground.reportLoss();
-      hosting.start();
       // A clone has data at once, so it must not be served before its access list is known.
-      hosting.beforeEachClone(
+      hosting.start(
           () -> {
             access.catchUp();
             guard.saveChanges();
           });
       access.catchUp();
       idle.start();
-      cluster.units().fenceOthersBy(volume -> hosting.shutOutRevoked(volume, lost));
       lost.start();
       abandoned.start(online::hosted);
       portals.targets().searchBy(new TargetSearch(ground.zookeeper(), hosting)::search);
@@ -245,14 +234,23 @@ record VolumeStage(
                 ground.store(),
                 lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
                 cluster.peers().calls()));
-    snapshots.guardBy(guard::beforeCollecting);
-    snapshots.start();
+    snapshots.start(guard::beforeCollecting);
     BlockRepairer mender =
         parts.add(new BlockRepairer(ground.store(), online, replication, catalog));
-    portals.server().inPortalGroup(PortalGroup.of(ground.self()));
+
     qos.start();
     mirror.watch(qos);
-    portals.server().watchSessions(qos);
+    TargetGuard targetGuard =
+        new ImportGuard(
+            new VolumeGuard(access, targets::idOf, authentication), imports, access, targets::idOf);
+    portals
+        .server()
+        .start(
+            targetGuard,
+            PortalGroup.of(ground.self()),
+            qos,
+            load.commands(),
+            cluster.resets()::tell);
     portals.listen();
     Schedules schedules = parts.add(new Schedules(ground.zookeeper()));
     schedules.start();

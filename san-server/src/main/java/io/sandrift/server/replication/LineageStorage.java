@@ -6,6 +6,7 @@ import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.IdleSync;
+import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.stripe.StripeLayout;

@@ -66,7 +66,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final Splits splits;
   private final ServerReplicaEnvironment around;
   private final ReplicationContext site;
-  private final DiskWatch watch = new DiskWatch();
+
   private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Runnable listener = () -> {};
@@ -153,7 +153,12 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             id -> {
               LineageStorage its =
                   LineageStorage.of(
-                      volume, extents, ledger.volume(id, map.size()), watch, store::hasRoom, loop);
+                      volume,
+                      extents,
+                      ledger.volume(id, map.size()),
+                      store.health().watch(),
+                      store::hasRoom,
+                      loop);
               LineageReplicas made = new LineageReplicas(site, volume, map, its, owned, epochs);
               owned.interpose(next -> new ReplicaStage(made, site, next));
               return made;
@@ -189,16 +194,6 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     }
   }
 
-  /** Whether the replicas' I/O stands still. On any thread: the loop may be the one that waits. */
-  public boolean isDiskHung() {
-    return !watch.isWell(System.nanoTime());
-  }
-
-  /** Whether the disk hangs, or has failed. On any thread. */
-  public boolean isDiskOut() {
-    return store.hasDiskFailed() || isDiskHung();
-  }
-
   /** The timers run only while there are replicas. */
   private void changed() {
     if (!isTicking) {
@@ -217,7 +212,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       return;
     }
     loop.after(count > MANY_REPLICAS ? SLOW_TICK : TICK, this::tick);
-    boolean isWell = !isDiskHung();
+    boolean isWell = !store.health().isHung();
     if (isWell != wasWell) {
       wasWell = isWell;
       LOG.warn(

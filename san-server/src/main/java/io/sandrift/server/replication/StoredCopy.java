@@ -17,6 +17,7 @@ import io.sandrift.server.replication.protocol.LocalCopy;
 import io.sandrift.server.replication.protocol.Range;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
 import io.sandrift.server.replication.protocol.SalvagedRange;
+import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.PieceHistory;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.volume.lineage.View;

@@ -97,6 +97,9 @@ public final class ExtentStore implements AutoCloseable {
   private boolean isClosed;
   private volatile boolean hasLastSyncFailed;
   private volatile boolean hasFileSystemFailed;
+  private final DiskHealth health =
+      new DiskHealth(
+          () -> !isHealthy() || failures.isTooLong() || hasFileSystemFailed, System::nanoTime);
 
   /** For {@link StoreOpener}, which enters what the index knows, and then starts it. */
   ExtentStore(
@@ -257,9 +260,8 @@ public final class ExtentStore implements AutoCloseable {
         usage.reclaiming());
   }
 
-  /** Whether flushes fail, or all reads and writes have failed lately. */
-  public boolean hasDiskFailed() {
-    return !isHealthy() || failures.isTooLong() || hasFileSystemFailed;
+  public DiskHealth health() {
+    return health;
   }
 
   /** Finds a file system that has shut down, without waiting for I/O to fail. */

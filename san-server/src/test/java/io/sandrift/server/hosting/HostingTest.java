@@ -39,6 +39,8 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import io.sandrift.volume.mirror.MirroredCatalog;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -57,6 +59,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import javax.management.ObjectName;
@@ -102,7 +105,8 @@ class HostingTest {
           id -> Optional.empty());
   private TestingServer server;
   private CuratorFramework zookeeper;
-  private ZooKeeperVolumeCatalog catalog;
+  private CatalogMirror mirror;
+  private VolumeCatalog catalog;
   private Lineages lineages;
   private OnlineVolumes online;
   private ExtentStore store;
@@ -113,7 +117,9 @@ class HostingTest {
     server = new TestingServer();
     zookeeper = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
     zookeeper.start();
-    catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
+    mirror = new CatalogMirror(zookeeper);
+    mirror.start();
+    catalog = new MirroredCatalog(new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC()), mirror);
     lineages = new Lineages(zookeeper, Clock.systemUTC());
     store = ExtentStore.open(directory, StoreOptions.DEFAULT);
     ledger =
@@ -122,7 +128,7 @@ class HostingTest {
 
   @AfterEach
   void stop() throws Exception {
-    catalog.close();
+    mirror.close();
     links.close();
     loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).await(10, TimeUnit.SECONDS);
     ledger.close();
@@ -136,7 +142,7 @@ class HostingTest {
   void whatTheCatalogHasAtTheStartIsOnlineWhenStartReturns() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       assertThat(volumes.served(volume.id()).online()).isTrue();
       assertThat(told).containsExactly("demo");
     }
@@ -145,7 +151,7 @@ class HostingTest {
   @Test
   void aVolumeCreatedLaterComesOnline() throws Exception {
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       Volume volume = catalog.create(SPEC).volume();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
       assertThat(volumes.served(volume.id()).urls()).hasSize(1);
@@ -156,7 +162,7 @@ class HostingTest {
   void aVolumeThatCouldNotBePresentedIsOnlineOnceItCan() throws Exception {
     presentation.isClassMissing = true;
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       Volume volume = catalog.create(SPEC).volume();
       await().atMost(SOON).until(() -> presentation.failed.contains(volume.id()));
       presentation.isClassMissing = false;
@@ -169,7 +175,7 @@ class HostingTest {
     Volume volume = catalog.create(SPEC).volume();
     store.replica(volume.id(), 2 * SPEC.fixed().stripeUnitBytes());
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       assertThat(online.unopened()).containsExactly(volume.id());
 
       store.delete(volume.id());
@@ -181,7 +187,7 @@ class HostingTest {
   @Test
   void aVolumeOfWhichZooKeeperDidNotTellIsFoundAndFollowedFromThenOn() throws Exception {
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       Volume volume = catalog.create(SPEC).volume();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
       Volume grown = catalog.grow(volume.name(), 8 << 20).orElseThrow();
@@ -196,7 +202,7 @@ class HostingTest {
   void aVolumeThatTookADeletedOnesNameUntoldIsPresentedInItsPlace() throws Exception {
     Volume old = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       catalog.delete(old.name());
       Volume volume = catalog.create(SPEC).volume();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
@@ -215,7 +221,7 @@ class HostingTest {
           return true;
         };
     try (Hosting volumes = volumes(beginningTheWatch(replacing), Duration.ofSeconds(10))) {
-      volumes.start();
+      volumes.start(() -> {});
       Volume volume = catalog.find(old.name()).orElseThrow();
       assertThat(volumes.awaitOnline(volume, SOON)).isTrue();
       assertThat(volumes.awaitGone(old.id(), SOON)).isTrue();
@@ -229,7 +235,7 @@ class HostingTest {
   @Test
   void aRecordThatCanNotBeReadKeepsNoOtherVolumeAway() throws Exception {
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       for (int i = 0; i < 20; i++) {
         zookeeper
             .create()
@@ -270,7 +276,7 @@ class HostingTest {
   void aChangeThatCouldNotBeToldIsToldOnceItCan() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       presentation.isClassMissing = true;
       Volume grown = catalog.grow(volume.name(), 8 << 20).orElseThrow();
       await().atMost(SOON).until(() -> presentation.failed.contains(volume.id()));
@@ -284,7 +290,7 @@ class HostingTest {
   void aVolumeGrowsUnderThoseWhoHaveItMounted() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       Volume grown = catalog.grow(volume.name(), 8 << 20).orElseThrow();
       assertThat(volumes.awaitOnline(grown, SOON)).isTrue();
       assertThat(presentation.device(volume).length()).isEqualTo(8 << 20);
@@ -295,7 +301,7 @@ class HostingTest {
   void aDeletedVolumeIsWithdrawnAndItsSpaceComesBack() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       write(presentation.device(volume));
       assertThat(volumes.served(volume.id()).allocatedBytes()).isEqualTo(1 << 20);
       catalog.delete(volume.name());
@@ -309,12 +315,12 @@ class HostingTest {
   void whatWasDeletedWhileTheServerWasAwayIsFreedAtTheNextStart() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       write(presentation.device(volume));
     }
     catalog.delete(volume.name());
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       assertThat(store.volumes()).isEmpty();
     }
   }
@@ -323,7 +329,7 @@ class HostingTest {
   void aCatalogThatKnowsNothingOfAVolumeFreesNothing() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       write(presentation.device(volume));
       // As if ZooKeeper's data had been lost, or another ensemble's address had been set.
       removeWithoutMark("/sandrift/volumes/demo/partitions");
@@ -338,7 +344,7 @@ class HostingTest {
     for (int round = 0; round < 10; round++) {
       Volume volume = catalog.create(SPEC).volume();
       try (Hosting volumes = volumes()) {
-        volumes.start();
+        volumes.start(() -> {});
         catalog.delete(volume.name());
         assertThat(volumes.awaitGone(volume.id(), SOON)).isTrue();
       }
@@ -353,7 +359,7 @@ class HostingTest {
     new PartitionMaps(zookeeper)
         .findOrPlace(volume, () -> Collections.nCopies(SPEC.fixed().partitions(), elsewhere));
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       assertThat(volumes.served(volume.id()).online()).isTrue();
       assertThat(outcomeOfWriting(presentation.device(volume))).isEqualTo(IoStatus.UNAVAILABLE);
     }
@@ -362,7 +368,7 @@ class HostingTest {
   @Test
   void waitingForWhatDoesNotComeEnds() throws Exception {
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       Volume volume = catalog.create(SPEC).volume();
       Volume larger = catalog.grow(volume.name(), 8 << 20).orElseThrow();
       assertThat(volumes.awaitOnline(larger, SOON)).isTrue();
@@ -375,7 +381,7 @@ class HostingTest {
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + SELF);
     try (Hosting volumes = volumes();
         DeletionSweep sweep = sweep(volumes)) {
-      volumes.start();
+      volumes.start(() -> {});
       // What is made once stays: the places of all that comes and goes.
       comeAndGo(volumes, 0, 1);
       settle(sweep);
@@ -396,7 +402,7 @@ class HostingTest {
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/beta");
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       write(presentation.device(volume));
     }
     catalog.delete(volume.name());
@@ -407,7 +413,7 @@ class HostingTest {
     }
     try (Hosting volumes = volumes();
         DeletionSweep sweep = sweep(volumes)) {
-      volumes.start();
+      volumes.start(() -> {});
       assertThat(store.volumes()).isEmpty();
       settle(sweep);
       assertThat(catalog.isDeleted(volume.id())).isFalse();
@@ -420,7 +426,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       Volume clone = cloneOfMonday();
-      volumes.start();
+      volumes.start(() -> {});
       write(presentation.device(clone));
 
       catalog.delete(volume.name());
@@ -444,7 +450,7 @@ class HostingTest {
       Volume clone = cloneOfMonday();
       catalog.delete(volume.name());
 
-      volumes.start();
+      volumes.start(() -> {});
 
       write(presentation.device(clone));
       assertThat(store.volumes()).containsExactly(volume.id());
@@ -456,7 +462,7 @@ class HostingTest {
   void aLineageStaysOpenForACloneThatWasNotHeardOfYet() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes(beginningTheWatch(() -> false), Duration.ofHours(1))) {
-      volumes.start();
+      volumes.start(() -> {});
       HostedLineage before = online.hosted(volume.id()).orElseThrow();
       Volume clone = cloneOfMonday();
       catalog.delete(volume.name());
@@ -476,7 +482,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       Volume clone = cloneOfMonday();
-      volumes.start();
+      volumes.start(() -> {});
 
       Volume grown = catalog.grow(clone.name(), 8 << 20).orElseThrow();
 
@@ -492,7 +498,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       Volume clone = cloneOfMonday();
-      volumes.start();
+      volumes.start(() -> {});
 
       StripedDevice first = logIn(volume, () -> {});
       StripedDevice second = logIn(clone, () -> {});
@@ -507,7 +513,7 @@ class HostingTest {
   void aRollbackEndsOldLoginsAndServesNewOnes() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
-      volumes.start();
+      volumes.start(() -> {});
       CompletableFuture<Void> ended = new CompletableFuture<>();
       StripedDevice old = logIn(volume, () -> ended.complete(null));
 
@@ -525,7 +531,7 @@ class HostingTest {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes()) {
       lineages.publish(MONDAY, true);
-      volumes.start();
+      volumes.start(() -> {});
       assertThat(volumes.served(MONDAY).urls())
           .singleElement()
           .asString()
@@ -545,7 +551,7 @@ class HostingTest {
   void aSnapshotThatCouldNotBePresentedIsOnceItCan() throws Exception {
     Volume volume = withSnapshot();
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      volumes.start();
+      volumes.start(() -> {});
       presentation.isClassMissing = true;
       lineages.publish(MONDAY, true);
       await().atMost(SOON).until(() -> presentation.failed.contains(volume.id()));
@@ -573,16 +579,18 @@ class HostingTest {
   void aCloneWaitsUntilTheStepBeforeItSucceeds() throws Exception {
     Volume volume = withSnapshot();
     AtomicInteger tries = new AtomicInteger();
+    AtomicBoolean isFailing = new AtomicBoolean(true);
     try (Hosting volumes = volumes(catalog, Duration.ofMillis(50))) {
-      volumes.start();
-      volumes.beforeEachClone(
+      volumes.start(
           () -> {
-            throw new CatalogException("try " + tries.incrementAndGet());
+            if (isFailing.get()) {
+              throw new CatalogException("try " + tries.incrementAndGet());
+            }
           });
       Volume clone = cloneOfMonday();
       await().atMost(SOON).until(() -> tries.get() > 1);
       assertThat(presentation.presented()).containsExactly(volume.id());
-      volumes.beforeEachClone(() -> {});
+      isFailing.set(false);
       assertThat(volumes.awaitOnline(clone, SOON)).isTrue();
     }
   }
@@ -651,7 +659,7 @@ class HostingTest {
   }
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
-    online = new OnlineVolumes();
+    online = new OnlineVolumes(mirror, store);
     return new Hosting(
         new VolumeOpener(
             SELF,
@@ -674,10 +682,11 @@ class HostingTest {
                 Splits.NONE),
             loops.next(),
             () -> Map.of(SELF, 1.0),
+            lineage -> {},
             Duration.ofMillis(200)),
         store,
         followed,
-        lineages::watch,
+        mirror,
         presentation,
         online,
         volume -> told.add(volume.name().value()),

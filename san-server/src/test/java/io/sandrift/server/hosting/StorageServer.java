@@ -111,6 +111,7 @@ public final class StorageServer implements AutoCloseable {
             replication,
             io.next(),
             () -> Map.of(first, 1.0),
+            lineage -> {},
             Duration.ofSeconds(30));
   }
 

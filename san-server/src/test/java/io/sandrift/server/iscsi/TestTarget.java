@@ -4,6 +4,8 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.login.LoginSettings;
+import io.sandrift.server.iscsi.portal.PortalGroup;
+import io.sandrift.server.iscsi.session.CommandMeter;
 import io.sandrift.server.iscsi.session.SessionLimits;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DiskIdentity;
@@ -51,6 +53,12 @@ final class TestTarget implements AutoCloseable {
             limits,
             new SessionLimits(32, 8, nopInterval, nopTimeout),
             LoginSettings.DEFAULT);
+    target.start(
+        TargetGuard.NONE,
+        PortalGroup.COMMON,
+        new SessionWatcher() {},
+        CommandMeter.NONE,
+        name -> {});
     portal = target.listen(new InetSocketAddress("127.0.0.1", 0));
   }
 

@@ -13,11 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.framework.recipes.cache.CuratorCache;
-import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
@@ -64,18 +61,6 @@ final class LineageZnodes {
             .map(id -> LineageMembers.LINEAGES + "/" + id)
             .toList();
     return Znodes.read(zookeeper, paths).stream().map(LineageZnodes::decode).toList();
-  }
-
-  AutoCloseable watch(Consumer<Lineage> listener) {
-    CuratorCache cache = CuratorCache.build(zookeeper, LineageMembers.LINEAGES);
-    cache
-        .listenable()
-        .addListener(
-            CuratorCacheListener.builder()
-                .forCreatesAndChanges((before, now) -> tell(listener, now))
-                .build());
-    cache.start();
-    return cache;
   }
 
   /** Commits a change that is prepared from the ensemble's current state. */
@@ -165,16 +150,6 @@ final class LineageZnodes {
     return answer
         .orTimeout(ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(unavailable(failure)));
-  }
-
-  private static void tell(Consumer<Lineage> listener, ChildData znode) {
-    try {
-      if (!znode.getPath().equals(LineageMembers.LINEAGES)) {
-        listener.accept(decode(znode));
-      }
-    } catch (RuntimeException e) {
-      log.error("Could not apply the change of {}", znode.getPath(), e);
-    }
   }
 
   private static Lineage decode(ChildData znode) {

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
@@ -84,14 +83,6 @@ public final class Lineages {
   /** Those that have a znode. */
   public List<Lineage> all() {
     return znodes.all();
-  }
-
-  /**
-   * Tells of each lineage that has a znode, then of each change, on Curator's cache thread; not of
-   * a lineage's end. Doesn't block.
-   */
-  public AutoCloseable watch(Consumer<Lineage> listener) {
-    return znodes.watch(listener);
   }
 
   /**

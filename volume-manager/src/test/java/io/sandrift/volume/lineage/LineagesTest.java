@@ -12,8 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,17 +135,6 @@ class LineagesTest extends WithLineages {
     try (MeddledClient client = meddled()) {
       Lineages late = at(client.overtakenBy(() -> lineages.delete(MONDAY)));
       assertRefused(Reason.NOT_FOUND, "db:monday", () -> late.delete(MONDAY));
-    }
-  }
-
-  @Test
-  void aWatcherIsNotifiedOfExistingLineagesAndOfChanges() throws Exception {
-    take("db:monday");
-    BlockingQueue<Lineage> heard = new LinkedBlockingQueue<>();
-    try (AutoCloseable watch = lineages.watch(heard::add)) {
-      assertThat(heard.take()).isEqualTo(lineage());
-      Lineage published = lineages.publish(MONDAY, true);
-      assertThat(heard.take()).isEqualTo(published);
     }
   }
 

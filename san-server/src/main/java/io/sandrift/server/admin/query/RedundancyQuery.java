@@ -61,13 +61,13 @@ public final class RedundancyQuery {
 
   private final ServerStatus status;
   private final HostedLineages volumes;
-  private final Supplier<List<Volume>> listed;
+
   private final Supplier<Map<String, Report>> own;
   private final PeerQuestions peers;
   private final Duration rebuildAfter;
-  private final Optional<CatalogMirror> mirror;
+  private final CatalogMirror mirror;
   private final Assessments assessments = new Assessments();
-  private volatile Predicate<ServerId> isRemoved = server -> false;
+  private final Predicate<ServerId> isRemoved;
 
   /**
    * Answers the others from now on.
@@ -80,43 +80,17 @@ public final class RedundancyQuery {
       CatalogMirror mirror,
       HostedLineages volumes,
       Supplier<Map<String, Report>> own,
-      PeerQuestions peers,
-      Duration rebuildAfter) {
-    this(status, Optional.of(mirror), volumes, mirror::volumes, own, peers, rebuildAfter);
-  }
-
-  /** The same for the volumes that are open here, and no others. */
-  public RedundancyQuery(
-      ServerStatus status,
-      HostedLineages volumes,
-      Supplier<List<Volume>> online,
-      Supplier<Map<String, Report>> own,
-      PeerQuestions peers,
-      Duration rebuildAfter) {
-    this(status, Optional.empty(), volumes, online, own, peers, rebuildAfter);
-  }
-
-  private RedundancyQuery(
-      ServerStatus status,
-      Optional<CatalogMirror> mirror,
-      HostedLineages volumes,
-      Supplier<List<Volume>> listed,
-      Supplier<Map<String, Report>> own,
+      Predicate<ServerId> isRemoved,
       PeerQuestions peers,
       Duration rebuildAfter) {
     this.mirror = mirror;
     this.status = status;
     this.volumes = volumes;
-    this.listed = listed;
+    this.isRemoved = isRemoved;
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
     peers.serve(TOPIC, (from, question) -> Json.MAPPER.valueToTree(reports(question)));
-  }
-
-  /** Says which servers were given up for good, before the first question. */
-  public void knowRemovalsBy(Predicate<ServerId> removals) {
-    isRemoved = removals;
   }
 
   public boolean isRemoved(ServerId server) {
@@ -131,7 +105,7 @@ public final class RedundancyQuery {
   /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */
   public void catchUp() {
     try {
-      mirror.ifPresent(copy -> copy.catchUp(CATCH_UP_LIMIT));
+      mirror.catchUp(CATCH_UP_LIMIT);
     } catch (CatalogException e) {
       log.debug("Using the volumes as last read: {}", e.getMessage());
     }
@@ -148,7 +122,7 @@ public final class RedundancyQuery {
     long end = System.nanoTime() + CONFIRM_LIMIT.toNanos();
     while (true) {
       try {
-        mirror.ifPresent(copy -> copy.catchUp(CONFIRM_LIMIT));
+        mirror.catchUp(CONFIRM_LIMIT);
         return status.members().stream().anyMatch(member -> member.id().equals(self))
             ? Optional.empty()
             : Optional.of(
@@ -167,7 +141,7 @@ public final class RedundancyQuery {
 
   /** The volumes whose records can't be read. */
   public Set<VolumeName> unreadable() {
-    return mirror.map(copy -> copy.unreadable().keySet()).orElse(Set.of());
+    return mirror.unreadable().keySet();
   }
 
   /** Asks the servers; the caller may ask them other things before it looks at the result. */
@@ -222,13 +196,7 @@ public final class RedundancyQuery {
 
   /** How many replicas of partitions the maps have at a server. */
   public long replicasAt(ServerId server) {
-    return mirror
-        .map(copy -> copy.replicasAt(server))
-        .orElseGet(
-            () ->
-                volumes.allHosted().stream()
-                    .mapToLong(volume -> PackedMap.of(volume.map()).replicasAt(server))
-                    .sum());
+    return mirror.replicasAt(server);
   }
 
   private Map<String, Report> reports(JsonNode question) {
@@ -294,7 +262,7 @@ public final class RedundancyQuery {
 
     private List<Redundancy> assessAll() {
       List<Redundancy> all = new ArrayList<>();
-      listed.get().forEach(volume -> of(volume).ifPresent(all::add));
+      mirror.volumes().forEach(volume -> of(volume).ifPresent(all::add));
       return all;
     }
 
@@ -310,7 +278,7 @@ public final class RedundancyQuery {
 
     /** Empty until the volume is placed. An open volume may know a newer map than the mirror. */
     public Optional<Redundancy> of(Volume volume) {
-      Optional<PackedMap> mirrored = mirror.flatMap(copy -> copy.map(volume.lineage()));
+      Optional<PackedMap> mirrored = mirror.map(volume.lineage());
       Optional<PartitionMap> open = volumes.hosted(volume.lineage()).map(HostedLineage::map);
       return open.filter(map -> map.version() > mirrored.map(PackedMap::version).orElse(-1))
           .map(PackedMap::of)

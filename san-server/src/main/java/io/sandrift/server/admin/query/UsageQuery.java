@@ -49,16 +49,18 @@ public final class UsageQuery {
   }
 
   /** Answers the others from now on. */
-  public UsageQuery(ServerStatus status, ServedVolumes served, PeerQuestions peers) {
+  public UsageQuery(
+      ServerStatus status, ServedVolumes served, Supplier<List<Volume>> all, PeerQuestions peers) {
     this.status = Objects.requireNonNull(status);
     this.served = Objects.requireNonNull(served);
     this.peers = Objects.requireNonNull(peers);
     peers.serve(VOLUMES, (from, question) -> volumes(question));
     peers.serve(STORE, (from, question) -> store());
+    serveUse(all);
   }
 
   /** Answers the others' {@link #ofAll} from now on. */
-  public void tellOfAll(Supplier<List<Volume>> volumes) {
+  private void serveUse(Supplier<List<Volume>> volumes) {
     peers.serve(
         USE,
         (from, question) -> {

@@ -35,6 +35,7 @@ public final class SnapshotsResource implements AdminResource {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
 
   private final Snapshots snapshots;
+  private final SnapshotRoom room;
   private final LineageLookup families;
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
@@ -44,12 +45,14 @@ public final class SnapshotsResource implements AdminResource {
 
   public SnapshotsResource(
       Snapshots snapshots,
+      SnapshotRoom room,
       LineageLookup families,
       SnapshotSizes sizes,
       ServedVolumes served,
       Mounts mounts,
       ImportMarks imports,
       ZooKeeperStatus coordination) {
+    this.room = room;
     this.snapshots = snapshots;
     this.families = families;
     this.sizes = sizes;
@@ -84,7 +87,7 @@ public final class SnapshotsResource implements AdminResource {
   private void take(Exchange exchange) {
     coordination.require();
     List<SnapshotName> names = names(exchange.body("names"));
-    snapshots.take(names, "");
+    snapshots.take(names, "", room::require);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
     exchange.created(ALL + "/" + names.get(0), answer);

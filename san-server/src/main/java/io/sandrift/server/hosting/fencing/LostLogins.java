@@ -39,9 +39,14 @@ public final class LostLogins {
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final PeerRpc peers;
-  private volatile BooleanSupplier isDiskHung = () -> false;
+  private final BooleanSupplier isDiskHung;
 
-  public LostLogins(ServerId self, CuratorFramework zookeeper, PeerCalls peers) {
+  /**
+   * @param isDiskHung whether the disk has hung for long; doesn't block
+   */
+  public LostLogins(
+      ServerId self, CuratorFramework zookeeper, PeerCalls peers, BooleanSupplier isDiskHung) {
+    this.isDiskHung = isDiskHung;
     this.self = self;
     this.zookeeper = zookeeper;
     this.peers = new PeerRpc(peers);
@@ -59,15 +64,6 @@ public final class LostLogins {
                 ? CompletableFuture.failedFuture(
                     new PeerException(PeerException.Reason.REFUSED, "its disk hangs"))
                 : completedFuture(NOTHING));
-  }
-
-  /**
-   * A server whose disk hangs can't end its logins: their threads may be waiting for it.
-   *
-   * @param isHung doesn't block
-   */
-  public void watchDisk(BooleanSupplier isHung) {
-    isDiskHung = isHung;
   }
 
   /**

@@ -23,9 +23,6 @@ final class Isolation {
   /** Together longer than a takeover. */
   static final int SILENT_ROUNDS = 5;
 
-  /** A disk that only stalls for a moment is not to cost sessions. */
-  static final int HUNG_ROUNDS = 3;
-
   /** The best answer of a round. */
   enum Heard {
     A_SERVER,
@@ -48,21 +45,16 @@ final class Isolation {
   private final ServerId self;
   private long roundsWithoutServers;
   private long roundsWithoutAnybody;
-  private long roundsWithoutDisk;
+  private boolean hasHungForLong;
 
   Isolation(ServerId self) {
     this.self = self;
   }
 
-  void endRound(Heard heard, boolean isDiskHung) {
-    roundsWithoutDisk = isDiskHung ? roundsWithoutDisk + 1 : 0;
+  void endRound(Heard heard, boolean hasHungForLong) {
+    this.hasHungForLong = hasHungForLong;
     roundsWithoutServers = heard == Heard.A_SERVER ? 0 : roundsWithoutServers + 1;
     roundsWithoutAnybody = heard == Heard.NOBODY ? roundsWithoutAnybody + 1 : 0;
-  }
-
-  /** Whether the disk has stood still for more than a moment. */
-  boolean isHung() {
-    return roundsWithoutDisk >= HUNG_ROUNDS;
   }
 
   /**
@@ -73,7 +65,7 @@ final class Isolation {
    * @param registered the servers that ZooKeeper takes to be running
    */
   Verdict judge(Stream<PartitionEntry> partitions, Set<ServerId> registered) {
-    if (roundsWithoutServers < SILENT_ROUNDS && !isHung()) {
+    if (roundsWithoutServers < SILENT_ROUNDS && !hasHungForLong) {
       return Verdict.SERVES;
     }
     List<PartitionEntry> own = deciding(partitions.filter(PartitionEntry::isReplicated).toList());
@@ -86,7 +78,7 @@ final class Isolation {
     if (own.stream().filter(goesOnElsewhere).count() <= kept) {
       return Verdict.SERVES;
     }
-    return isHung() ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
+    return hasHungForLong ? Verdict.DISK_HANGS : Verdict.LEFT_BEHIND;
   }
 
   /** Whether it gives up a volume with these partitions when it steps aside. */

@@ -10,6 +10,7 @@ import io.sandrift.server.hosting.isolation.Isolation.Verdict;
 import io.sandrift.server.iscsi.TargetServer;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.store.DiskHealth;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.text.Words;
@@ -42,9 +43,8 @@ public final class IsolationWatch implements AutoCloseable {
   private final TargetServer targets;
   private final Worker thread = new Worker("isolation");
   private final Rounds rounds = thread.whileNeeded(Isolation.ROUND, this::round);
-  private volatile BooleanSupplier isAlone = () -> false;
-  private volatile BooleanSupplier isDiskHung = () -> false;
-  private volatile boolean hasHungForLong;
+  private final BooleanSupplier isAlone;
+  private final DiskHealth disk;
   private volatile boolean isStarted;
   private volatile Verdict verdict = Verdict.SERVES;
   private volatile Set<ServerId> splitFrom = Set.of();
@@ -55,6 +55,8 @@ public final class IsolationWatch implements AutoCloseable {
 
   /**
    * @param servers that are registered, or were when ZooKeeper went away
+   * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
+   *     change
    */
   public IsolationWatch(
       ServerId self,
@@ -63,7 +65,11 @@ public final class IsolationWatch implements AutoCloseable {
       CuratorFramework zookeeper,
       OnlineVolumes volumes,
       TargetServer targets,
-      SplitWatch splits) {
+      SplitWatch splits,
+      DiskHealth disk,
+      BooleanSupplier isAlone) {
+    this.disk = disk;
+    this.isAlone = isAlone;
     this.rule = new Isolation(self);
     this.probes = new PeerProbes(self, peers, zookeeper);
     this.servers = servers;
@@ -79,30 +85,10 @@ public final class IsolationWatch implements AutoCloseable {
     wake();
   }
 
-  /**
-   * @param isAlone whether no other server runs or has a partition; {@link #wake} follows each
-   *     change
-   */
-  public void sleepWhile(BooleanSupplier isAlone) {
-    this.isAlone = isAlone;
-  }
-
-  /**
-   * @param isHung doesn't block
-   */
-  public void watchDisk(BooleanSupplier isHung) {
-    isDiskHung = isHung;
-  }
-
   public void wake() {
     if (isStarted) {
       rounds.wake();
     }
-  }
-
-  /** Whether the disk has stood still for more than a moment; true before sessions are dropped. */
-  public boolean hasHungForLong() {
-    return hasHungForLong;
   }
 
   public boolean standsAside() {
@@ -136,9 +122,8 @@ public final class IsolationWatch implements AutoCloseable {
   private boolean round() {
     Set<ServerId> registered = servers.get();
     boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
-    rule.endRound(
-        needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, isDiskHung.getAsBoolean());
-    hasHungForLong = rule.isHung();
+    boolean hasHungForLong = disk.hasHungForLong();
+    rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
     followSplits(splits.nextRound(!volumes.allHosted().isEmpty()));
     Verdict alone = rule.judge(partitions(), registered);
     transition(alone == Verdict.SERVES && splits.standsAside() ? Verdict.SPLIT : alone);

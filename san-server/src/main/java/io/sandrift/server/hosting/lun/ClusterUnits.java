@@ -75,9 +75,8 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private final long process = ThreadLocalRandom.current().nextLong();
   private final Map<VolumeId, UnitAgreement> units = new ConcurrentHashMap<>();
   private final Worker thread;
-  private volatile Function<VolumeId, CompletableFuture<Void>> fenceWithoutUnit =
-      volume -> CompletableFuture.completedFuture(null);
-  private volatile BooleanSupplier isDiskHung = () -> false;
+
+  private final BooleanSupplier isDiskHung;
   private volatile boolean isStarted;
   private volatile boolean isClosed;
 
@@ -90,13 +89,29 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
    * @param sessionTimeout as ZooKeeper has agreed to
    */
   public ClusterUnits(
-      ServerId self, PeerCalls peers, CuratorFramework zookeeper, Duration sessionTimeout) {
-    this(self, peers, new UnitZnodes(zookeeper), sessionTimeout);
+      ServerId self,
+      PeerCalls peers,
+      CuratorFramework zookeeper,
+      Duration sessionTimeout,
+      BooleanSupplier isDiskHung) {
+    this(self, peers, new UnitZnodes(zookeeper), sessionTimeout, isDiskHung);
   }
 
   private ClusterUnits(
-      ServerId self, PeerCalls peers, UnitZnodes zookeeper, Duration sessionTimeout) {
-    this(self, peers, zookeeper, zookeeper, sessionTimeout, new Worker("units"), BootClock.SYSTEM);
+      ServerId self,
+      PeerCalls peers,
+      UnitZnodes zookeeper,
+      Duration sessionTimeout,
+      BooleanSupplier isDiskHung) {
+    this(
+        self,
+        peers,
+        zookeeper,
+        zookeeper,
+        sessionTimeout,
+        isDiskHung,
+        new Worker("units"),
+        BootClock.SYSTEM);
   }
 
   ClusterUnits(
@@ -105,8 +120,10 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
       UnitRegister register,
       ClusterMembers members,
       Duration sessionTimeout,
+      BooleanSupplier isDiskHung,
       Worker thread,
       LongSupplier nanoClock) {
+    this.isDiskHung = isDiskHung;
     this.self = self;
     this.thread = thread;
     this.peers = new PeerRpc(peers);
@@ -121,31 +138,18 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     this.changeLimit = sessionTimeout.multipliedBy(SESSION_TIMEOUTS_PER_CHANGE).plus(CHANGE_MARGIN);
   }
 
-  /** Takes part from now on; the server is a member already. */
-  public void start() {
-    isStarted = true;
-    peers.serve(UnitMessage.FENCE_TOPIC, this::handle);
-    peers.serve(UnitMessage.TOPIC, this::handle);
-    thread.every(Duration.ZERO, renewal, this::renewIfDue);
-    thread.every(TICK, this::tick);
-  }
-
   /**
+   * Takes part from now on; the server is a member already. *
+   *
    * @param fence shuts out the revoked logins of a volume that has partitions open here, but no
    *     unit
    */
-  public void fenceOthersBy(Function<VolumeId, CompletableFuture<Void>> fence) {
-    fenceWithoutUnit = fence;
-  }
-
-  /**
-   * While the disk hangs, tasks here may not end. The others are then told that the unit isn't
-   * served, so that they revoke this server's logins as they would a dead one's.
-   *
-   * @param isHung doesn't block
-   */
-  public void watchDisk(BooleanSupplier isHung) {
-    isDiskHung = isHung;
+  public void start(Function<VolumeId, CompletableFuture<Void>> fence) {
+    isStarted = true;
+    peers.serve(UnitMessage.FENCE_TOPIC, (from, request) -> handle(from, request, fence));
+    peers.serve(UnitMessage.TOPIC, (from, request) -> handle(from, request, fence));
+    thread.every(Duration.ZERO, renewal, this::renewIfDue);
+    thread.every(TICK, this::tick);
   }
 
   /**
@@ -253,14 +257,15 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
 
   // ---- What other servers ask, on the event loop of calls.
 
-  private CompletableFuture<byte[]> handle(ServerId from, byte[] request) {
+  private CompletableFuture<byte[]> handle(
+      ServerId from, byte[] request, Function<VolumeId, CompletableFuture<Void>> fence) {
     try {
       UnitMessage message = UnitMessage.decode(request);
       UnitAgreement agreement = units.get(message.volume());
       if (agreement == null) {
         byte[] notServed = UnitMessage.answer(Answer.NOT_SERVED);
         return message.kind() == UnitMessage.Kind.FENCE
-            ? fenceWithoutUnit.apply(message.volume()).thenApply(quiet -> notServed)
+            ? fence.apply(message.volume()).thenApply(quiet -> notServed)
             : CompletableFuture.completedFuture(notServed);
       }
       SharedUnit unit = agreement.unit();

@@ -90,8 +90,6 @@ public final class Snapshots implements AutoCloseable {
   private final Worker collecting = new Worker("snapshots");
   private final Worker folding = new Worker("snapshots");
   private volatile @Nullable BranchFolding branches;
-  private volatile Consumer<Volume> roomCheck = volume -> {};
-  private volatile Consumer<Lineage> guard = lineage -> {};
 
   /**
    * @param flush makes a lineage durable at all its servers
@@ -113,8 +111,12 @@ public final class Snapshots implements AutoCloseable {
     this.orphans = new OrphanedSnapshots(zookeeper, lineages, volumes, beingCut::contains);
   }
 
-  /** Answers other servers, and frees what was deleted, from now on. */
-  public void start() {
+  /**
+   * Answers other servers, and frees what was deleted, from now on. *
+   *
+   * @param guard runs before anything of a lineage is freed, and throws to refuse it
+   */
+  public void start(Consumer<Lineage> guard) {
     new WriteHolds(hosted, timer).serve(rpc);
     new IndexSurvey(hosted).serve(new PeerRpc(calls, surveying));
     CollectionScheduler collector =
@@ -194,22 +196,6 @@ public final class Snapshots implements AutoCloseable {
     }
   }
 
-  /**
-   * @param check throws if a volume's servers are too full for a snapshot of it
-   */
-  public void requireRoomBy(Consumer<Volume> check) {
-    roomCheck = check;
-  }
-
-  /**
-   * Called before {@link #start}.
-   *
-   * @param check throws if nothing may be freed by that state of a lineage
-   */
-  public void guardBy(Consumer<Lineage> check) {
-    guard = check;
-  }
-
   public Lineages lineages() {
     return lineages;
   }
@@ -219,7 +205,7 @@ public final class Snapshots implements AutoCloseable {
    *
    * @param schedule that asks; empty for a user
    */
-  public List<Point> take(List<SnapshotName> names, String schedule) {
+  public List<Point> take(List<SnapshotName> names, String schedule, Consumer<Volume> roomCheck) {
     List<Volume> volumes = names.stream().map(this::volume).toList();
     volumes.forEach(roomCheck);
     return cut(names, volumes, schedule);

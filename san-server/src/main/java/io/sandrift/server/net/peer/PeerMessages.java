@@ -53,11 +53,6 @@ public final class PeerMessages {
     return loop;
   }
 
-  /** Whether the calling thread is an event loop of sessions. */
-  public boolean hasOwnConnections() {
-    return sessionLoop().isPresent();
-  }
-
   /** The calling thread, if it is an event loop of sessions. */
   public Optional<EventLoop> sessionLoop() {
     for (EventExecutor each : server.eventLoops()) {

@@ -49,7 +49,7 @@ public final class Reconciler implements AutoCloseable {
   private volatile boolean maySweep;
 
   private volatile boolean isClosed;
-  private volatile Consumer<ReconcileInputs> onOutlook = outlook -> {};
+  private final Consumer<ReconcileInputs> onInputs;
 
   /**
    * @param roomBytes what new replicas may take of this server's store; may block
@@ -63,7 +63,9 @@ public final class Reconciler implements AutoCloseable {
       PeerCalls calls,
       MoveOrders orders,
       LongSupplier roomBytes,
+      Consumer<ReconcileInputs> onInputs,
       Duration rebuildAfter) {
+    this.onInputs = onInputs;
     this.calls = new PeerRpc(calls);
     this.roomBytes = roomBytes;
     ReplicaBuilder builds = new ReplicaBuilder(control, calls, System::nanoTime);
@@ -74,13 +76,6 @@ public final class Reconciler implements AutoCloseable {
     control.onChange(this::call);
     orders.onPosted(this::call);
     volumes.known().watch(id -> call());
-  }
-
-  /**
-   * @param listener told after each poll; must not block
-   */
-  public void tellOutlook(Consumer<ReconcileInputs> listener) {
-    onOutlook = listener;
   }
 
   /** Takes new replicas from now on. Others ask as soon as this server is a member. */
@@ -128,7 +123,7 @@ public final class Reconciler implements AutoCloseable {
                 ? SHORTEST_PAUSE_NANOS
                 : Math.min(
                     reconciliation.isAtRest() ? RESTING_PAUSE_NANOS : PAUSE_NANOS, pause * 2);
-        onOutlook.accept(reconciliation.outlook());
+        onInputs.accept(reconciliation.outlook());
         LockSupport.unpark(sweeping);
       } catch (RuntimeException e) {
         LOG.error("replicas can't be placed for a reason that should not be; trying again", e);

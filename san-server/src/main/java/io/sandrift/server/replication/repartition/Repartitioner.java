@@ -83,7 +83,7 @@ public final class Repartitioner implements AutoCloseable {
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
-  private volatile Optional<CatalogMirror> mirror = Optional.empty();
+  private final CatalogMirror mirror;
   private final PlanRecords records;
   private final InstantSource clock;
   private final RepartitionAgent agent;
@@ -112,7 +112,9 @@ public final class Repartitioner implements AutoCloseable {
       Supplier<SystemLoad> load,
       Predicate<ServerId> isDraining,
       RepartitionAgent.Slowdown slowdown,
+      CatalogMirror mirror,
       InstantSource clock) {
+    this.mirror = mirror;
     this.self = self;
     this.members = members;
     this.upgrade = () -> UpgradeUnderWay.obstacle(members.get(), absentAndOlder.get());
@@ -234,11 +236,6 @@ public final class Repartitioner implements AutoCloseable {
     return records.list();
   }
 
-  /** Has the maps of a plan looked up in the mirror, instead of with a request for each. */
-  public void findMapsIn(CatalogMirror copy) {
-    mirror = Optional.of(copy);
-  }
-
   public Optional<Progress> progress(long id) {
     return records.find(id).map(this::progressOf);
   }
@@ -262,23 +259,18 @@ public final class Repartitioner implements AutoCloseable {
   }
 
   private List<Move> moves(Plan plan, BiPredicate<Move, PartitionEntry> counts) {
-    mirror.ifPresent(CatalogMirror::catchUp);
+    mirror.catchUp();
     Map<VolumeId, Optional<PartitionMap>> known = new HashMap<>();
     List<Move> made = new ArrayList<>();
     for (Move move : plan.moves()) {
-      Optional<PartitionMap> map = known.computeIfAbsent(move.volumeId(), id -> mapOf(move));
+      Optional<PartitionMap> map =
+          known.computeIfAbsent(move.volumeId(), id -> mirror.map(id).map(PackedMap::unpack));
       if (map.isPresent() && counts.test(move, map.get().entry(move.partition()))) {
 
         made.add(move);
       }
     }
     return made;
-  }
-
-  private Optional<PartitionMap> mapOf(Move move) {
-    return mirror
-        .map(copy -> copy.map(move.volumeId()).map(PackedMap::unpack))
-        .orElseGet(() -> maps.find(move.volume(), move.volumeId()));
   }
 
   /** Breaks off what is under way, and begins nothing more until the plan is resumed. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.ServerResource;
 import io.sandrift.server.admin.query.PeerQuestions;
@@ -17,6 +18,7 @@ import io.sandrift.server.admin.volumes.VolumeAccess;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +57,9 @@ class AdminServerTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String GIB = "{\"name\":\"demo\",\"sizeBytes\":1073741824}";
 
+  @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
+
+  private final CatalogMirror mirror = new CatalogMirror(ENSEMBLE.client());
   private final FakeVolumes volumes = new FakeVolumes();
   private final FakePeers peers = new FakePeers();
   private final HttpClient http =
@@ -62,6 +68,7 @@ class AdminServerTest {
 
   @BeforeEach
   void start() throws Exception {
+    mirror.start();
     server =
         new AdminServer(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), resources());
     server.start();
@@ -70,6 +77,7 @@ class AdminServerTest {
   @AfterEach
   void stop() {
     server.close();
+    mirror.close();
   }
 
   @Test
@@ -389,7 +397,7 @@ class AdminServerTest {
     // Said only of figures that lack somebody's, and of clones and their relatives.
     names.removeAll(List.of("missing", "origin", "relatives", "countedAt"));
     // Added by features that only a whole server has.
-    names.removeAll(List.of("limits", "use", "warnings"));
+    names.removeAll(List.of("limits", "use", "warnings", "import"));
     assertThat(names).containsExactlyInAnyOrderElementsOf(fields);
   }
 
@@ -434,7 +442,9 @@ class AdminServerTest {
   }
 
   private static JsonNode description() {
-    List<AdminResource> all = new ArrayList<>(resources(new FakeVolumes(), new FakePeers()));
+    List<AdminResource> all =
+        new ArrayList<>(
+            resources(new FakeVolumes(), new FakePeers(), new CatalogMirror(ENSEMBLE.client())));
     all.add(new ApiResource());
     AdminRoutes routes = new AdminRoutes();
     all.forEach(resource -> resource.routes(routes));
@@ -454,12 +464,13 @@ class AdminServerTest {
   }
 
   private List<AdminResource> resources() {
-    return resources(volumes, peers);
+    return resources(volumes, peers, mirror);
   }
 
-  private static List<AdminResource> resources(FakeVolumes volumes, FakePeers peers) {
+  private static List<AdminResource> resources(
+      FakeVolumes volumes, FakePeers peers, CatalogMirror mirror) {
     FakeServer status = new FakeServer();
-    UsageQuery shares = new UsageQuery(status, volumes, new PeerQuestions(peers));
+    UsageQuery shares = new UsageQuery(status, volumes, volumes::list, new PeerQuestions(peers));
     return List.of(
         new VolumesResource(
             volumes,
@@ -470,9 +481,10 @@ class AdminServerTest {
             new ReplicaAdmission(status, volumes, server -> false, List::of, "auto"),
             new RedundancyQuery(
                 status,
+                mirror,
                 volumes,
-                volumes::list,
                 Map::of,
+                server -> false,
                 new PeerQuestions(peers),
                 Duration.ofMinutes(15)),
             new LineageLookup(volumes, Lineage::plain, List::of),

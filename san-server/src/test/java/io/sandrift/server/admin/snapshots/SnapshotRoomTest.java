@@ -13,6 +13,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SnapshotRoomTest {
@@ -35,7 +36,7 @@ class SnapshotRoomTest {
     server.space = new ServerStatus.StoreSpace(1000, 1000 - bytes);
     Volume volume = volumes.create(VolumeSpec.of(new VolumeName("db"), 1 << 20)).volume();
     try (PeerQuestions peers = new PeerQuestions(new FakePeers())) {
-      new SnapshotRoom(volumes, new UsageQuery(server, volumes, peers)).require(volume);
+      new SnapshotRoom(volumes, new UsageQuery(server, volumes, List::of, peers)).require(volume);
     }
   }
 }

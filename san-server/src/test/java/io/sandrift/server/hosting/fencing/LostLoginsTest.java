@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
@@ -63,8 +64,10 @@ class LostLoginsTest {
   private final NexusEpochZnodes atOther = new NexusEpochZnodes(zookeeper, OTHER.value());
   private final PeerCalls here = peers.at(HERE);
   private final PeerCalls other = peers.at(OTHER);
-  private final LostLogins lost = new LostLogins(HERE, zookeeper, here);
-  private final LostLogins ofOther = new LostLogins(OTHER, zookeeper, other);
+  private final Set<ServerId> hung = ConcurrentHashMap.newKeySet();
+  private final LostLogins lost = new LostLogins(HERE, zookeeper, here, () -> hung.contains(HERE));
+  private final LostLogins ofOther =
+      new LostLogins(OTHER, zookeeper, other, () -> hung.contains(OTHER));
 
   private final AbandonedLogins abandoned = new AbandonedLogins(zookeeper, here, lost);
 
@@ -173,7 +176,7 @@ class LostLoginsTest {
 
   @Test
   void aLoginUnderANewIsidShutsOutWhatWaitsAtAServerWhoseDiskHangs() throws Exception {
-    ofOther.watchDisk(() -> true);
+    hung.add(OTHER);
 
     beginNewNexus();
 
@@ -279,8 +282,8 @@ class LostLoginsTest {
 
   @Test
   void aServerWhoseDiskHangsIsWaitedForWhileItIsInASet() {
-    lost.watchDisk(() -> true);
-    ofOther.watchDisk(() -> true);
+    hung.add(HERE);
+    hung.add(OTHER);
 
     assertThat(lost.isOutOf(map)).isFalse();
     assertThat(ofOther.isOutOf(map)).isTrue();

@@ -49,19 +49,13 @@ class IsolationTest {
   })
   void aServerWhoseDiskHangsStepsAsideOnceItIsReplaced(
       String story, String partitions, Verdict expected) {
-    hang(Isolation.HUNG_ROUNDS);
+    rule.endRound(Heard.A_SERVER, true);
     assertThat(judge(partitions, "abc")).as(story).isEqualTo(expected);
   }
 
   @Test
-  void aShortStallOfTheDiskIsSatOut() {
-    hang(Isolation.HUNG_ROUNDS - 1);
-    assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
-  }
-
-  @Test
   void aDiskThatAnswersAgainBringsItBack() {
-    hang(Isolation.HUNG_ROUNDS);
+    rule.endRound(Heard.A_SERVER, true);
     hear(Heard.A_SERVER, 1);
     assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
   }
@@ -95,12 +89,6 @@ class IsolationTest {
   private void hear(Heard heard, int rounds) {
     for (int i = 0; i < rounds; i++) {
       rule.endRound(heard, false);
-    }
-  }
-
-  private void hang(int rounds) {
-    for (int i = 0; i < rounds; i++) {
-      rule.endRound(Heard.A_SERVER, true);
     }
   }
 

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.server.hosting.lun.SimulatedCluster.Server;
 import io.sandrift.server.scsi.disk.Initiator;
 import io.sandrift.server.scsi.disk.Reply;
-import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -356,15 +353,11 @@ class ClusterUnitsTest {
     Initiator one = a.login("one");
     register(one, 1);
     register(a.login("two"), 2);
-    List<VolumeId> fenced = new ArrayList<>();
     b.closeUnit();
-    b.units()
-        .fenceOthersBy(
-            volume -> CompletableFuture.runAsync(() -> fenced.add(volume), Runnable::run));
 
     assertThat(out(one, PREEMPT_AND_ABORT, 1, 2, 0)).isEqualTo("GOOD");
 
-    assertThat(fenced).hasSize(1);
+    assertThat(b.fencedWithoutUnit).hasSize(1);
   }
 
   @Test

@@ -172,6 +172,7 @@ final class SimulatedCluster {
 
   /** One server: a process that can be killed and started again. */
   final class Server {
+    final List<VolumeId> fencedWithoutUnit = new ArrayList<>();
 
     final ServerId id;
     boolean isCutFromZooKeeper;
@@ -242,6 +243,7 @@ final class SimulatedCluster {
               zoo,
               zoo,
               SESSION_TIMEOUT,
+              () -> false,
               new Worker(new Thread(this)),
               () -> nowNanos);
       unit = units.open(VOLUME, NAME, new Fence(this));
@@ -252,7 +254,8 @@ final class SimulatedCluster {
               512,
               unit,
               Runnable::run);
-      units.start();
+      units.start(
+          volume -> CompletableFuture.runAsync(() -> fencedWithoutUnit.add(volume), Runnable::run));
     }
 
     void closeUnit() {

@@ -26,6 +26,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import io.sandrift.volume.repartition.PlanRecords;
 import java.net.InetSocketAddress;
@@ -149,6 +150,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
     volatile boolean isSilent;
 
     private volatile boolean isGone;
+    private final CatalogMirror mirror;
 
     private Server(ServerId id, Path directory) throws Exception {
       this.id = id;
@@ -159,6 +161,8 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       host = storage.logIn("host at " + id);
       PeerCalls calls = peers.at(id);
       MovingCluster cluster = MovingCluster.this;
+      mirror = new CatalogMirror(zookeeper);
+      mirror.start();
       repartitioner =
           new Repartitioner(
               id,
@@ -173,6 +177,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
               cluster::load,
               cluster::isDraining,
               server -> 1,
+              mirror,
               InstantSource.system());
       storage.replication.paceBy(repartitioner.joinPace());
       reconciler =
@@ -184,6 +189,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
               calls,
               repartitioner.orders(),
               () -> freeBytes() - capacityBytes / 50,
+              inputs -> {},
               Duration.ofHours(1));
     }
 
@@ -198,6 +204,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       isGone = true;
       reconciler.close();
       repartitioner.close();
+      mirror.close();
       storage.close();
     }
 

@@ -56,7 +56,7 @@ public final class GroupPortal implements AutoCloseable {
   private final Worker holding = new Worker("group-portal");
 
   private volatile boolean isClosed;
-  private volatile BooleanSupplier isCutOff = () -> false;
+  private final BooleanSupplier isCutOff;
   private volatile long restsUntil = System.nanoTime();
 
   /** Null unless it holds. */
@@ -75,7 +75,9 @@ public final class GroupPortal implements AutoCloseable {
       ServerId self,
       CuratorFramework zookeeper,
       PeerCalls peers,
-      Supplier<Set<ServerId>> members) {
+      Supplier<Set<ServerId>> members,
+      BooleanSupplier isCutOff) {
+    this.isCutOff = isCutOff;
     this.name = name;
     this.address = address;
     this.listener = listener;
@@ -91,13 +93,6 @@ public final class GroupPortal implements AutoCloseable {
     long beat = HolderElection.BEAT.toMillis();
     electing.every(Duration.ofMillis(beat), this::look);
     holding.every(Duration.ofMillis(beat), this::follow);
-  }
-
-  /**
-   * Leaves the portal to the others whenever this server is cut off from them, or its disk hangs.
-   */
-  public void standAsideWhile(BooleanSupplier cutOff) {
-    isCutOff = cutOff;
   }
 
   /** {@code host:port}. */

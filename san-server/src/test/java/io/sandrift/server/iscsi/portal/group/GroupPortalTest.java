@@ -40,6 +40,7 @@ class GroupPortalTest {
         CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(50));
     private final ServerId id;
     private final GroupPortal portal;
+    volatile boolean isCutOff;
     private volatile boolean hasAddress;
     private volatile boolean isLinkDown;
 
@@ -48,7 +49,15 @@ class GroupPortalTest {
       zookeeper.start();
       zookeeper.blockUntilConnected();
       portal =
-          new GroupPortal("group:3260", this, () -> () -> {}, id, zookeeper, this, hosts::keySet);
+          new GroupPortal(
+              "group:3260",
+              this,
+              () -> () -> {},
+              id,
+              zookeeper,
+              this,
+              hosts::keySet,
+              () -> isCutOff);
       portal.start();
       hosts.put(id, this);
       await().until(() -> portal.holder().isPresent());
@@ -113,7 +122,7 @@ class GroupPortalTest {
 
   @Test
   void aHolderThatStandsAsideMakesWay() {
-    first.portal.standAsideWhile(() -> true);
+    first.isCutOff = true;
     await().until(() -> second.hasAddress && !first.hasAddress);
   }
 

@@ -1,4 +1,4 @@
-package io.sandrift.server.replication;
+package io.sandrift.server.store;
 
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.EndListener;
@@ -16,12 +16,12 @@ import java.util.function.Consumer;
  * Notices a disk that hangs: reads, writes or syncs are under way, and none of them ends. A long
  * queue that moves is no hang.
  */
-final class DiskWatch {
+public final class DiskWatch {
 
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
   /** Counts on any thread. */
-  static final class Progress {
+  public static final class Progress {
     private final LongAdder begun = new LongAdder();
     private final LongAdder ended = new LongAdder();
     private final long limit;
@@ -32,16 +32,16 @@ final class DiskWatch {
       this.limit = limit.toNanos();
     }
 
-    void begin() {
+    public void begin() {
       begun.increment();
     }
 
-    void end() {
+    public void end() {
       ended.increment();
     }
 
     /** The same work, counted until it completes. */
-    Consumer<IoCompletion> around(Consumer<IoCompletion> work) {
+    public Consumer<IoCompletion> around(Consumer<IoCompletion> work) {
       return completion -> {
         begin();
         work.accept(
@@ -65,16 +65,16 @@ final class DiskWatch {
   /** Only those that wait on another thread: cached ones go on beside a disk that hangs. */
   final Progress reads = new Progress(LIMIT);
 
-  final Progress writes = new Progress(LIMIT);
+  public final Progress writes = new Progress(LIMIT);
 
   /** A healthy disk with much to write back takes its time. */
-  final Progress syncs = new Progress(Duration.ofSeconds(30));
+  public final Progress syncs = new Progress(Duration.ofSeconds(30));
 
   /** Each thread's calls of the store. One may hang while the others go on. */
   private final Map<Thread, Progress> callers = new ConcurrentHashMap<>();
 
   /** Submits a request, and watches the call. The caller watches what goes on after it. */
-  void submit(Stage store, BlockRequest request) {
+  public void submit(Stage store, BlockRequest request) {
     Progress calls = callers.computeIfAbsent(Thread.currentThread(), any -> new Progress(LIMIT));
     calls.begin();
     try {
@@ -85,7 +85,7 @@ final class DiskWatch {
   }
 
   /** Submits a read, and watches it to its end. */
-  void read(Stage store, BlockRequest request) {
+  public void read(Stage store, BlockRequest request) {
     Read read = new Read();
     request.onEnd(read);
     submit(store, request);

@@ -1,4 +1,4 @@
-package io.sandrift.server.replication;
+package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
