@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -43,6 +42,7 @@ class PowerCutIT {
 
   @TempDir private static Path directory;
   private static RunningCluster cluster;
+  private static PlacedLogins logins;
   private static final List<RawLogin> sessions = new ArrayList<>();
   private static RawLogin flushed;
   private static RawLogin unflushed;
@@ -52,21 +52,19 @@ class PowerCutIT {
 
   @BeforeAll
   static void cutPower() throws Exception {
-    // No policy chooses these servers, so each serves the hosts that reach it.
-    cluster =
-        RunningCluster.start(
-            3, directory, "--replication-unsure-wait", "8s", "--server-services", "none");
+    cluster = RunningCluster.start(3, directory, "--replication-unsure-wait", "8s");
+    logins = new PlacedLogins(cluster);
 
     create("flushed", 2);
     create("unflushed", 2);
     create("single", 1);
-    flushed = login("flushed", "writer");
-    unflushed = login("unflushed", "writer");
-    bystander = login("unflushed", "bystander");
-    single = login("single", "writer");
-    login(1, "unflushed", "reconnects");
-    login(1, "unflushed", "restarts");
-    login(1, "single", "reconnects");
+    flushed = loginAt(3, "flushed", "writer");
+    unflushed = loginAt(3, "unflushed", "writer");
+    bystander = loginAt(3, "unflushed", "bystander");
+    single = loginAt(3, "single", "writer");
+    loginAt(1, "unflushed", "reconnects");
+    loginAt(1, "unflushed", "restarts");
+    loginAt(1, "single", "reconnects");
     writeEverywhere(flushed);
     assertThat(command(flushed, FLUSH)).isEqualTo(GOOD);
     assertThat(command(bystander, FLUSH)).isEqualTo(GOOD);
@@ -141,7 +139,7 @@ class PowerCutIT {
 
     assertThat(command(single, FLUSH)).isEqualTo(WRITES_LOST);
     assertThat(command(single, FLUSH)).isEqualTo(GOOD);
-    assertThat(command(login(1, "single", "reconnects"), FLUSH)).isEqualTo(WRITES_LOST);
+    assertThat(command(login("single", "reconnects"), FLUSH)).isEqualTo(WRITES_LOST);
   }
 
   private static void create(String name, int replicas) throws Exception {
@@ -151,23 +149,15 @@ class PowerCutIT {
     cluster.awaitOutput("volume show " + name, "Copies +%d/%d".formatted(replicas, replicas), SOON);
   }
 
-  private static RawLogin login(String volume, String host) {
-    return login(3, volume, host);
+  private static RawLogin loginAt(int server, String volume, String host) {
+    return kept(logins.at(cluster.server(server), volume, host));
   }
 
-  /** Repeats the login until that server takes it. */
-  private static RawLogin login(int server, String volume, String host) {
-    RawLogin session =
-        Awaitility.await()
-            .atMost(SOON)
-            .ignoreExceptions()
-            .until(
-                () ->
-                    RawLogin.to(
-                        cluster.server(server).portal(),
-                        "iqn.2026-11.io.sandrift:" + volume,
-                        "iqn.2026-11.org.example:" + host),
-                Objects::nonNull);
+  private static RawLogin login(String volume, String host) {
+    return kept(logins.through(cluster.server(3), volume, host));
+  }
+
+  private static RawLogin kept(RawLogin session) {
     sessions.add(session);
     return session;
   }

@@ -6,7 +6,6 @@ import io.sandrift.acceptance.RunningCluster.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,11 +26,12 @@ class SplitIT {
 
   @TempDir private static Path directory;
   private static RunningCluster cluster;
+  private static PlacedLogins logins;
 
   @BeforeAll
   static void start() throws Exception {
-    // No policy chooses these servers, so each serves the hosts that reach it.
-    cluster = RunningCluster.startCuttable(3, directory, "--server-services", "none");
+    cluster = RunningCluster.startCuttable(3, directory);
+    logins = new PlacedLogins(cluster);
 
     cluster.createVolume(
         "db", Map.of("sizeBytes", PARTITIONS << 20, "partitions", PARTITIONS, "replicas", 2));
@@ -80,18 +80,8 @@ class SplitIT {
     cluster.awaitOutput("volume show db", "Copies +2/2", SOON);
   }
 
-  /** Repeats the login until that server takes it. */
   private static RawLogin login(Server server) {
-    return Awaitility.await()
-        .atMost(SOON)
-        .ignoreExceptions()
-        .until(
-            () ->
-                RawLogin.to(
-                    server.portal(),
-                    "iqn.2026-11.io.sandrift:db",
-                    "iqn.2026-11.org.example:" + server.id()),
-            Objects::nonNull);
+    return logins.at(server, "db", server.id());
   }
 
   /** Repeats a command after BUSY or a unit attention. */
