@@ -11,12 +11,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Counts what a store uses, and decides what fits: within its capacity, and on its disk. A slot in
  * use counts whole, less what hosts have trimmed of it. Safe for all threads.
  */
 final class StoreSpace {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreSpace.class);
+
   /** Well below the second after which a disk counts as hung. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -73,7 +77,7 @@ final class StoreSpace {
 
   /** A slot that reads as zeros, or -1 when the store or the disk is full. */
   long takeSlot(SlotPool pool, long now) {
-    boolean isDiskFull = !disk.hasRoom(now);
+    boolean isDiskFull = !hasRoom(now);
     if (!isBelowCapacity(pool.slotBytes()) || (isDiskFull && pool.hasHoles())) {
       return -1;
     }
@@ -89,7 +93,7 @@ final class StoreSpace {
         return false;
       }
     }
-    return disk.hasRoom(now)
+    return hasRoom(now)
         || pool.isSolid(slot, offset, length)
         || (!pool.hasHoles() && disk.hasHalfTheReserve(now));
   }
@@ -110,6 +114,23 @@ final class StoreSpace {
         return;
       }
     } while (isBeingFreed() && isFull(pool));
+  }
+
+  /** What the file system has only set aside for the store's files is room too. */
+  private boolean hasRoom(long now) {
+    if (disk.hasRoom(now)) {
+      return true;
+    }
+    for (SlotPool pool : pools) {
+      try {
+        if (pool.releasePreallocation()) {
+          disk.look(now);
+        }
+      } catch (IOException e) {
+        LOG.debug("Space behind an extent file can't be given back", e);
+      }
+    }
+    return disk.hadRoom();
   }
 
   private long usedBytes() {

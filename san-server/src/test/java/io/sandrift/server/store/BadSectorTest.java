@@ -4,21 +4,17 @@ import static io.sandrift.server.store.Disk.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.block.IoStatus;
-import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.VolatileFiles;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +40,9 @@ class BadSectorTest {
 
   @BeforeEach
   void write() throws Exception {
-    store = ExtentStore.open(directory, StoreOptions.DEFAULT, withBadSectors());
+    store =
+        ExtentStore.open(
+            directory, StoreOptions.DEFAULT, InterceptedFiles.of(files, this::failIfBad));
     source = store.replica(VolumeId.random(), UNIT);
     copy = store.replica(VolumeId.random(), UNIT);
     new Disk(source).write(0, 0, filled(4 * BLOCK, 1));
@@ -112,45 +110,15 @@ class BadSectorTest {
     return true;
   }
 
-  private FileLayer withBadSectors() {
-    return proxy(
-        FileLayer.class,
-        (self, method, arguments) -> {
-          Object result = call(files, method, arguments);
-          return result instanceof FileLayer.ExtentFile file
-              ? withBadSectors(file, arguments[0].toString().endsWith("extents-1024k-0"))
-              : result;
-        });
-  }
-
-  private FileLayer.ExtentFile withBadSectors(FileLayer.ExtentFile file, boolean isFirst) {
-    return proxy(
-        FileLayer.ExtentFile.class,
-        (self, method, arguments) -> {
-          if (method.getName().equals("writeDurably") && !takesWrites) {
-            throw new IOException("Input/output error");
-          }
-          if (isFirst && method.getName().startsWith("read")) {
-            long from = (long) arguments[1];
-            for (long at = from; at < from + ((ByteBuffer) arguments[0]).remaining(); at += BLOCK) {
-              if (isBad.test(at)) {
-                throw new IOException("Input/output error");
-              }
-            }
-          }
-          return call(file, method, arguments);
-        });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-  }
-
-  private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
-    try {
-      return method.invoke(target, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
+  private void failIfBad(Path file, String method, Object[] arguments) throws IOException {
+    boolean fails = method.equals("writeDurably") && !takesWrites;
+    if (file.endsWith("extents-1024k-0") && method.startsWith("read")) {
+      long from = (long) arguments[1];
+      long to = from + ((ByteBuffer) arguments[0]).remaining();
+      fails = LongStream.iterate(from, at -> at < to, at -> at + BLOCK).anyMatch(isBad);
+    }
+    if (fails) {
+      throw new IOException("Input/output error");
     }
   }
 }

@@ -484,6 +484,11 @@ public final class CheckedFile implements ExtentFile {
     return data.punch(FileLayer.FILE_BYTES, BLOCK_BYTES);
   }
 
+  /** Gives back what the file system has set aside from a position on, where nobody writes. */
+  public void releaseFrom(long position) throws IOException {
+    data.punch(position, FileLayer.FILE_BYTES - position);
+  }
+
   /** If this returns false, a part may have been zeroed. */
   @Override
   public boolean punch(long position, long length) throws IOException {

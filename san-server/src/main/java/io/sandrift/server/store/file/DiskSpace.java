@@ -70,7 +70,8 @@ public final class DiskSpace {
     return roomBytes;
   }
 
-  private void look(long now) {
+  /** Asks the file system now. */
+  public void look(long now) {
     long found;
     try {
       found = layer.usableBytes(directory) - reserveBytes;

@@ -72,6 +72,9 @@ public final class SlotPool implements Closeable {
   /** The first slot that was never used. Guarded by this. */
   private long fresh;
 
+  /** Where the files ended at the last {@link #releasePreallocation}. Guarded by this. */
+  private long releasedAt;
+
   /** True until the file system refuses to punch a hole. Tried for each file that is opened. */
   private volatile boolean hasHoles = true;
 
@@ -173,6 +176,23 @@ public final class SlotPool implements Closeable {
       return -1;
     }
     return fresh++;
+  }
+
+  /**
+   * XFS sets space aside behind a growing file, as much as the file holds. This gives it back. The
+   * lock keeps those slots from being taken meanwhile.
+   *
+   * @return false if the file hasn't grown since the last call
+   */
+  public synchronized boolean releasePreallocation() throws IOException {
+    CheckedFile last = hasHoles && position(fresh) > 0 ? files.get(fileIndexOf(fresh)) : null;
+    long end = last == null ? 0 : fileIndexOf(fresh) * FileLayer.FILE_BYTES + last.size();
+    if (last == null || end == releasedAt) {
+      return false;
+    }
+    releasedAt = end;
+    last.releaseFrom(position(fresh));
+    return true;
   }
 
   /** The slot that is likely to be taken next. */
