@@ -66,8 +66,14 @@ final class DemoCluster implements AutoCloseable {
       }
     }
     for (DemoServer server : servers) {
-      server.awaitReady(READY_LIMIT);
+      awaitRegistered(server);
     }
+  }
+
+  /** This process learns of a server's registration a moment after the server is ready. */
+  private void awaitRegistered(DemoServer server) throws IOException, InterruptedException {
+    server.awaitReady(READY_LIMIT);
+    Patience.within(READY_LIMIT, () -> isClosed || membership.find(server.id()).isPresent());
   }
 
   /** The options of {@code sandrift server} for the server with this number. */
@@ -99,7 +105,7 @@ final class DemoCluster implements AutoCloseable {
             server.id() + " has ended, and is started again in " + pause.toSeconds() + " s");
         TimeUnit.MILLISECONDS.sleep(pause.toMillis());
         server.startAgain();
-        server.awaitReady(READY_LIMIT);
+        awaitRegistered(server);
         tell.accept(server.id() + " is back\n" + line(server));
       } catch (IOException e) {
         if (!isClosed) {
