@@ -363,10 +363,13 @@ class AdminApiIT {
                   .replace("{name}", "api")
                   .replace("{snapshot}", "api:described")
                   .replace("{service}", "standard")
-                  .replace("api/recovery", "api/recovery?from=server-1").replace("{kind}", "size?text=1GiB")
+                  .replace("api/recovery", "api/recovery?from=server-1")
+                  .replace("{kind}", "size?text=1GiB")
                   .replace("{id}", known.getOrDefault(collection, "1"));
           wrong.addAll(exchanged(check, "get", template, there, null, 200));
-          if (!there.equals(template) && !template.contains("{service}") && !template.contains("{kind}")) {
+          if (!there.equals(template)
+              && !template.contains("{service}")
+              && !template.contains("{kind}")) {
             String nowhere = template.replaceFirst("\\{[a-z]+}", "nowhere");
             wrong.addAll(exchanged(check, "get", template, nowhere, null, 404));
           }
