@@ -107,7 +107,8 @@ record History(
                         alert.is(AlertType.CATALOG_OUTDATED)
                             || alert.is(AlertType.CATALOG_RESTORED)
                             || alert.is(AlertType.DISK_RESTORED))
-                .map(Alert::summary),
+                .map(Alert::summary)
+                .distinct(),
             capacity.warnings(0).stream())
         .toList();
   }

@@ -54,6 +54,7 @@ public final class Node implements AutoCloseable {
   private final Consumer<Volume> onOnline;
   private final Clock clock = Clock.systemUTC();
   private final CountDownLatch stopping = new CountDownLatch(1);
+  private volatile boolean isAwaitingRecovery;
 
   /** Guarded by this. */
   private final OpenParts parts = new OpenParts();
@@ -95,6 +96,11 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /** Whether the start waits for the catalog's recovery, or was stopped while it did. */
+  boolean isAwaitingRecovery() {
+    return isAwaitingRecovery;
+  }
+
   /** Tries until it succeeds or the server is stopped, since the cause may be ZooKeeper's. */
   private synchronized void restart(String reason) {
     LOG.error("This server stops serving, and starts again: {}", reason);
@@ -118,7 +124,9 @@ public final class Node implements AutoCloseable {
   private StorageStage openStorage() throws SetupException {
     StorageStage storage = StorageStage.open(settings, parts);
     while (storage.catalog().outdated().isPresent()) {
+      isAwaitingRecovery = true;
       RecoveryWait.await(settings, storage, stopping, clock, parts);
+      isAwaitingRecovery = false;
       parts.close();
       storage = StorageStage.open(settings, parts);
     }

@@ -182,7 +182,7 @@ public final class ServerProcess {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (started) {
+    if (started || node.isAwaitingRecovery()) {
       log.info("Stopped");
       Runtime.getRuntime().halt(ExitCode.OK);
     }

@@ -3,6 +3,7 @@ package io.sandrift.volume.redundancy;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.HashSet;
@@ -82,7 +83,7 @@ public final class RedundancyWords {
                 .formatted(Words.listed(volume.awaited()), recover));
       }
       return Optional.of(
-          volume.awaited().isEmpty()
+          MissingDisk.without(volume.awaited()).isEmpty()
               ? recover
               : "start %s; if that can't be done, %s"
                   .formatted(Words.listed(volume.awaited()), recover));

@@ -18,6 +18,7 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
@@ -248,7 +249,9 @@ public final class ClusterResource implements AdminResource {
                           ? "it is being removed, see 'sandrift operation show remove-"
                               + server
                               + "'"
-                          : "start that server"));
+                          : MissingDisk.isOne(server)
+                              ? "it stands for a data directory that an older one has replaced"
+                              : "start that server"));
         });
   }
 
