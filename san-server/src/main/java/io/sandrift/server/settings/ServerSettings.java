@@ -64,8 +64,7 @@ public final class ServerSettings {
           SettingType.text(
               "-", "auto, interface, hook, none", Pattern.compile("auto|interface|hook|none")),
           "auto",
-          "How such an address comes to its holder; auto: hook if there is one, none if forwarded"
-              + " or loopback, else interface.");
+          "How a group portal's address moves to its holder. auto: by the hook if one is set; none if the address is forwarded or loopback; else on an interface.");
 
   public static final Setting<String> PORTALS_GROUP_INTERFACE =
       declare(
@@ -82,7 +81,7 @@ public final class ServerSettings {
           "portals.group-hook",
           SettingType.text("path", "an executable file; empty: none", Pattern.compile(".*")),
           "",
-          "Program that moves it instead, called with take or release, and the IP address.");
+          "Program that moves a group portal's address; called with take or release, and the IP address.");
 
   public static final Setting<List<HostPort>> PORTALS_GROUP_LISTEN =
       declare(
@@ -119,7 +118,7 @@ public final class ServerSettings {
           "peer.silence",
           SettingType.duration(Duration.ofMillis(500), Duration.ofMinutes(1)),
           Duration.ofSeconds(4),
-          "Silence of a server that owes an answer after which its connection is given up.");
+          "Time without an answer after which the connection to another server is closed.");
 
   public static final Setting<String> PEER_CONGESTION_CONTROL =
       declare(
@@ -129,8 +128,7 @@ public final class ServerSettings {
               "of net.ipv4.tcp_allowed_congestion_control; empty: the system's own",
               Pattern.compile("[a-z0-9_]{0,15}")),
           "cubic",
-          "How TCP paces what goes to other servers; they are near each other, and bbr would cost"
-              + " a fifth more processor time.");
+          "TCP congestion control between servers; bbr would cost a fifth more processor time.");
 
   private static final Pattern PATH_OR_NONE = Pattern.compile(".*");
 
@@ -154,7 +152,7 @@ public final class ServerSettings {
           "peer.tls.key",
           SettingType.text("path", "a file in PEM, PKCS#8", PATH_OR_NONE),
           "",
-          "Its private key.");
+          "Private key of peer.tls.certificate.");
 
   public static final Setting<String> PEER_TLS_AUTHORITY =
       declare(
@@ -178,7 +176,7 @@ public final class ServerSettings {
               "up to 63 letters, digits, dots, hyphens and underscores; empty: the host of its peer address",
               Pattern.compile("[A-Za-z0-9._-]{0,63}")),
           "",
-          "What fails together with this server, such as its rack; replicas go to different zones.");
+          "Failure domain of this server, such as its rack; replicas go to different zones.");
 
   public static final Setting<String> SERVER_SERVICES =
       declare(
@@ -199,15 +197,14 @@ public final class ServerSettings {
           "admin.allow-remote",
           SettingType.flag(),
           false,
-          "Allow an admin address that other machines reach; everybody is asked for a token"
-              + " there.");
+          "Allow an admin address that other machines can reach; every request then needs a token.");
 
   public static final Setting<Boolean> ADMIN_INSECURE =
       declare(
           "admin.insecure",
           SettingType.flag(),
           false,
-          "Allow that without TLS; whoever listens on the network can then read the tokens.");
+          "Allow a remote admin address without TLS; anyone on the network can then read the tokens.");
 
   public static final Setting<Boolean> ADMIN_REQUIRE_TOKEN =
       declare(
@@ -228,7 +225,7 @@ public final class ServerSettings {
           "admin.tls.certificate",
           SettingType.text("path", "a file in PEM; empty: no TLS", Pattern.compile(".*")),
           "",
-          "Certificate of the admin API, with those between it and its authority.");
+          "Certificate of the admin API, followed by any intermediate certificates.");
 
   public static final Setting<String> ADMIN_TLS_KEY =
       declare(
@@ -236,7 +233,7 @@ public final class ServerSettings {
           SettingType.text(
               "path", "a file in PEM, PKCS#8, that only its owner can read", Pattern.compile(".*")),
           "",
-          "Its private key.");
+          "Private key of admin.tls.certificate.");
 
   public static final Setting<String> ZOOKEEPER_CONNECT =
       declare(
@@ -257,28 +254,28 @@ public final class ServerSettings {
               "1 to 64 letters, digits and . _ -; empty: nobody is asked",
               Pattern.compile("[\\w.-]{0,64}")),
           "",
-          "Name of the cluster in the ensemble; with one, what it keeps there is for it alone.");
+          "User name of the cluster in ZooKeeper; if set, only this user can access the cluster's znodes.");
 
   public static final Setting<String> ZOOKEEPER_PASSWORD_FILE =
       declare(
           "zookeeper.password-file",
           SettingType.text("path", "a file that only its owner can read", PATH_OR_NONE),
           "",
-          "File whose first line is the password of that name.");
+          "File whose first line is the password of zookeeper.user.");
 
   public static final Setting<String> ZOOKEEPER_SCHEME =
       declare(
           "zookeeper.scheme",
           SettingType.text("-", "sasl, digest", Pattern.compile("sasl|digest")),
           "sasl",
-          "How the name is proven: by SASL (DIGEST-MD5) or by what ZooKeeper calls digest.");
+          "How zookeeper.user authenticates: by SASL (DIGEST-MD5) or by ZooKeeper's digest scheme.");
 
   public static final Setting<Boolean> ZOOKEEPER_OPEN_ZNODES =
       declare(
           "zookeeper.open-znodes",
           SettingType.flag(),
           false,
-          "Leave it open to all, while the servers of a running cluster are given a name in turn.");
+          "Leave the znodes open to all, while zookeeper.user is introduced one server at a time.");
 
   public static final Setting<String> ZOOKEEPER_TLS_AUTHORITY =
       declare(
@@ -314,7 +311,7 @@ public final class ServerSettings {
           "store.capacity",
           SettingType.size(0, 1L << 50),
           0L,
-          "Most that all volumes may take here; 0 is whatever the file system gives.");
+          "Maximum space for all volumes on this server; 0 is the whole file system.");
 
   public static final Setting<Integer> STORE_OVERCOMMIT =
       declare(
@@ -328,7 +325,7 @@ public final class ServerSettings {
           "store.reserve",
           SettingType.size(0, 1L << 44),
           256L << 20,
-          "Space of the file system that stays free, so that the store itself never hits its end.");
+          "Space that stays free in the file system, so that the store's index never runs out of it.");
 
   public static final Setting<Duration> STORE_FLUSH_TARGET =
       declare(
@@ -364,21 +361,21 @@ public final class ServerSettings {
           "store.scrub-rate",
           SettingType.rate(1L << 20, 1L << 40),
           32L << 20,
-          "Most that a scrub reads in a second.");
+          "Maximum rate at which a scrub reads.");
 
   public static final Setting<String> VOLUME_REPLICAS =
       declare(
           "volume.replicas",
           SettingType.text("-", "auto, 1, 2, 3", Pattern.compile("auto|[123]")),
           "auto",
-          "Replicas of a new volume unless it says; auto: 2 with two servers or more, else 1.");
+          "Default number of replicas of a new volume; auto: 2 with two servers or more, else 1.");
 
   public static final Setting<Integer> VOLUME_KEEP_OPEN =
       declare(
           "volume.keep-open",
           SettingType.count("volumes", 0, 100_000),
           16,
-          "Up to so many volumes all stay open; with more, each is opened when it is needed. Clones don't count.");
+          "Number of volumes up to which all stay open; with more, each is opened on demand. Clones don't count.");
 
   public static final Setting<Duration> VOLUME_CLOSE_AFTER =
       declare(
@@ -399,7 +396,7 @@ public final class ServerSettings {
           "replication.rebuild-after",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
           Duration.ofMinutes(15),
-          "Time that a replica may be away before a new one is made at another server.");
+          "Time that a replica may be unavailable before it is rebuilt on another server.");
 
   public static final Setting<Duration> REPLICATION_UNSURE_WAIT =
       declare(
@@ -428,8 +425,7 @@ public final class ServerSettings {
           "limits.discovery-sessions",
           SettingType.count("sessions", 1, 10_000),
           32,
-          "Most discovery sessions at a time, beside the others; for a new one an old one is"
-              + " closed.");
+          "Maximum number of discovery sessions, apart from limits.sessions; a new one replaces an old one.");
 
   public static final Setting<Duration> LIMIT_DISCOVERY_TIME =
       declare(
@@ -446,16 +442,14 @@ public final class ServerSettings {
               "addresses and networks such as 10.1.0.0/16, with commas; empty: none",
               Pattern.compile("([0-9a-fA-F.:/]+(\\s*,\\s*[0-9a-fA-F.:/]+)*)?")),
           "",
-          "Where many initiators share an address, as behind a proxy; what one address may take"
-              + " isn't held against them.");
+          "Addresses that many initiators share, such as a proxy's; the limits for one address don't apply to them.");
 
   public static final Setting<Integer> LIMIT_LOGINS =
       declare(
           "limits.logins",
           SettingType.count("connections", 1, 100_000),
           12_288,
-          "Most connections at a time that haven't finished their login; for a new one, one that"
-              + " was silent long is closed.");
+          "Maximum number of connections that haven't finished their login; a new one replaces one that has long been silent.");
 
   public static final Setting<Duration> LIMIT_LOGIN_TIMEOUT =
       declare(
@@ -469,7 +463,7 @@ public final class ServerSettings {
           "limits.text-bytes",
           SettingType.segment(8192, 1 << 20),
           16 << 10,
-          "Most text of one login or text negotiation, over all its PDUs.");
+          "Maximum text of one login or text negotiation, over all its PDUs.");
 
   public static final Setting<Integer> LIMIT_PDU_BYTES =
       declare(
@@ -490,8 +484,7 @@ public final class ServerSettings {
           "limits.bytes-in-flight",
           SettingType.size(0, 1L << 34),
           0L,
-          "Most data that may be on their way through this server, read and written; 0 is half of"
-              + " Java's direct memory.");
+          "Memory for the data of reads and writes in progress; 0 is half of Java's direct memory.");
 
   public static final Setting<Integer> ISCSI_FIRST_BURST =
       declare(
@@ -527,14 +520,14 @@ public final class ServerSettings {
           "iscsi.nop-in-interval",
           SettingType.duration(Duration.ofMillis(100), Duration.ofHours(1)),
           Duration.ofSeconds(60),
-          "Silence of a session after which the target asks whether it still lives (NOP-In).");
+          "Idle time after which the target pings a session (NOP-In).");
 
   public static final Setting<Duration> ISCSI_NOP_IN_TIMEOUT =
       declare(
           "iscsi.nop-in-timeout",
           SettingType.duration(Duration.ofMillis(100), Duration.ofHours(1)),
           Duration.ofSeconds(30),
-          "Time that it has to answer before its connection is closed.");
+          "Time that a session has to answer a ping before its connection is closed.");
 
   public static final Setting<Boolean> ACCESS_OPEN =
       declare(
@@ -548,42 +541,42 @@ public final class ServerSettings {
           "chap.user",
           SettingType.text("-", "1 to 255 characters; empty: nobody is asked", CHAP_NAME),
           "",
-          "Name that every initiator must prove by CHAP before it mounts a volume.");
+          "CHAP user that every initiator must authenticate as before it mounts a volume.");
 
   public static final Setting<String> CHAP_SECRET_FILE =
       declare(
           "chap.secret-file",
           SettingType.text("path", "a file that only its owner can read", Pattern.compile(".*")),
           "",
-          "File whose first line is the secret of that name, 12 to 255 bytes.");
+          "File whose first line is the secret of chap.user, 12 to 255 bytes.");
 
   public static final Setting<String> CHAP_TARGET_USER =
       declare(
           "chap.target-user",
           SettingType.text("-", "1 to 255 characters; empty: the target proves nothing", CHAP_NAME),
           "",
-          "Name that this server proves in turn to an initiator that asks for it (mutual CHAP).");
+          "CHAP user that this server authenticates as, if an initiator asks (mutual CHAP).");
 
   public static final Setting<String> CHAP_TARGET_SECRET_FILE =
       declare(
           "chap.target-secret-file",
           SettingType.text("path", "a file that only its owner can read", Pattern.compile(".*")),
           "",
-          "File whose first line is the secret of that name; another one than the initiators'.");
+          "File whose first line is the secret of chap.target-user; it must differ from the initiators' secrets.");
 
   public static final Setting<Integer> LOAD_KNEE =
       declare(
           "load.knee",
           SettingType.count("commands", 0, 65_536),
           0,
-          "Commands under way from which latency climbs here; 0: learned at run time.");
+          "Number of concurrent commands above which this server's latency rises; 0: learned at run time.");
 
   public static final Setting<Duration> LOAD_UNLOADED_LATENCY =
       declare(
           "load.unloaded-latency",
           SettingType.duration(Duration.ZERO, Duration.ofMinutes(1)),
           Duration.ZERO,
-          "Time of a command with little to do, 99th percentile; 0: learned at run time.");
+          "Latency of a command on a lightly loaded server, 99th percentile; 0: learned at run time.");
 
   public static final Setting<Integer> LOAD_NETWORK_SPEED =
       declare(
@@ -624,29 +617,28 @@ public final class ServerSettings {
           "distribution.reservation-answer",
           SettingType.duration(Duration.ofMillis(10), Duration.ofSeconds(10)),
           Duration.ofMillis(500),
-          "How long a login waits for the selected server to keep a place, before another is"
-              + " tried.");
+          "How long a login waits for the selected server to reserve a place, before another is tried.");
 
   public static final Setting<Duration> DISTRIBUTION_LOGOUT =
       declare(
           "distribution.logout-deadline",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofMinutes(10)),
           Duration.ofSeconds(5),
-          "Time that a session which is to move has for its logout before it is dropped.");
+          "Time that a moving session has to log out before it is dropped.");
 
   public static final Setting<Duration> DISTRIBUTION_ARRIVAL =
       declare(
           "distribution.arrival-limit",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofMinutes(10)),
           Duration.ofSeconds(20),
-          "Time for which a place is kept for a client at the server that it was sent to.");
+          "Time for which a redirected client's place stays reserved.");
 
   public static final Setting<Integer> DISTRIBUTION_LOG_ENTRIES =
       declare(
           "distribution.log-entries",
           SettingType.count("entries", 1, 1_000_000),
           10_000,
-          "How many decisions on who is served where this server remembers.");
+          "Number of placement decisions that this server remembers.");
 
   public static final Setting<Boolean> REPARTITION_AUTO_REBALANCE =
       declare(
@@ -660,15 +652,14 @@ public final class ServerSettings {
           "repartition.auto-rebalance-interval",
           SettingType.duration(Duration.ofSeconds(1), Duration.ofHours(1)),
           Duration.ofSeconds(20),
-          "How often repartition.auto-rebalance looks; what it finds three times in a row is"
-              + " done.");
+          "Interval of the checks of repartition.auto-rebalance; it acts after three equal results in a row.");
 
   public static final Setting<Duration> SHUTDOWN_TIMEOUT =
       declare(
           "shutdown.timeout",
           SettingType.duration(Duration.ofMillis(100), Duration.ofMinutes(10)),
           Duration.ofSeconds(10),
-          "Time that a stop may take before what is left of it is cut short.");
+          "Time that an orderly stop may take before the process exits anyway.");
 
   private ServerSettings() {}
 
