@@ -18,6 +18,7 @@ import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,6 +128,34 @@ public final class Membership implements AutoCloseable {
   /** Whether no member precedes that server. The first member runs the cluster-wide tasks. */
   public boolean isFirst(ServerId id) {
     return members().stream().allMatch(member -> id.compareTo(member.id()) <= 0);
+  }
+
+  /**
+   * Waits until no process is registered as that server. A dead one's registration ends with its
+   * session.
+   *
+   * @return false if one is still registered after the limit
+   */
+  public static boolean awaitUnregistered(
+      CuratorFramework zookeeper, ServerId server, Duration limit) {
+    long end = System.nanoTime() + limit.toNanos();
+    try {
+      while (true) {
+        CountDownLatch changed = new CountDownLatch(1);
+        Watcher watcher = event -> changed.countDown();
+        if (zookeeper.checkExists().usingWatcher(watcher).forPath(SERVERS + "/" + server) == null) {
+          return true;
+        }
+        if (!changed.await(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          return false;
+        }
+      }
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new MembershipException("could not read the registration of " + server + ": " + e, e);
+    }
   }
 
   /** Adds a listener; it isn't told of members that are already listed. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
@@ -53,6 +54,30 @@ class MembershipTest {
   void disconnect() {
     first.close();
     second.close();
+  }
+
+  @Test
+  void aRunningServerDoesNotCountAsUnregistered() {
+    try (Membership running = new Membership(first)) {
+      running.register(member("original", UUID.randomUUID()));
+
+      assertThat(
+              Membership.awaitUnregistered(
+                  second, new ServerId("original"), Duration.ofMillis(100)))
+          .isFalse();
+    }
+  }
+
+  @Test
+  void theWaitForARegistrationsEndIsOverWhenItsSessionEnds() {
+    new Membership(first).register(member("dead", UUID.randomUUID()));
+    CompletableFuture<Boolean> ended =
+        CompletableFuture.supplyAsync(
+            () -> Membership.awaitUnregistered(second, new ServerId("dead"), SOON));
+
+    first.close();
+
+    assertThat(ended.join()).isTrue();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.sandrift.server.node;
 
+import io.sandrift.load.membership.Membership;
+import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.catalog.CatalogCheck;
 import io.sandrift.server.hosting.catalog.OldCopies;
@@ -14,6 +16,7 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
@@ -64,6 +67,7 @@ record CatalogStart(
       // An empty replacement is behind, too, but the operator has accepted that loss.
       if (result instanceof CatalogCheck.Result.OldDisk old
           && !(replacement.isPresent() && store.volumes().isEmpty())) {
+        requireNotRunning(self, zookeeper);
         String effect =
             new OldCopies(self, ledger, store.volumes(), new PartitionMaps(zookeeper), mirror)
                 .withdraw();
@@ -75,8 +79,21 @@ record CatalogStart(
       return new CatalogStart(check, Optional.empty(), replacement, oldDisk);
     } catch (IOException e) {
       throw new SetupException(files(directory) + " can't be used (" + e + "); check the disk", e);
-    } catch (CatalogException e) {
+    } catch (CatalogException | MembershipException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** A backup that is tried out beside the original must not take that one out of its sets. */
+  private static void requireNotRunning(ServerId self, CuratorFramework zookeeper)
+      throws SetupException {
+    Duration session =
+        Duration.ofMillis(zookeeper.getZookeeperClient().getLastNegotiatedSessionTimeoutMs());
+    if (!Membership.awaitUnregistered(zookeeper, self, session.multipliedBy(2))) {
+      throw new SetupException(
+          "this data directory is an older copy of that of server "
+              + self
+              + ", which is running; stop that server first if this copy is to replace it");
     }
   }
 

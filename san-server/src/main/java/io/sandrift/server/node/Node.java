@@ -135,7 +135,24 @@ public final class Node implements AutoCloseable {
 
   private Running open() throws SetupException {
     InetSocketAddress address = AdminSetup.address(settings);
-    StorageStage ground = openStorage();
+    while (true) {
+      StorageStage ground = openStorage();
+      try {
+        return open(address, ground);
+      } catch (SetupException | RuntimeException e) {
+        if (!ground.catalog().check().contradiction().toCompletableFuture().isDone()
+            || stopping.getCount() == 0) {
+          throw e;
+        }
+        // Another server has found the catalog old meanwhile. This one must wait for the recovery,
+        // too.
+        LOG.warn("The start begins again: {}", e.getMessage());
+        parts.close();
+      }
+    }
+  }
+
+  private Running open(InetSocketAddress address, StorageStage ground) throws SetupException {
     ClusterStage cluster = ClusterStage.open(settings, ground, parts);
     VolumeStage volumes = VolumeStage.open(settings, ground, cluster, onOnline, clock, parts);
     BalancingStage balance = BalancingStage.open(settings, ground, cluster, volumes, clock, parts);

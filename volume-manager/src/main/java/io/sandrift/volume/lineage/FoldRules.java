@@ -64,11 +64,11 @@ public final class FoldRules {
   }
 
   /**
-   * As {@link #foldable}, for a lineage with one copy. If its disk is lost, a backup of the data
-   * directory takes its place, and that has layers in the branches of its time. So the latest
-   * branches that have lived for a while stay.
+   * As {@link #foldable}, but keeps the latest branches that have lived for a while. If all disks
+   * are lost, a backup of a data directory takes their place, and that has layers in the branches
+   * of its time.
    */
-  public static Set<Long> foldableWithOneCopy(Lineage lineage, Instant now) {
+  public static Set<Long> foldableNow(Lineage lineage, Instant now) {
     Set<Long> foldable = new HashSet<>(foldable(lineage));
     // A branch's number is at least the second in which it began.
     long recent = now.minus(SHORT_LIFE).getEpochSecond();

@@ -171,10 +171,8 @@ public final class Lineages {
   }
 
   /** The branches to fold now, unless a limit calls for all that can be. */
-  public Set<Long> dueForFolding(Lineage lineage, boolean isReplicated) {
-    return isReplicated
-        ? FoldRules.foldable(lineage)
-        : FoldRules.foldableWithOneCopy(lineage, now());
+  public Set<Long> dueForFolding(Lineage lineage) {
+    return FoldRules.foldableNow(lineage, now());
   }
 
   /**

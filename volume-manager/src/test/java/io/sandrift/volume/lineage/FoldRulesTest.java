@@ -79,24 +79,24 @@ class FoldRulesTest {
   }
 
   @Test
-  void aSingleCopyKeepsItsLatestLongLivedBranchesForARestoredDirectory() {
+  void aLineageKeepsItsLatestLongLivedBranchesForARestoredDirectory() {
     List<Long> nightly = new ArrayList<>();
     for (int day = 0; day < 100; day++) {
       now = now.plus(Duration.ofDays(1));
       rollBackAndDelete(db);
       nightly.add(lineage.number());
-      lineage = FoldRules.fold(lineage, FoldRules.foldableWithOneCopy(lineage, now));
+      lineage = FoldRules.fold(lineage, FoldRules.foldableNow(lineage, now));
     }
     assertThat(lineage.branches().stream().skip(1).map(Branch::number))
         .containsExactlyElementsOf(nightly.subList(83, 100));
   }
 
   @Test
-  void aSingleCopyKeepsNoShortLivedBranches() {
+  void aLineageKeepsNoShortLivedBranches() {
     for (int i = 0; i < 5; i++) {
       rollBackAndDelete(db);
     }
-    assertThat(FoldRules.foldableWithOneCopy(lineage, now)).hasSize(4);
+    assertThat(FoldRules.foldableNow(lineage, now)).hasSize(4);
   }
 
   @Test

@@ -32,10 +32,11 @@ public final class CheckedServers {
   private static final Duration LONGEST_ABSENCE = Duration.ofMinutes(1);
 
   /**
-   * A ZooKeeper process numbers its sessions upwards from its start time in milliseconds, times
-   * 65,536. So ids that are this close come from one process: no restart takes just 16 ms.
+   * A ZooKeeper process numbers its sessions upwards from its machine's uptime at its start, in
+   * milliseconds, times 65,536. So ids that are this close come from one process, unless another
+   * started in the same millisecond after a reboot.
    */
-  private static final long SESSIONS_OF_ONE_PROCESS = 1 << 20;
+  private static final long SESSIONS_OF_ONE_PROCESS = 1 << 15;
 
   private static final int SESSIONS_KEPT = 16;
   private static final int FORMAT = 1;

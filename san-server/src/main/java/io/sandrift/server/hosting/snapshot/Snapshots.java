@@ -165,7 +165,7 @@ public final class Snapshots implements AutoCloseable {
   }
 
   private void foldWhatIsDue(VolumeId id) {
-    fold(id, lineages.dueForFolding(lineages.read(id), freshMapWithoutOpening(id).isReplicated()));
+    fold(id, lineages.dueForFolding(lineages.read(id)));
   }
 
   private void fold(VolumeId id, Set<Long> foldable) {
