@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-/** Hears how a request has ended; see {@link BlockRequest#onEnd}. It must not block. */
+/** Is notified when a request ends; see {@link BlockRequest#onEnd}. Must not block. */
 @FunctionalInterface
 public interface EndListener {
 

@@ -7,12 +7,9 @@ import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Optional;
 
-/**
- * What this server knows of a lineage without opening it.
- *
- * @param volume its carrier
- * @param extents empty if the store has nothing of it
- */
+/** The facts that this server has about a lineage without opening it.
+ * @param volume the synthetic volume that stands for the lineage
+ * @param extents empty if the store has nothing of the lineage */
 public record KnownLineage(
     Volume volume, PackedMap map, Lineage lineage, Optional<ExtentUsage> extents) {
 

@@ -41,12 +41,9 @@ public interface KnownLineages {
     return Set.of();
   }
 
-  /**
-   * Tells of every lineage, then of each whose volumes, map or snapshots change. The listener must
-   * not block.
-   */
+  /** Reports every lineage, and then each one whose volumes, map or snapshots change. The listener must not block. */
   default void watch(Consumer<VolumeId> listener) {}
 
-  /** Blocks until this is no older than the call. */
+  /** Blocks until this view includes all changes made before the call. */
   default void catchUp() {}
 }

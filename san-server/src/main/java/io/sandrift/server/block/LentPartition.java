@@ -1,9 +1,6 @@
 package io.sandrift.server.block;
 
-/**
- * A partition whose extents only the borrower touches, mostly its replica: its gate stays shut.
- * Safe for all threads.
- */
+/** Exclusive access to a partition's extents, usually for its replica. The partition's gate stays shut meanwhile. Safe for all threads. */
 public final class LentPartition {
   private final PartitionGate gate;
   private final Runnable giveBack;
@@ -23,7 +20,7 @@ public final class LentPartition {
     gate.count(request);
   }
 
-  /** The gate goes by the map again. */
+  /** Returns the partition, so that its gate follows the map again. */
   public void giveBack() {
     giveBack.run();
   }

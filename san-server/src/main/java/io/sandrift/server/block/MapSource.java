@@ -3,18 +3,14 @@ package io.sandrift.server.block;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a volume's partition map is had from. Safe for all threads. */
+/** Supplies a volume's partition map. Safe for all threads. */
 public interface MapSource {
 
-  /** The newest map that this server has heard of. */
+  /** The newest map that this server knows. */
   PartitionMap current();
 
-  /**
-   * Looks for a newer map than {@code known}, since an owner has said that there is one. Many may
-   * ask at once; they share one look.
-   *
-   * @return the newest map, perhaps {@code known} again; fails when it can't be read now
-   */
+  /** Fetches a newer map than {@code known}, after a primary has reported that one exists. Concurrent callers share one fetch.
+ * @return the newest map, perhaps {@code known} again; fails when it can't be read now */
   CompletableFuture<PartitionMap> refresh(PartitionMap known);
 
   /**

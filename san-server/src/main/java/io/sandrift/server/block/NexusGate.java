@@ -3,13 +3,8 @@ package io.sandrift.server.block;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The way in to one owner's share of a volume for one nexus at one epoch. All its I/O passes here,
- * is counted while it is under way, and finds the gate shut once the nexus has logged in anew.
- *
- * <p>Shutting completes only when no request is in flight, so no older request can follow once the
- * newer epoch is admitted. Safe for all threads.
- */
+/** Admits the I/O of one nexus, at one epoch, to one server's partitions of a volume. The gate counts requests in flight, and is shut when the nexus logs in again.
+ * <p>Shutting completes only when no request is in flight, so no older request can follow once the newer epoch is admitted. Safe for all threads. */
 public final class NexusGate implements Stage, EndListener {
 
   private static final long SHUT = 1L << 62;
@@ -35,7 +30,7 @@ public final class NexusGate implements Stage, EndListener {
     this.next = next;
   }
 
-  /** Ends it with FENCED if the gate is shut. */
+  /** Ends the request with FENCED if the gate is shut. */
   @Override
   public void submit(BlockRequest request) {
     if (enter()) {
@@ -89,12 +84,9 @@ public final class NexusGate implements Stage, EndListener {
     return (state.get() & SHUT) != 0;
   }
 
-  /**
-   * Lets nothing in any more.
-   *
-   * @param fenced whether the nexus has logged in anew; its present user is told, once
-   * @param quiet run when nothing is under way, perhaps at once
-   */
+  /** Stops admitting requests.
+ * @param fenced whether the nexus has logged in again; the gate's current user is then told once
+ * @param quiet run when no request is in flight, perhaps at once */
   void shut(boolean fenced, Runnable quiet) {
     Runnable listener;
     synchronized (this) {

@@ -1,11 +1,8 @@
 package io.sandrift.server.block;
 
-/**
- * What one partition of a volume has done at its owner so far.
- *
+/** The activity of one partition at its primary so far.
  * @param partition its number in the volume
- * @param operations reads and changes that ended
+ * @param operations completed reads and changes
  * @param bytes read and changed
- * @param underWay requests under way now
- */
+ * @param underWay requests in flight now */
 public record PartitionActivity(int partition, long operations, long bytes, int underWay) {}

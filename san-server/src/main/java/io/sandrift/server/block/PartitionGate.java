@@ -3,13 +3,8 @@ package io.sandrift.server.block;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * One partition at one server: whether its requests are let in, and how many are under way.
- *
- * <p>It is open while this server has the only copy: a request that carries the entry's epoch goes
- * in. Shut and quiet, it can be lent: to a replica, or to whoever frees leftovers. Safe for all
- * threads; letting a request in is one atomic addition.
- */
+/** Admits and counts the requests of one partition at one server.
+ * <p>The gate is open while this server has the only replica, and admits requests that carry the map entry's epoch. When it is shut and idle, the partition can be lent to a replica, or for freeing leftovers. Safe for all threads; admitting a request is one atomic addition. */
 final class PartitionGate {
 
   private static final long NOT_OPEN = 1L << 62;
@@ -17,13 +12,13 @@ final class PartitionGate {
   private final AtomicLong state = new AtomicLong(NOT_OPEN);
   private volatile long epoch;
 
-  /** No later version of the map has shut it. */
+  /** The newest map version that has shut the gate. */
   private volatile int shutBy;
 
   /** Guarded by this, like all transitions. */
   private boolean isLent;
 
-  /** Whether the replica that it is lent to serves it. */
+  /** Whether the replica that borrowed the partition is its primary. */
   volatile boolean isLed;
 
   final LongAdder reads = new LongAdder();
@@ -31,15 +26,13 @@ final class PartitionGate {
   final LongAdder bytesRead = new LongAdder();
   final LongAdder bytesWritten = new LongAdder();
 
-  /**
-   * @param version of the map that this server begins with: what an earlier process of it gave away
-   *     is in that map
-   */
+  /** 
+ * @param version the version of this server's first map, which reflects all partitions that an earlier process gave up */
   PartitionGate(int version) {
     shutBy = version;
   }
 
-  /** Lets a request in, which then calls {@link #leave}; or doesn't. */
+  /** Tries to admit a request. An admitted request must call {@link #leave}. */
   boolean enter(long requestEpoch) {
     if ((state.incrementAndGet() & NOT_OPEN) == 0 && epoch == requestEpoch) {
       return true;
@@ -77,7 +70,7 @@ final class PartitionGate {
     if (isOpen()) {
       shutBy = version;
     }
-    // Shut first: nothing may come in by the new entry.
+    // Shut first, so that no request enters with the new epoch.
     state.getAndUpdate(value -> value | NOT_OPEN);
     epoch = newEpoch;
   }

@@ -2,10 +2,7 @@ package io.sandrift.server.block;
 
 import io.sandrift.volume.stripe.StripeLayout;
 
-/**
- * The stage at which a request finds its partition here, or learns that it has moved. All
- * partitions of a volume have a gate, whoever owns them. Safe for all threads.
- */
+/** The stage at which a request enters its partition, or learns that the partition has moved. Every partition of a volume has a gate, wherever its primary is. Safe for all threads. */
 final class PartitionGates implements Stage, EndListener {
 
   private final StripeLayout layout;
@@ -56,10 +53,7 @@ final class PartitionGates implements Stage, EndListener {
     request.end(status);
   }
 
-  /**
-   * Lets through what concerns all partitions here, if all that the sender's map places here still
-   * are; {@link RangeRequestRetry} says what follows from that.
-   */
+  /** Admits a request for all local partitions, if all that the sender's map places here are still here. {@link RangeRequestRetry} explains why. */
   private void toAll(BlockRequest request) {
     for (PartitionGate gate : gates) {
       if (!gate.passes(request.epoch())) {
@@ -70,10 +64,7 @@ final class PartitionGates implements Stage, EndListener {
     next.submit(request);
   }
 
-  /**
-   * An atomic request may go on in the units behind its first: it passes the gates of their
-   * partitions as well, and if they aren't all here, nobody can carry it out.
-   */
+  /** An atomic request may extend into further units, and must pass their partitions' gates too. If those partitions aren't all here, no server can execute it. */
   private boolean enterTheRest(BlockRequest request) {
     int partitions = partitions(request);
     for (int i = 1; i < partitions; i++) {

@@ -9,28 +9,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A FLUSH or an ALLOCATION: asks all owners of a range at once, and has ended when all have. One
- * owner's failure is the whole's. A FLUSH asks the secondaries, too.
- *
- * <p>Each is told the version of the map by which they were chosen. One that has given any of its
- * partitions away by a newer map answers MOVED, and then all are asked anew by that map, since the
- * partition may be at a server that was not asked. So when all have answered OK, then each
- * partition of the range was, at some moment after the request began, at the owner that was asked
- * and nowhere later:
- *
- * <ul>
- *   <li>Whatever had been acknowledged before the request began was written at that owner, which
- *       has flushed it since, or at an earlier one.
- *   <li>Whatever an earlier owner had acknowledged was copied to the next, and flushed there,
- *       before the map named the next (the end of a join). That holds also for an owner that has
- *       not heard yet that the partition is its own: there is nothing newer then.
+/** A FLUSH or an ALLOCATION: asks all primaries of a range at once, and ends when all have answered. If one fails, the request fails. A FLUSH also asks the secondaries.
+ * <p>Each server is told the version of the map that selected it. A server that has given up a partition in a newer map answers MOVED. All are then asked again by that map, since the partition may be at a server that was not asked. So if all answer OK, each partition of the range was, at some moment after the request began, at the primary that was asked, and had not moved on: <ul>
+ * <li>Every write acknowledged before the request began was written at that primary, which has flushed it since, or at an earlier primary.
+ * <li>Every write that an earlier primary acknowledged was copied to the next primary, and flushed there, before the map named the next (the end of a join). This also holds for a primary that doesn't know yet that it has the partition: there are no newer writes then.
  * </ul>
- *
- * <p>An owner is asked even when this nexus has written nothing there: SYNCHRONIZE CACHE (SBC-3
- * 5.22) covers what any nexus wrote, through whichever server, and only the owner knows. One that
- * has nothing to sync says so at once, without touching its disk.
- */
+ * <p>A primary is asked even if this nexus has written nothing there: SYNCHRONIZE CACHE (SBC-3 5.22) covers the writes of every nexus through any server, and only the primary knows those. A primary with nothing to sync answers at once, without touching its disk. */
 final class RangeRequestRetry extends RequestRetry {
 
   private final Route route;
@@ -103,7 +87,7 @@ final class RangeRequestRetry extends RequestRetry {
       }
     }
 
-    /** What can't be mended by another attempt outweighs what can. */
+    /** A permanent failure outranks one that a retry can fix. */
     private Failure worse(@Nullable Failure known, Failure another) {
       return known == null || mayBeTriedAgain(known.status, known.wasHere) ? another : known;
     }

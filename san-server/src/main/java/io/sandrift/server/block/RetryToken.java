@@ -1,12 +1,8 @@
 package io.sandrift.server.block;
 
-/**
- * What lets a COMPARE AND WRITE be sent to a replicated partition again, and be carried out once.
- *
- * @param number no other request of the same login has it
- * @param inDoubtSince the epoch of the first attempt that may have been carried out; 0 if there was
- *     none
- */
+/** Lets a COMPARE AND WRITE be resent to a replicated partition, yet executed only once.
+ * @param number unique among the requests of one login
+ * @param inDoubtSince the epoch of the first attempt that may have been executed; 0 if there was none */
 public record RetryToken(long number, long inDoubtSince) {
   public boolean isInDoubt() {
     return inDoubtSince != 0;

@@ -10,18 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stage that gives each request its {@link View}, and holds writes for the cut of a snapshot.
- * Safe for all threads.
- *
- * <p>A point that is being taken concerns writes here from {@link #hold} on, not from when this
- * server hears of it: else each server would cut at another moment. A server that begins to own
- * partitions can't know whether their last owner has held, so it counts all points; a cut that it
- * spoils by that is refused, and tried again.
- */
+/** The stage that gives each request its {@link View}, and holds writes for the cut of a snapshot. Safe for all threads.
+ * <p>A pending point affects writes here from {@link #hold} on, not from when this server learns of it; otherwise each server would cut at a different moment. A server that takes over partitions can't know whether the previous primary held writes, so it counts all points. If that spoils a cut, the cut is refused and retried. */
 public final class SnapshotGate implements Stage {
 
-  /** More are answered with UNAVAILABLE, and initiators come again. */
+  /** Further writes are answered with UNAVAILABLE, and initiators retry them. */
   private static final int MAX_HELD = 16 * 1024;
 
   private final Stage next;
@@ -75,11 +68,8 @@ public final class SnapshotGate implements Stage {
     return known.views().get(number);
   }
 
-  /**
-   * Takes up a lineage, unless a newer one is known.
-   *
-   * @return completes when no write by an older one is under way
-   */
+  /** Adopts a lineage, unless a newer one is known.
+ * @return completes when no write under an older lineage is in flight */
   public synchronized CompletableFuture<Void> follow(Lineage lineage) {
     if (lineage.version() > lineage().version()) {
       use(lineage);
@@ -92,7 +82,7 @@ public final class SnapshotGate implements Stage {
     return source.get().thenCompose(this::follow);
   }
 
-  /** The same before this server serves a partition that another one has served. */
+  /** Refreshes the lineage before this server takes over a partition from another server. */
   public CompletableFuture<Void> refreshForTakeover() {
     return source.get().thenCompose(this::countAll);
   }
@@ -121,13 +111,8 @@ public final class SnapshotGate implements Stage {
     }
   }
 
-  /**
-   * Lets no write in until {@link #release}; those after it aren't part of the points up to that
-   * number.
-   *
-   * @return completes when no write is under way; with false if nothing is held, since the number
-   *     is unknown or counts already
-   */
+  /** Holds writes until {@link #release}. Writes after that aren't part of the points up to that number.
+ * @return completes when no write is in flight; with false if nothing is held, because the number is unknown or already counts */
   public synchronized CompletableFuture<Boolean> hold(long number) {
     if (period == null || number <= cutUpTo || number > lineage().number()) {
       return CompletableFuture.completedFuture(false);
@@ -179,7 +164,7 @@ public final class SnapshotGate implements Stage {
     next.submit(request);
   }
 
-  /** What was deleted meanwhile may have lost blocks already. */
+  /** A view that was deleted during the read may have lost blocks already. */
   private void endRead(BlockRequest request, IoStatus status) {
     request.end(known.views().containsKey(request.viewNumber()) ? status : IoStatus.FENCED);
   }
@@ -220,9 +205,7 @@ public final class SnapshotGate implements Stage {
     return true;
   }
 
-  /**
-   * Its view is gone, by a deletion or a rollback; or it is so new that the request comes again.
-   */
+  /** The request's view was deleted or rolled back, or is so new that the request must be retried. */
   private void refuse(BlockRequest request) {
     Known now = known;
     boolean isNew = request.viewNumber() > now.lineage().number();

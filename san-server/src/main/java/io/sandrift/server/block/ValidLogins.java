@@ -2,7 +2,7 @@ package io.sandrift.server.block;
 
 /** The logins to a volume that were valid at some moment. Immutable. */
 public interface ValidLogins {
-  /** Grows with each login and logout: of two the greater is the later. */
+  /** Grows with each login and logout, so a greater value is newer. */
   long asOf();
 
   /** Whether this login was valid then, or came later. */

@@ -57,7 +57,7 @@ final class ConnectionSlots {
     WAITING
   }
 
-  /** The guests of one address. */
+  /** The connections from one address. */
   private static final class Party {
     private final Set<Guest> silent = new LinkedHashSet<>();
     private int size;
@@ -84,12 +84,12 @@ final class ConnectionSlots {
       this.eviction = eviction;
     }
 
-    /** It has sent a request, and waits for the answer. */
+    /** The connection has sent a request, and waits for the response. */
     void attend() {
       become(State.WAITING);
     }
 
-    /** It has its answer, and is silent from now on. */
+    /** The connection has its response, and counts as idle from now on. */
     void answered() {
       become(State.SILENT);
     }

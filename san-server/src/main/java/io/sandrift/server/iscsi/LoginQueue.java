@@ -24,11 +24,11 @@ import java.util.function.Supplier;
  */
 final class LoginQueue {
 
-  /** A slower step goes on without its turn: a volume that hangs must not block all logins. */
+  /** A slower step continues, but gives up its turn: a hung volume must not block all logins. */
   static final Duration LONGEST_TURN = Duration.ofSeconds(5);
 
   enum Step {
-    /** Deciding which server serves it. */
+    /** Choosing the server for the login. */
     ROUTE,
     /** Opening its nexus, which ends the login. */
     OPEN

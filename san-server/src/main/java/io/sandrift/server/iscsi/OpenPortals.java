@@ -12,30 +12,23 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The portals that this server listens at, by what others know them as. Safe for all threads. */
+/** This server's listening portals, with their advertised addresses. Safe for all threads. */
 final class OpenPortals {
 
-  /**
-   * One of them.
-   *
-   * @param known how the other servers name it
-   * @param isForwarded whether initiators reach it there alone, and not where it listens
-   */
+  /** One listening portal.
+ * @param known the address by which other servers know the portal
+ * @param isForwarded whether initiators reach it only at that address, not at the listening address */
   private record Portal(TargetAddress known, boolean isForwarded) {}
 
   private final Map<SocketAddress, Portal> portals = new ConcurrentHashMap<>();
 
-  /** The group portals that it has ever held, by where their connections arrive. */
+  /** Every group portal that this server has held, by local address. */
   private final Map<SocketAddress, Portal> groups = new ConcurrentHashMap<>();
 
-  /**
-   * Enters one.
-   *
-   * @param listening its socket's address
-   * @param configured what it was asked to listen at, perhaps by a name
-   * @param advertised where initiators reach it, from behind whatever forwards or balances
-   *     connections; null where they reach it as it is
-   */
+  /** Registers a portal.
+ * @param listening its socket's address
+ * @param configured the configured address, which may be a host name
+ * @param advertised the address that initiators use behind port forwarding or a load balancer; null if they connect directly */
   void opened(
       InetSocketAddress listening,
       InetSocketAddress configured,
@@ -94,14 +87,9 @@ final class OpenPortals {
             local.getAddress().getHostAddress(), local.getPort(), PortalGroup.COMMON);
   }
 
-  /**
-   * Every path to a target that hosts reach by several, each once: the portal that was reached
-   * first, as it was reached, since two names of one portal would be two paths to a host. A group
-   * portal is no path.
-   *
-   * @param group this server's own portal group
-   * @param everywhere the portals of all servers
-   */
+  /** Lists each path to a multipath target once. The portal that the initiator reached comes first, under the name that it used, since a host takes two names of one portal for two paths. Group portals are left out.
+ * @param group this server's own portal group
+ * @param everywhere the portals of all servers */
   List<TargetAddress> paths(
       SocketAddress listening, InetSocketAddress local, int group, List<TargetAddress> everywhere) {
     TargetAddress reached = reached(listening, local);

@@ -2,7 +2,7 @@ package io.sandrift.server.iscsi;
 
 import java.net.InetAddress;
 
-/** Hears of refused logins, on their event loops; must not block. */
+/** Is notified of refused logins, on their event loops. Must not block. */
 @FunctionalInterface
 public interface RefusalListener {
   /**

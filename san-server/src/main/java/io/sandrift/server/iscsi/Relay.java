@@ -21,15 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One end of a connection that this server carries to another one: what comes in here goes out at
- * the other end. Both ends have one event loop; each reads only while the other's data flow off, so
- * that a relay holds little more than the water marks of two channels.
- *
- * <p>Little is read at a time where the system can {@linkplain Splice splice}: when that fills the
- * buffer, more has come in, which is left to the kernel. So a request of a few bytes costs what it
- * costs anyway, and long data aren't copied.
- */
+/** One end of a connection that this server relays to another server. Both ends share one event loop. Each reads only while the other is writable, so a relay buffers little more than the water marks of two channels.
+ * <p>Where the system can {@linkplain Splice splice}, the read buffer is small. If a read fills it, the kernel moves the rest. So small requests cost nothing extra, and large data aren't copied. */
 final class Relay extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -48,7 +41,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
 
   private final Channel other;
 
-  /** Whether long data are left to the kernel, and how, from the first of them on. */
+  /** Whether large data are spliced. The splice is created when it is first needed. */
   private boolean isSplicing;
 
   private @Nullable Splice splice;
@@ -58,18 +51,12 @@ final class Relay extends ChannelInboundHandlerAdapter {
     this.other = other;
   }
 
-  /**
-   * Connects to {@code address}, has it told whose connection this is, sends what the initiator has
-   * said so far, and ties the two connections together.
-   *
-   * @param distribution tells the other server
-   * @param from where the client is
-   * @param client the initiator's channel; its handlers have been removed, or will be before it
-   *     reads on
-   * @param said taken over
-   * @return completes on the channel's event loop when the relay stands; failed when there is no
-   *     connection, and the client's is as it was then
-   */
+  /** Connects to {@code address}, tells that server who the client is, forwards the bytes received so far, and links the two connections.
+ * @param distribution tells the other server
+ * @param from the client's address
+ * @param client the initiator's channel; its handlers have been removed, or will be before its next read
+ * @param said the bytes received so far; ownership passes to the relay
+ * @return completes on the channel's event loop when the relay is established; fails if the connection can't be made, leaving the client's channel unchanged */
   static CompletableFuture<Void> begin(
       ClientDistribution distribution,
       InetAddress from,
@@ -120,7 +107,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
     client.pipeline().addLast(fromClient);
   }
 
-  /** Decides how what comes from {@code channel} is carried; on the event loop. */
+  /** Chooses between copying and splicing for {@code channel}. Runs on the event loop. */
   private void prepare(Channel channel) {
     isSplicing = Splice.isPossible(channel, other);
     other.config().setWriteBufferWaterMark(isSplicing ? SPLICE_MARKS : MARKS);
@@ -128,7 +115,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
       return;
     }
     if (channel.config().getRecvByteBufAllocator() instanceof PduReceiveAllocator allocator) {
-      // The channel has read by it, and would go on so if it was given another.
+      // The channel keeps the allocator that it has already read with, so adjust that one.
       allocator.setBatchBytes(READ_BYTES);
       allocator.maxMessagesPerRead(1);
     } else {
@@ -166,8 +153,8 @@ final class Relay extends ChannelInboundHandlerAdapter {
         other.writeAndFlush(left, other.voidPromise());
       }
     } catch (IOException e) {
-      // Whatever it is, the channel meets it as well if it is in the way of copying.
-      LOG.warn("from {} to {} is copied from now on: {}", channel, other, e.toString());
+      // If the error also affects copying, the channel will report it.
+      LOG.warn("the relay from {} to {} falls back to copying: {}", channel, other, e.toString());
       isSplicing = false;
       other.config().setWriteBufferWaterMark(MARKS);
     }

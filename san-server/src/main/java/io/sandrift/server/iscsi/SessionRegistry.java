@@ -20,7 +20,7 @@ final class SessionRegistry {
   /** All but discovery sessions, by the target's name. */
   private final Map<String, Map<NexusId, Session>> byTarget = new HashMap<>();
 
-  /** Where the initiators are that have places. */
+  /** The address of each initiator that holds a session slot. */
   private final Map<Integer, InetAddress> clients = new HashMap<>();
 
   private final AddressQuota places;
@@ -49,12 +49,8 @@ final class SessionRegistry {
     return places.hasPlace(client);
   }
 
-  /**
-   * Enters a session, unless one that it takes the place of is still there, or there are too many
-   * by now, or another has taken its TSIH.
-   *
-   * @param client where the initiator is
-   */
+  /** Registers a session. Fails if the session that it reinstates still exists, the limit is reached, or its TSIH is taken.
+ * @param client the initiator's address */
   synchronized boolean enter(Session session, InetAddress client) {
     int tsih = session.identity().tsih();
     if (sessions.containsKey(tsih) || reinstatedBy(session.identity()) != null) {

@@ -2,7 +2,7 @@ package io.sandrift.server.iscsi;
 
 import io.sandrift.server.iscsi.session.Session;
 
-/** Hears of sessions other than discovery, on their event loops. Must not block. */
+/** Is notified of sessions other than discovery, on their event loops. Must not block. */
 public interface SessionWatcher {
 
   /** Called before the session's first command. */

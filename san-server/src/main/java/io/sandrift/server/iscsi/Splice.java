@@ -12,18 +12,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Moves bytes from one socket to another inside the kernel, through a pipe: splice(2). The pipe is
- * empty between two calls, so that nothing needs it for the bytes' order; what the other socket
- * doesn't take comes back as a buffer, for the channel to send as it sends everything.
- *
- * <p>Confined to the event loop that both channels have.
- */
+/** Moves bytes from one socket to another inside the kernel, through a pipe: splice(2). The pipe is empty between calls, so it doesn't affect the order of bytes. Bytes that the destination doesn't accept are returned in a buffer, for the channel to send normally.
+ * <p>Confined to the event loop of both channels. */
 final class Splice implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Splice.class);
 
-  /** What a pipe holds (pipe(7)). */
+  /** A pipe's capacity (pipe(7)). */
   private static final int PIPE_BYTES = 64 * 1024;
 
   /** Bytes moved before yielding to the event loop's other channels. */
@@ -49,20 +44,16 @@ final class Splice implements AutoCloseable {
     return from instanceof EpollSocketChannel && to instanceof EpollSocketChannel;
   }
 
-  /**
-   * @param from one for which it {@linkplain #isPossible is possible}, like {@code to}
-   * @throws IOException if there is no pipe to be had
-   */
+  /** 
+ * @param from a channel for which splicing {@linkplain #isPossible is possible}, like {@code to}
+ * @throws IOException if no pipe can be created */
   static Splice between(Channel from, Channel to) throws IOException {
     return new Splice((EpollSocketChannel) from, (EpollSocketChannel) to, FileDescriptor.pipe());
   }
 
-  /**
-   * Moves what has come in, if everything that was written before has gone out.
-   *
-   * @return what was taken from the one socket, but not by the other; null when there is nothing
-   * @throws IOException if nothing can be taken from the one socket in this way
-   */
+  /** Moves the received bytes, if all earlier writes have been sent.
+ * @return the bytes that were read from the source but not accepted by the destination, or null
+ * @throws IOException if the source can't be spliced */
   @Nullable ByteBuf move() throws IOException {
     ChannelOutboundBuffer unsent = to.unsafe().outboundBuffer();
     if (unsent == null || !unsent.isEmpty()) {
@@ -71,7 +62,7 @@ final class Splice implements AutoCloseable {
     for (int moved = 0; moved < TURN_BYTES; ) {
       int taken = Native.splice(from.fd().intValue(), -1, in.intValue(), -1, PIPE_BYTES);
       if (taken <= 0) {
-        // For now or for good: the channel finds out when it reads for itself.
+        // No more data for now, or end of stream: the channel's own read will tell which.
         return null;
       }
       moved += taken;
@@ -90,7 +81,7 @@ final class Splice implements AutoCloseable {
     try {
       return Native.splice(out.intValue(), -1, to.fd().intValue(), -1, length);
     } catch (IOException e) {
-      // The channel meets it, too, when it writes what comes back.
+      // The channel gets the same error when it writes the returned bytes.
       LOG.debug("{} takes nothing more", to, e);
       return 0;
     }

@@ -3,17 +3,13 @@ package io.sandrift.server.iscsi;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 
-/**
- * One iSCSI target: what an initiator logs in to.
- *
+/** An iSCSI target.
  * @param name its iSCSI name, in lower case, such as {@code iqn.2026-11.io.sandrift:demo}
- * @param alias what a person would call it
- * @param service the volume's type of service; decides by which policy clients are distributed
- * @param authentication what an initiator has to prove
- * @param opening lets a nexus begin
- * @param multipath whether hosts reach it at several servers at once, and choose among these paths
- *     themselves
- */
+ * @param alias a name for people
+ * @param service the volume's service class, which selects the policy for distributing clients
+ * @param authentication the authentication required of initiators
+ * @param opening opens a nexus
+ * @param multipath whether hosts connect to several servers at once, and choose among these paths themselves */
 public record Target(
     String name,
     String alias,
@@ -22,7 +18,7 @@ public record Target(
     NexusOpener opening,
     boolean multipath) {
 
-  /** One that each host reaches by one path. */
+  /** A target that each host reaches by a single path. */
   public Target(
       String name,
       String alias,
@@ -32,11 +28,8 @@ public record Target(
     this(name, alias, service, authentication, opening, false);
   }
 
-  /**
-   * The tag of its portal group at a server.
-   *
-   * @param own that server's own
-   */
+  /** The target's portal group tag at a server.
+ * @param own that server's own tag */
   public int portalGroup(int own) {
     return multipath ? own : PortalGroup.COMMON;
   }

@@ -4,10 +4,7 @@ import io.sandrift.server.iscsi.login.Authentication;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who may see and use which target. Asked at each login and each SendTargets, on the connection's
- * event loop: must not block.
- */
+/** Decides which initiators may see and use a target. Called for each login and each SendTargets, on the connection's event loop: must not block. */
 public interface TargetGuard {
 
   /** Admits every initiator that passes the target's own authentication. */
@@ -29,18 +26,13 @@ public interface TargetGuard {
         }
       };
 
-  /**
-   * Whether this initiator may see the target, and log in once it has proven what it has to.
-   *
-   * @param from where its connection comes from
-   */
+  /** Whether this initiator may see the target, and log in after authenticating.
+ * @param from the connection's source address */
   boolean admits(Target target, String initiator, InetAddress from);
 
-  /**
-   * What this initiator has to prove; null if that can't be known now, so that nobody may log in.
-   */
+  /** The authentication required of this initiator; null if that is unknown now, which refuses the login. */
   @Nullable Authentication authentication(Target target, String initiator);
 
-  /** What it has to prove before it asks which targets there are. */
+  /** The authentication required for discovery. */
   Authentication discovery();
 }

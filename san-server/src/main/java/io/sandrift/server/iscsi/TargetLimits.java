@@ -49,10 +49,7 @@ public record TargetLimits(
         most, sessions, discoveries, discoveryTime, unfinishedLogins, loginTimeout, bytesInFlight);
   }
 
-  /**
-   * How many logins may be unfinished. They never take the last connections, or a new one could
-   * evict no silent one.
-   */
+  /** The limit on unfinished logins. They never use up the last connections, or a new connection couldn't evict a silent one. */
   int unfinishedLoginsBeside(int presentSessions) {
     return Math.max(1, Math.min(unfinishedLogins, (connections - presentSessions) / 4 * 3));
   }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * Atomic requests: all their units are locked exclusively, then read and written in turn. Runs on
  * the calling thread, which may wait for the locks and the disk.
  */
-@SuppressWarnings("try") // a held lock is there to be closed
+@SuppressWarnings("try") // the lock is held only to be closed
 final class AtomicRequests {
 
   private final UnitIo io;

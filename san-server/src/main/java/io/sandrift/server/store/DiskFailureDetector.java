@@ -1,9 +1,6 @@
 package io.sandrift.server.store;
 
-/**
- * Tells a disk that has failed from one with a bad spot: reads and writes fail at one unit after
- * another, and none succeeds. Safe for all threads.
- */
+/** Distinguishes a failed disk from a bad spot: on a failed disk, reads and writes fail in one unit after another, and none succeeds. Safe for all threads. */
 final class DiskFailureDetector {
 
   private static final int TOO_MANY = 3;

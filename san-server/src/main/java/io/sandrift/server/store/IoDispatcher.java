@@ -27,12 +27,7 @@ final class IoDispatcher {
    */
   private static final long SLOW_READ_NANOS = 40_000;
 
-  /**
-   * A write goes to the page cache, and waits for two things. One is its turn, with whoever else
-   * writes to the same file or, where it takes a new extent, to the index: for tens of microseconds
-   * mostly, and several threads that wait for theirs would only make that longer, each write being
-   * handed over twice. The other is a disk that doesn't keep up, for milliseconds.
-   */
+  /** A write goes to the page cache, and may wait for two things. One is other writers of the same file or, for a new extent, of the index. That usually takes tens of microseconds, and more threads would only slow it down, since each write would be handed over twice. The other is a disk that doesn't keep up, which takes milliseconds. */
   private static final long SLOW_WRITE_NANOS = 1_000_000;
 
   /** What a copy may take for each byte on top of that: 1 GB/s, far below what memory does. */
@@ -42,7 +37,7 @@ final class IoDispatcher {
   private static final int MANY = 8;
   private static final int FEW = 1;
 
-  /** After so many calls of one kind there is nothing left of the other one that was slow. */
+  /** After this many calls of one kind alone, the other kind no longer counts as slow. */
   private static final int GONE = 1024;
 
   /** After so many fast reads in a row, the next ones are taken to be cached, too. */
@@ -53,10 +48,7 @@ final class IoDispatcher {
   private final Kind reads = new Kind();
   private final Kind writes = new Kind();
 
-  /**
-   * Whether the next I/O is done on the thread that asks for it. Either kind takes the other along,
-   * as both wait for the same disk.
-   */
+  /** Whether the next I/O runs on the calling thread. Reads and writes switch together, as both wait for the same disk. */
   boolean isInline() {
     return !reads.areSlow && !writes.areSlow;
   }
@@ -91,16 +83,16 @@ final class IoDispatcher {
     reads.passed();
   }
 
-  /** Reads or writes, each by themselves: there may be few of one among many of the other. */
+  /** Statistics for reads or for writes. They are separate, since one kind may be rare among many of the other. */
   private static final class Kind {
     private volatile boolean areSlow;
 
-    /** Since they were last judged. */
+    /** Calls since this kind was last evaluated. */
     private int calls;
 
     private int slowCalls;
 
-    /** While they are slow: calls of the other kind since the last one of this. */
+    /** While this kind is slow: calls of the other kind since its last call. */
     private int others;
 
     private void record(boolean isSlow) {

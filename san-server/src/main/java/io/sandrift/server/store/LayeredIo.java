@@ -57,7 +57,8 @@ final class LayeredIo {
   void zero(long unit, View view, int offset, int length) throws IOException, RocksDBException {
     ResolvedUnit map = records.resolve(unit, view, true);
     int end = offset + length;
-    // The blocks at the edges first: they may need the slot that the others would leave empty.
+    // Write the edge blocks first: they may need the slot that the other blocks would
+// leave empty.
     int first = Math.min(end, BlockMasks.next(offset + BlockMasks.BYTES - 1) - BlockMasks.BYTES);
     int last = Math.max(first, end - end % BlockMasks.BYTES);
     try (UnitEdit edit = new UnitEdit(records, unit, map.open())) {
@@ -132,7 +133,7 @@ final class LayeredIo {
     return new LayerKey(map.view().branch(), map.targetAt(offset));
   }
 
-  /** The buffer's next bytes, which it then has behind it. */
+  /** Returns the buffer's next bytes, and advances past them. */
   private static ByteBuffer take(ByteBuffer buffer, int length) {
     ByteBuffer part = buffer.slice(buffer.position(), length);
     buffer.position(buffer.position() + length);

@@ -16,12 +16,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The thread that keeps small what a power cut takes: it clears the {@link StaleChecksumMap} of
- * what wasn't written for a minute, and makes durable what was found damaged. It also has pending
- * layers flushed, for hosts that never flush, and unused maps dropped. It sleeps while there is
- * none of that.
- */
+/** The thread that limits the loss from a power cut. It clears the {@link StaleChecksumMap} for regions not written for a minute, and makes records of damage durable. It also flushes pending layers, for hosts that never flush, and drops unused maps. It sleeps when there is no such work. */
 final class MarkClearer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MarkClearer.class);

@@ -1,11 +1,11 @@
 package io.sandrift.server.store;
 
-/** What became of an attempt to read a range. */
+/** The result of an attempt to read a range. */
 enum ReadResult {
-  /** No file has anything for it. */
+  /** No file has data for the range. */
   ZEROS,
   FROM_FILE,
 
-  /** It needs the disk, and wasn't allowed to wait. */
+  /** The read needs the disk, but wasn't allowed to wait. */
   WOULD_WAIT
 }

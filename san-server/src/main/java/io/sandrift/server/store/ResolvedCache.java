@@ -12,17 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The resolved maps of a store's layered units, up to a size. What was not used since the last
- * round of eviction goes first (CLOCK). Safe for all threads; whoever uses an entry holds the lock
- * of its unit.
- */
+/** A size-limited cache of the resolved maps of layered units. Entries unused since the last eviction round go first (CLOCK). Safe for all threads; the user of an entry holds its unit's lock. */
 final class ResolvedCache {
 
   private static final int MAX_VIEWS_OF_UNIT = 256;
   private static final int ENTRY_BYTES = 120;
 
-  /** Volumes count by identity: a share that was deleted leaves nothing to its successor. */
+  /** Volumes are compared by identity, so a recreated volume inherits no entries from a deleted one. */
   private record Key(Object volume, long unit) {}
 
   private static final class Entry {
@@ -97,7 +93,7 @@ final class ResolvedCache {
   }
 
   private synchronized void evict() {
-    // Few are spared at a time, since a request waits for this.
+    // Only a few entries get a second chance each time, since a request waits for this.
     int toSpare = 64;
     while (bytes.get() > maxBytes) {
       if (!hand.hasNext()) {

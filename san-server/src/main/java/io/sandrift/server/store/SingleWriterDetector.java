@@ -10,13 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Pure. Safe for all threads; a lost update costs only time.
  */
 final class SingleWriterDetector {
-  /** Fast flushes in a row, with nothing else between them, that it takes. */
+  /** The number of consecutive fast flushes, with no other work between them, that shows a single writer. */
   static final int PROOF = 8;
 
-  /**
-   * One flush in so many is handed over all the same: only then do requests show that wait behind
-   * it.
-   */
+  /** One flush in this many is still handed over, since only that reveals requests waiting behind it. */
   static final int PROBE_EVERY = 256;
 
   static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

@@ -16,15 +16,8 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The thread that makes freed slots fit for another volume: first the deletion of the old map entry
- * is made durable, then the slot is cleared, then that is made durable. In any other order a power
- * cut could show one volume's bytes in another.
- *
- * <p>To clear is to punch a hole, which gives the space back to the file system; where there are no
- * holes, to write zeros over what isn't zero. What waits is a bit for each slot in its {@link
- * SlotPool}, however much is deleted.
- */
+/** The thread that prepares freed slots for reuse by another volume. It first makes the deletion of the old map entry durable, then clears the slot, then makes that durable. In any other order, a power cut could expose one volume's bytes in another.
+ * <p>Clearing punches a hole, which returns the space to the file system. Without hole support, it overwrites nonzero data with zeros. The backlog is one bit for each slot in its {@link SlotPool}, however much is deleted. */
 final class SlotReclaimer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SlotReclaimer.class);
@@ -63,7 +56,7 @@ final class SlotReclaimer implements AutoCloseable {
     thread.start();
   }
 
-  /** Looks after the freed slots of a family from now on. */
+  /** Starts reclaiming a pool's freed slots. */
   void add(SlotPool slots) {
     families.add(slots);
     wake();
@@ -91,14 +84,11 @@ final class SlotReclaimer implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      LOG.error("the reclaiming thread was interrupted, which nobody should do", e);
+      LOG.error("the slot reclaimer's thread was interrupted unexpectedly", e);
     }
   }
 
-  /**
-   * Clears one file's freed slots after the other's until there are none. Once a sync has failed,
-   * nobody knows what the disk holds, and no slot is given out again until the next start.
-   */
+  /** Clears freed slots file by file, until none are left. After a failed sync the disk's contents are unknown, so no slot is reused until the next start. */
   private void reclaim(SlotPool slots) throws InterruptedException {
     while (!isClosed && !syncer.isFailed()) {
       BitSet freed = slots.takeFreed();
@@ -130,7 +120,7 @@ final class SlotReclaimer implements AutoCloseable {
           TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
           wake();
         }
-        // The others' turn: what is wrong here may never end.
+        // Move on to the other files, since this failure may be permanent.
         return;
       }
     }

@@ -11,7 +11,7 @@ package io.sandrift.server.store;
  */
 public record StoreActivity(long dirtyBytes, long flushes, long flushNanos, boolean isStalled) {
 
-  /** The same of a store whose disk takes no writes. */
+  /** A copy for a store whose disk accepts no writes. */
   public StoreActivity stalled() {
     return new StoreActivity(dirtyBytes, flushes, flushNanos, true);
   }

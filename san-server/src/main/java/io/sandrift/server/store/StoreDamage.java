@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
-/** What reads and scrubs have found damaged in a store, and whose it is. Safe for all threads. */
+/** The damage that reads and scrubs have found in a store, and the lineages that it affects. Safe for all threads. */
 public final class StoreDamage {
 
   private final ExtentStore store;
@@ -92,7 +92,7 @@ public final class StoreDamage {
     return units;
   }
 
-  /** What these views show of a unit's damage. Blocks. */
+  /** The damaged ranges of a unit that these views can see. Blocks. */
   public List<DamagedRange> ranges(VolumeId lineage, long unit, Map<Long, View> views) {
     LineageStore volume = store.find(lineage).orElse(null);
     return volume == null ? List.of() : volume.damage(unit, views);

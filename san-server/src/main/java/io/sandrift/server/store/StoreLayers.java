@@ -16,7 +16,7 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the layers of all volumes of a store have in common. Safe for all threads. */
+/** The state that the layers of all volumes in a store share. Safe for all threads. */
 final class StoreLayers implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreLayers.class);
@@ -60,7 +60,7 @@ final class StoreLayers implements AutoCloseable {
     return cache;
   }
 
-  /** For histories, which clients' requests are not to queue behind. */
+  /** Threads for copying histories, so that client requests don't queue behind them. */
   Executor copyThreads() {
     return copyThreads;
   }

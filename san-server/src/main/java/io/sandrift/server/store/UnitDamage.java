@@ -17,11 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/**
- * Finds and mends the damaged blocks of one unit. It goes by views and not by layers: each store
- * merges layers in its own time, but a view reads the same in all. Used by one thread, which holds
- * the unit's lock.
- */
+/** Finds and repairs the damaged blocks of one unit. It works by views, not layers: each store merges layers at its own pace, but a view reads the same in all stores. Used by one thread, which holds the unit's lock. */
 final class UnitDamage {
 
   private record Place(int slot, int offset) {}
@@ -101,7 +97,7 @@ final class UnitDamage {
     }
   }
 
-  /** With the lock held alone. */
+  /** The caller holds the unit's lock exclusively. */
   void mend(@Nullable View view, int offset, ReadableSectors good)
       throws IOException, RocksDBException {
     if (view == null) {

@@ -22,13 +22,8 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Work on one unit of a volume, on the calling thread: takes the unit's lock, goes the plain or the
- * layered way, and turns failures into statuses. Safe for all threads.
- *
- * <p>What writes holds the lock alone: the kernel copies to and from cached pages without a lock of
- * its own, so that a read beside a write of the same block could see a part of it.
- */
+/** Does I/O on one unit of a volume, on the calling thread: takes the unit's lock, chooses the plain or the layered path, and turns failures into statuses. Safe for all threads.
+ * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a concurrent read of the same block could otherwise see a partial write. */
 final class UnitIo {
 
   private static final Logger LOG = LoggerFactory.getLogger(UnitIo.class);
@@ -147,9 +142,8 @@ final class UnitIo {
     }
   }
 
-  /**
-   * @param gate learns how long an event loop would have been held up
-   */
+  /** 
+ * @param gate is told how long an event loop would have been blocked */
   IoStatus readLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
     int start = destination.position();
     IoStatus cached = attempt(gate, view, unit, offset, destination, true);
@@ -261,16 +255,13 @@ final class UnitIo {
     return writer.from() == 0 && !records.isLayered(unit);
   }
 
-  /**
-   * Does work with the unit's lock held alone.
-   *
-   * @param done for the log: what the unit "can't be" if it fails
-   */
+  /** Runs work under the unit's exclusive lock.
+ * @param done the participle for the log message "unit can't be ..." */
   IoStatus alone(long unit, String done, Work work) {
     return holding(locks.of(unit).writeLock(), unit, done, work);
   }
 
-  /** The same beside reads. */
+  /** Runs work under the unit's shared lock. */
   IoStatus shared(long unit, Work work) {
     return holding(locks.of(unit).readLock(), unit, "read", work);
   }
@@ -297,7 +288,7 @@ final class UnitIo {
       return refusal.status();
     }
     if (e instanceof RocksDBException index && IndexDatabase.isNoSpace(index)) {
-      return IoStatus.NO_SPACE; // the index has said so, once for all
+      return IoStatus.NO_SPACE; // the index has already logged this
     }
     String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     if (message.contains("no space left") || message.contains("quota exceeded")) {

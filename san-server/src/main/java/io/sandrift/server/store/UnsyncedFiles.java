@@ -7,13 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * What of a volume is not durable yet: which files it wrote to, and whether its extent map changed.
- * Safe for all threads.
- *
- * <p>A writer marks after it has written; the syncer takes the marks and then syncs. So a mark that
- * is taken stands for writes that the sync covers, and a write that comes later marks anew.
- */
+/** Tracks a volume's changes that are not durable yet: the files written, and whether its extent map changed. Safe for all threads.
+ * <p>A writer sets a mark after writing; the syncer takes the marks and then syncs. So the sync covers the writes of every mark taken, and a later write sets a new mark. */
 final class UnsyncedFiles {
 
   private final FileMarks files = new FileMarks();
@@ -22,7 +17,7 @@ final class UnsyncedFiles {
   private final LongAdder bytes = new LongAdder();
   private final LongAdder bytesOfStore;
 
-  /** Flushes that were asked for, and those that have ended: in between they may hold marks. */
+  /** Counts of flushes begun and ended. A flush in between may hold marks. */
   private final AtomicLong flushesBegun = new AtomicLong();
 
   private final AtomicLong flushesEnded = new AtomicLong();
@@ -76,10 +71,7 @@ final class UnsyncedFiles {
     flushesEnded.incrementAndGet();
   }
 
-  /**
-   * Whether all that was written so far is durable: nothing is marked, and no flush has held marks
-   * while that was looked at.
-   */
+  /** Whether all writes so far are durable: nothing is marked, and no flush held marks during the check. */
   boolean isDurable() {
     long ended = flushesEnded.get();
     return isClean() && flushesBegun.get() == ended;
@@ -89,7 +81,7 @@ final class UnsyncedFiles {
     return !isMapDirty.get() && files.isEmpty() && pieceFiles.isEmpty();
   }
 
-  /** The files of whole units that are marked; the marks are gone. */
+  /** Returns the marked files of whole units, and clears their marks. */
   List<Integer> takeFiles() {
     forgetBytes();
     return files.take();
@@ -99,7 +91,7 @@ final class UnsyncedFiles {
     return pieceFiles.take();
   }
 
-  /** Whether the map is marked; the mark is gone. */
+  /** Returns whether the map is marked, and clears the mark. */
   boolean takeMap() {
     return isMapDirty.getAndSet(false);
   }

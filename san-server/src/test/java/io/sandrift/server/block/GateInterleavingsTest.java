@@ -8,11 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * The gates with a request and whoever shuts them at once, in every order. A gate that looked first
- * and counted then would let a request in behind the word that nothing is under way any more; what
- * the request writes could land after a newer login's write, or in a partition that has left.
- */
+/** Races a request against the shutting of a gate, in every order. A gate that checked first and counted afterwards could admit a request after reporting that none is in flight. That request's write could land after a newer login's write, or in a partition that has moved. */
 @Tag("S8")
 @Timeout(120)
 class GateInterleavingsTest {
@@ -28,11 +24,11 @@ class GateInterleavingsTest {
   }
 
   @Test
-  void aNewerLoginIsAnsweredOnceAndBesideNothingOlder() throws Exception {
+  void newerLoginIsAnsweredOnceAndOnlyAfterOlderRequestsEnd() throws Exception {
     assertThat(Interleavings.runAll(LoggingIn.class)).isGreaterThan(5);
   }
 
-  /** What is inside, and whether anything may be. */
+  /** Tracks the requests inside a gate, and whether any are allowed. */
   private static final class Inside {
 
     private final AtomicInteger requests = new AtomicInteger();

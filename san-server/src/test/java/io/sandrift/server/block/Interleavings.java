@@ -14,23 +14,17 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs threads against each other in every order that their steps can have. A step is one use of an
- * {@code AtomicLong} by a class of this package: before each, the thread stops until it is its
- * turn. So what happens between two uses that ought to have been one is met each time, not by luck.
- *
- * <p>For that, the package's classes are loaded once more, with a call of {@link #step} before each
- * such use. They are another package to the JVM then, hence what is public here.
- */
+/** Runs threads against each other in every possible order of their steps. A step is one use of an {@code AtomicLong} by a class of this package; before each step, the thread waits for its turn. So a race between two uses that should have been one atomic operation is found every time.
+ * <p>To do that, the package's classes are loaded again, with a call of {@link #step} before each such use. The JVM then sees them as another package, which is why some members here are public. */
 public final class Interleavings {
 
-  /** What runs at once. A new one is made for each order, by its constructor without parameters. */
+  /** The code that runs concurrently. Each order gets a new instance, from the constructor without parameters. */
   public interface Race {
 
     /** One for each thread. */
     List<Runnable> sides();
 
-    /** Looks at what has come of it, when all have ended. */
+    /** Checks the result after all threads have ended. */
     void check();
   }
 
@@ -102,7 +96,7 @@ public final class Interleavings {
     }
   }
 
-  /** Those that can go on, once nobody runs; none when all have ended. */
+  /** Waits until no thread runs, and returns those that can continue; none when all have ended. */
   private static List<Side> awaitStopped(List<Side> sides) {
     long deadline = System.nanoTime() + LIMIT_NANOS;
     while (System.nanoTime() < deadline) {

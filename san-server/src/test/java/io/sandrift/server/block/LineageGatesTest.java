@@ -34,7 +34,7 @@ class LineageGatesTest {
   private final NexusGate gate = open("n", 1);
 
   @Test
-  void whatIsWrittenIsRead() {
+  void writtenDataAreReadBack() {
     submit(ProbeRequest.write(0, 7));
     ProbeRequest read = submit(ProbeRequest.read(0));
     assertThat(read.ends()).containsExactly(IoStatus.OK);
@@ -48,7 +48,7 @@ class LineageGatesTest {
   }
 
   @Test
-  void aRequestByAnotherEntryHasMoved() {
+  void requestWithAnotherEpochIsAnsweredMoved() {
     ProbeRequest request = ProbeRequest.write(0, 7);
     request.setEpoch(2);
     assertThat(submit(request).ends()).containsExactly(IoStatus.MOVED);
@@ -70,7 +70,7 @@ class LineageGatesTest {
 
   @Test
   @Tag("S8")
-  void whatComesLateFromAFencedLoginIsDropped() {
+  void lateRequestFromAFencedLoginIsDropped() {
     NexusGate newer = open("n", 2);
     newer.submit(ProbeRequest.write(0, 2));
     assertThat(submit(ProbeRequest.write(0, 1)).ends()).containsExactly(IoStatus.FENCED);
@@ -121,7 +121,7 @@ class LineageGatesTest {
   }
 
   @Test
-  void whatIsAllocatedIsAskedOfTheStore() {
+  void allocationQueryReachesTheStore() {
     ByteBuf one = Unpooled.wrappedBuffer(new byte[] {1});
     memory.write(1, 0, one, 0, 1, status -> {});
     ProbeRequest request =
@@ -137,7 +137,7 @@ class LineageGatesTest {
   }
 
   @Test
-  void aFlushByAMapThatPlacesHereWhatHasLeftIsSentAway() {
+  void flushByAnOutdatedMapIsAnsweredMoved() {
     volume.follow(elsewhere(1));
     assertThat(flush(map.version()).ends()).containsExactly(IoStatus.MOVED);
     assertThat(flush(map.version() + 1).ends()).containsExactly(IoStatus.OK);
@@ -173,7 +173,7 @@ class LineageGatesTest {
   }
 
   @Test
-  void onlyWhatLiesInItsUnitIsAllowed() {
+  void requestMustStayWithinItsUnit() {
     assertThat(volume.allows(Operation.WRITE, UNIT - 4, 4)).isTrue();
     assertThat(volume.allows(Operation.WRITE, UNIT - 4, 5)).isFalse();
     assertThat(volume.allows(Operation.READ, Integer.MAX_VALUE, Integer.MAX_VALUE)).isFalse();
@@ -209,9 +209,9 @@ class LineageGatesTest {
     assertThat(compare.mismatchOffset()).isOne();
   }
 
-  /** By these, partitions are moved and shown. */
+  /** These counters drive repartitioning and are displayed. */
   @Test
-  void whatAPartitionDoesIsCounted() {
+  void partitionActivityIsCounted() {
     submit(ProbeRequest.write(0, 7));
     submit(ProbeRequest.write(0, 8));
     submit(ProbeRequest.read(0));
@@ -224,10 +224,10 @@ class LineageGatesTest {
     assertThat(volume.activity()).as("it is another server's now").isEmpty();
   }
 
-  /** Were one of them still counted as under way, the disk would be gone for this initiator. */
+  /** If an ended request still counted as in flight, the initiator could never log in again. */
   @Test
   @Tag("S8")
-  void howeverRequestsEndedTheNextLoginWaitsForNone() {
+  void nextLoginWaitsForNoEndedRequestWhateverItsStatus() {
     flush(map.version());
     volume.follow(elsewhere(1));
     flush(map.version());

@@ -9,19 +9,19 @@ class PartitionGateTest {
   private final PartitionGate gate = new PartitionGate(4);
 
   @Test
-  void anAbsentPartitionSendsItsRequestsAway() {
+  void absentPartitionRefusesRequests() {
     assertThat(gate.enter(1)).isFalse();
   }
 
   @Test
-  void anOwnedPartitionLetsInWhatCarriesItsEpoch() {
+  void ownedPartitionAdmitsRequestsWithItsEpoch() {
     gate.own(3);
     assertThat(gate.enter(3)).isTrue();
     assertThat(gate.underWay()).isOne();
   }
 
   @Test
-  void anOwnedPartitionSendsOtherEpochsAway() {
+  void ownedPartitionRefusesOtherEpochs() {
     gate.own(3);
     assertThat(gate.enter(2)).isFalse();
     assertThat(gate.enter(4)).isFalse();
@@ -29,7 +29,7 @@ class PartitionGateTest {
   }
 
   @Test
-  void aPartitionIsLentOnceWhatWasUnderWayHasEnded() {
+  void partitionIsLentOnceItsRequestsHaveEnded() {
     gate.own(1);
     gate.enter(1);
     gate.shut(2, 5);
@@ -47,7 +47,7 @@ class PartitionGateTest {
   }
 
   @Test
-  void whatConcernsAllPartitionsPassesOneThatIsHereOrWasNeverHere() {
+  void rangeRequestPassesAPartitionThatIsHereOrWasNeverHere() {
     assertThat(gate.passes(4)).isTrue();
     gate.own(1);
     assertThat(gate.passes(0)).isTrue();
@@ -55,7 +55,7 @@ class PartitionGateTest {
   }
 
   @Test
-  void whatConcernsAllPartitionsAsAnOlderMapPlacesThemPassesNoneThatHasLeft() {
+  void rangeRequestByAnOlderMapIsRefusedByAMovedPartition() {
     gate.own(1);
     gate.shut(2, 5);
     assertThat(gate.passes(4)).isFalse();
@@ -63,7 +63,7 @@ class PartitionGateTest {
   }
 
   @Test
-  void whatAnEarlierProcessGaveAwayHasLeftByTheFirstMap() {
+  void partitionGivenUpByAnEarlierProcessCountsAsMovedByTheFirstMap() {
     assertThat(gate.passes(3)).isFalse();
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What all stages rely on, however many there are and whatever they do. */
+/** The contract of stages, for any number and kind of them. */
 @Tag("S12")
 class StageTest {
 
@@ -77,10 +77,7 @@ class StageTest {
     assertThat(heard).containsExactly("asker OK");
   }
 
-  /**
-   * A copy elsewhere has each change first, so that whatever can be read here is there as well. The
-   * nexus's next login waits for both.
-   */
+  /** The remote replica gets each change first, so it has all data that can be read here. The nexus's next login waits for both. */
   @Test
   void aStageBehindTheGatesMayBringChangesElsewhereFirst() {
     HoldingReplica elsewhere = new HoldingReplica(new MemoryReplica(UNIT));

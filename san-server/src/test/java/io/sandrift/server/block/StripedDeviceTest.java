@@ -27,7 +27,7 @@ class StripedDeviceTest {
 
   /** The same is done to an array; buffers begin anywhere, ranges cross units or don't. */
   @Test
-  void whateverIsDoneAnywhereTheBytesAreThoseOfOneRun() {
+  void deviceBehavesLikeOneByteArray() {
     long seed = Long.getLong("sandrift.seed", System.nanoTime());
     Random random = new Random(seed);
     byte[] expected = new byte[LENGTH];
@@ -62,7 +62,7 @@ class StripedDeviceTest {
   }
 
   @Test
-  void whatIsZeroedWholeTakesNoSpace() {
+  void whollyZeroedUnitsTakeNoSpace() {
     write(0, 4 * UNIT);
     device.zero(UNIT / 2, 3L * UNIT, ends::add);
     assertThat(memory.allocatedUnits()).isEqualTo(2);
@@ -102,7 +102,7 @@ class StripedDeviceTest {
   }
 
   @Test
-  void whatIsAllocatedIsToldFromTheByteThatWasAskedFor() {
+  void allocationIsReportedFromTheRequestedByte() {
     write(2 * UNIT, 3 * UNIT);
     assertThat(allocation(10)).isEqualTo(new AllocationRun(false, 2 * UNIT - 10));
     assertThat(allocation(2 * UNIT + 10)).isEqualTo(new AllocationRun(true, 3 * UNIT - 10));
@@ -145,9 +145,9 @@ class StripedDeviceTest {
     assertThatThrownBy(() -> another.grow(LENGTH)).isInstanceOf(IllegalArgumentException.class);
   }
 
-  /** Such as this server's own way while it is being opened. */
+  /** An example is this server's own route while it is being opened. */
   @Test
-  void aDeviceWithoutAWayAnswersAndDoesNothing() {
+  void deviceWithoutARouteAnswersAndDoesNothing() {
     StripedDevice unrouted = StripedDevice.unrouted(layout, LENGTH);
     ByteBuf buffer = Unpooled.buffer(2).writeZero(2);
     unrouted.read(0, buffer, 0, 1, ends::add);

@@ -27,7 +27,7 @@ class AddressQuotaTest {
   }
 
   @Test
-  void thoseBehindAProxyMayHaveAllPlacesAndNoMore() {
+  void clientsBehindAProxyMayUseAllSlotsButNoMore() {
     assertThat(takeAll(9)).isEqualTo(64);
   }
 

@@ -18,7 +18,7 @@ class ConnectionSlotsTest {
   private final ConnectionSlots lobby = new ConnectionSlots(4, PROXY::equals);
 
   @Test
-  void whoTakesMostPlacesLosesTheOneThatWasSilentLongest() {
+  void busiestAddressLosesItsLongestSilentConnection() {
     enter(1, "friend");
     enter(2, "first");
     enter(2, "second");
@@ -28,7 +28,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void whoHasSpokenLatelyStaysLonger() {
+  void recentlyActiveConnectionIsEvictedLater() {
     ConnectionSlots.Guest first = enter(1, "first");
     enter(1, "second");
     enter(1, "third");
@@ -40,7 +40,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void whoWaitsForUsIsNotSentAway() {
+  void connectionWaitingForTheServerIsNotEvicted() {
     for (int i = 0; i < 4; i++) {
       enter(1, "waits").attend();
     }

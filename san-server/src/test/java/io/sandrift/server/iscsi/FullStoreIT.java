@@ -29,7 +29,7 @@ class FullStoreIT {
   @TempDir Path directory;
 
   @Test
-  void aWriteIsRefusedWithTheSenseForItReadsGoOnAndFreedSpaceMakesWritesGoOn() throws Exception {
+  void fullStoreRefusesWritesServesReadsAndRecoversWhenSpaceIsFreed() throws Exception {
     try (TestTarget target = TestTarget.start(directory, new StoreOptions(2L * MIB, 0, 2));
         Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
         BlockDevice device = initiator.open(target.url())) {

@@ -39,10 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Peers that mean no good, over real sockets. After each, the server serves a good initiator as
- * before.
- */
+/** Sends malformed and abusive input over real sockets. After each case, the server must still serve a normal initiator. */
 @Tag("S11")
 @Timeout(120)
 @Tag("long")
@@ -184,7 +181,7 @@ class HostileInputIT {
   }
 
   @Test
-  void silentConnectionsMakeWayForWhoLogsIn() throws Exception {
+  void silentConnectionsAreEvictedForANewLogin() throws Exception {
     server.close();
     start(Duration.ofMinutes(5));
     List<Socket> silent = new ArrayList<>();
@@ -260,7 +257,7 @@ class HostileInputIT {
   }
 
   @Test
-  void whoHasAPlaceMayLogInAnewWhenThereIsNoOther() throws Exception {
+  void existingSessionCanBeReinstatedAtTheSessionLimit() throws Exception {
     List<Socket> sockets = new ArrayList<>();
     try {
       int status = 0;
@@ -319,7 +316,7 @@ class HostileInputIT {
     assertThatAGoodInitiatorIsServed();
   }
 
-  // ---- What the tests are made of.
+  // ---- Helpers.
 
   private void assertThatAGoodInitiatorIsServed() throws Exception {
     DeviceUrl url = server.url();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What comes of a login whose place is decided while it waits. */
+/** Logins that wait for a routing decision. */
 @Timeout(60)
 class LoginRoutingIT {
 
@@ -148,7 +148,7 @@ class LoginRoutingIT {
 
   @Test
   @Tag("S7")
-  void whereAPortIsForwardedTheDecisionGoesByTheAddressThatTheClientKnows() throws Exception {
+  void routingUsesTheAdvertisedAddressOfAForwardedPort() throws Exception {
     TargetAddress told = new TargetAddress("198.51.100.7", 3260, 1);
     try (TestTarget target = TestTarget.start(first);
         Initiator initiator = new Initiator(HASTY)) {

@@ -12,12 +12,12 @@ class LoginWindowTest {
   private int underWay;
 
   @Test
-  void itGrowsThoughLoginsWaitForASilentServer() {
+  void windowGrowsThoughLoginsWaitForASilentServer() {
     assertThat(stormOf(Duration.ofMillis(1050))).isEqualTo(LoginWindow.MOST);
   }
 
   @Test
-  void itShrinksWhenLoginsBecomeSlow() {
+  void windowShrinksWhenLoginsBecomeSlow() {
     stormOf(Duration.ZERO);
     assertThat(stormOf(Duration.ofSeconds(3))).isEqualTo(LoginWindow.LEAST);
   }

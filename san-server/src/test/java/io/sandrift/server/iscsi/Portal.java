@@ -21,10 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/**
- * A portal that isn't what it seems: it redirects, or it passes bytes on and cuts the connection
- * now and then.
- */
+/** A fake portal that either redirects, or forwards bytes and sometimes cuts the connection. */
 final class Portal implements AutoCloseable {
 
   private interface Service {

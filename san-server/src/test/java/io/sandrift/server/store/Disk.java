@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A replica as a test likes to use it: each call to its end. */
+/** A blocking wrapper around a replica, for tests. */
 public final class Disk {
 
   private final Stage replica;

@@ -10,7 +10,7 @@ class DiskFailureDetectorTest {
   private final DiskFailureDetector run = new DiskFailureDetector();
 
   @Test
-  void oneBadSpotIsNoFailedDisk() {
+  void singleBadSpotIsNotAFailedDisk() {
     LongStream.of(7, 7, 7, 7).forEach(run::failed);
     assertThat(run.isTooLong()).isFalse();
   }

@@ -43,7 +43,7 @@ class ExtentStoreTest {
   @TempDir Path directory;
 
   @Test
-  void whatWasNeverWrittenReadsAsZerosAndTakesNoSpace() throws Exception {
+  void unwrittenRangesReadAsZerosAndTakeNoSpace() throws Exception {
     try (ExtentStore store = open()) {
       Disk disk = disk(store, A);
       assertThat(disk.read(5, 100, 4096)).isEqualTo(new byte[4096]);
@@ -168,7 +168,7 @@ class ExtentStoreTest {
   }
 
   @Test
-  void whoCopiesMayWaitForADiskWithoutSendingClientsRequestsElsewhere() throws Exception {
+  void slowCopyDoesNotMoveClientRequestsToOtherThreads() throws Exception {
     VolatileFiles files = new VolatileFiles();
     try (ExtentStore store = open(files)) {
       disk(store, A).write(0, 0, filled(4096, 9));
@@ -323,7 +323,7 @@ class ExtentStoreTest {
 
   /** UNMAP beside flushes: what was unmapped reads as zeros, and the rest is durable. */
   @Test
-  void whatIsZeroedWhileAFlushIsUnderWayStaysZero() throws Exception {
+  void rangeZeroedDuringAFlushStaysZero() throws Exception {
     try (ExtentStore store = open()) {
       Disk disk = disk(store, A);
       for (int round = 0; round < 20; round++) {
@@ -440,7 +440,7 @@ class ExtentStoreTest {
 
   /** The kernel tells of what it couldn't write only once, to whoever syncs the file first. */
   @Test
-  void aSyncOfFreedSpaceThatFailsIsEveryFlushsFailureToo() throws Exception {
+  void failedSyncOfFreedSpaceAlsoFailsEveryFlush() throws Exception {
     VolatileFiles files = new VolatileFiles();
     try (ExtentStore store = open(files)) {
       Disk disk = disk(store, A);
@@ -540,7 +540,7 @@ class ExtentStoreTest {
   }
 
   @Test
-  void aStoreThatWasRefusedIsUnchangedAndOpensWhenItIsMended() throws Exception {
+  void refusedStoreIsUnchangedAndOpensAfterRepair() throws Exception {
     try (ExtentStore store = open()) {
       disk(store, A).write(0, 0, filled(UNIT, 1));
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of the space that volumes give back, and of a disk that is full. */
+/** Space that volumes free, and behaviour on a full disk. */
 @Tag("S11")
 class FreedSpaceTest {
 
@@ -103,7 +103,7 @@ class FreedSpaceTest {
 
   @ParameterizedTest(name = "with holes: {0}")
   @ValueSource(booleans = {true, false})
-  void whatWasNotClearedYetIsClearedAfterTheNextStart(boolean hasHoles) throws Exception {
+  void unclearedSlotsAreClearedAfterTheNextStart(boolean hasHoles) throws Exception {
     files.setHoles(hasHoles);
     try (ExtentStore store = open()) {
       disk(store, A).write(0, 0, filled(UNIT, 0xaa));
@@ -133,7 +133,7 @@ class FreedSpaceTest {
   /** Once a slot may be given out, no power cut brings its old bytes back. */
   @ParameterizedTest(name = "with holes: {0}")
   @ValueSource(booleans = {true, false})
-  void whatIsClearedStaysClearedWhenThePowerIsCut(boolean hasHoles) throws Exception {
+  void clearedSlotsStayClearedAfterAPowerCut(boolean hasHoles) throws Exception {
     files.setHoles(hasHoles);
     try (ExtentStore store = open()) {
       disk(store, A).write(0, 0, filled(UNIT, 0xaa));
@@ -147,7 +147,7 @@ class FreedSpaceTest {
 
   @ParameterizedTest(name = "{0} bytes")
   @ValueSource(ints = {4096, UNIT / 2})
-  void whatIsZeroedAndFlushedStaysZeroWhenThePowerIsCut(int length) throws Exception {
+  void zeroedAndFlushedRangesStayZeroAfterAPowerCut(int length) throws Exception {
     try (ExtentStore store = open()) {
       Disk disk = disk(store, A);
       disk.write(0, 0, filled(UNIT, 0xaa));
@@ -159,9 +159,9 @@ class FreedSpaceTest {
     }
   }
 
-  /** What is cut off behind the last extent at a start is written again soon. */
+  /** The space that startup truncates after the last extent is soon written again. */
   @Test
-  void whatIsCutOffStaysCutOffWhenThePowerIsCut() throws Exception {
+  void truncatedFilesStayTruncatedAfterAPowerCut() throws Exception {
     try (ExtentStore store = open()) {
       disk(store, B).write(0, 0, filled(4096, 1));
       disk(store, A).write(0, 0, filled(UNIT, 0xaa));
@@ -196,7 +196,7 @@ class FreedSpaceTest {
   }
 
   @Test
-  void aFullDiskIsReadAndWrittenOverAndMadeRoomOn() throws Exception {
+  void fullDiskAllowsReadsOverwritesAndFreeing() throws Exception {
     try (ExtentStore store = open()) {
       Disk disk = disk(store, A);
       disk.write(0, 0, filled(8192, 1));
@@ -214,7 +214,7 @@ class FreedSpaceTest {
     }
   }
 
-  /** There nobody can tell which writes take space, and most don't. */
+  /** Without holes, the store can't tell which writes take space, and most don't. */
   @Test
   void aFullDiskWithoutHolesIsWrittenOverThoughNothingWasEverFreed() throws Exception {
     files.setHoles(false);
@@ -226,7 +226,7 @@ class FreedSpaceTest {
     }
   }
 
-  /** There the space of deleted volumes can only be used again in its place. */
+  /** Without holes, the space of deleted volumes can only be reused in place. */
   @Test
   void aFullDiskWithoutHolesTakesWritesWhereSomethingWasDeleted() throws Exception {
     files.setHoles(false);

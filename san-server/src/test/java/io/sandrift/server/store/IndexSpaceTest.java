@@ -103,7 +103,7 @@ class IndexSpaceTest {
 
   /** The log has what came before, and RocksDB counts the change that it refused, or doesn't. */
   @Test
-  void aDiskThatFillsUpWhileTheLogIsWrittenIsOverWhenThereIsSpace() throws Exception {
+  void diskFullDuringALogWriteRecoversWhenThereIsSpace() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/full")));
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
       Disk disk = new Disk(store.replica(A, UNIT));

@@ -44,7 +44,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void writesThatWaitForOneAnotherStayWhereTheyAre() {
+  void writesThatWaitForEachOtherStayInline() {
     write(1000, 300);
     assertThat(gate.isInline()).isTrue();
   }
@@ -65,7 +65,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void aSlowOneNowAndThenSaysNothing() {
+  void occasionalSlowCallChangesNothing() {
     for (int i = 0; i < 100; i++) {
       read(1, 10_000);
       read(63, 5);
@@ -94,7 +94,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void readsThatHaveStoppedDoNotKeepWritesAway() {
+  void stoppedReadsDoNotKeepWritesInThePool() {
     read(8, 100);
     write(1023, 5);
     assertThat(gate.isInline()).isFalse();
@@ -103,7 +103,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void onceNextToNoneWaitsTheyComeBack() {
+  void ioReturnsInlineWhenAlmostNoCallWaits() {
     write(8, 2_000);
     assertThat(gate.isInline()).isFalse();
     write(64, 5);
@@ -111,7 +111,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void aKindThatHasStoppedDoesNotKeepTheOtherOneAway() {
+  void stoppedKindDoesNotKeepTheOtherInThePool() {
     write(8, 2_000);
     assertThat(gate.isInline()).isFalse();
     read(1024, 5);
@@ -119,7 +119,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void whileSomeStillWaitTheyStayAway() {
+  void ioStaysInThePoolWhileSomeCallsWait() {
     write(8, 2_000);
     for (int i = 0; i < 32; i++) {
       write(2, 2_000);
@@ -129,7 +129,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void aFewThatWaitedAmongManyAreNoReasonToGoAway() {
+  void fewSlowCallsAmongManyStayInline() {
     for (int i = 0; i < 10; i++) {
       read(7, 100);
       read(57, 5);
@@ -140,7 +140,7 @@ class IoDispatcherTest {
   }
 
   @Test
-  void oneThatStillWaitsNowAndThenDoesNotKeepTheOthersAway() {
+  void occasionalSlowCallDoesNotKeepIoInThePool() {
     write(8, 2_000);
     write(1, 2_000);
     write(63, 5);
@@ -159,7 +159,7 @@ class IoDispatcherTest {
 
   /** As long as a copy may take is not slow yet. */
   @Test
-  void whatTakesAsLongAsItMayHasNotWaited() {
+  void callAtTheThresholdIsNotSlow() {
     for (int i = 0; i < 64; i++) {
       gate.recordRead(40_000 + BLOCK, BLOCK);
       gate.recordWrite(1_000_000 + BLOCK, BLOCK);

@@ -106,7 +106,7 @@ class PieceHistoryTest {
   }
 
   @Test
-  void whatIsNoHistoryChangesNothing() {
+  void invalidHistoryChangesNothing() {
     writeLayers(2);
     byte[] good = source.history(0, 0, Cursor.FIRST).bytes().array();
     int second = PieceHistory.HEADER_BYTES + PieceHistory.LAYER_HEADER_BYTES + PIECE;

@@ -76,8 +76,7 @@ class PowerCutTest {
           assertThat(disk.flush()).isEqualTo(IoStatus.OK);
           history.values().forEach(of -> of.flushed = of.latest);
         } else {
-          // A stranger comes, fills extents with its bytes, and goes: its slots are handed out
-          // again.
+          // Another volume fills extents with its bytes and is deleted, so its slots are reused.
           VolumeId stranger = new VolumeId(new UUID(2, ++strangers));
           Disk other = new Disk(store.replica(stranger, UNIT));
           for (int unit = 0; unit < 3; unit++) {
@@ -121,7 +120,7 @@ class PowerCutTest {
 
   /** The page cache outlives the process, so what it holds is still owed to the disk. */
   @Test
-  void whatAKilledProcessWroteIsMadeDurableByTheNextOnesFlush() throws Exception {
+  void writesOfAKilledProcessAreMadeDurableByTheNextFlush() throws Exception {
     try (Life killed = new Life(temporary.resolve("first"))) {
       killed.disk.write(0, 0, filled(BLOCK, 7));
       killed.end(temporary.resolve("second"), false);
@@ -208,7 +207,7 @@ class PowerCutTest {
     }
   }
 
-  /** Whatever slots a new volume gets, all of them that it hasn't written is zeros. */
+  /** In any slots that a new volume gets, all unwritten bytes must be zeros. */
   private static void assertThatNewExtentsAreZero(ExtentStore store, VolumeId fresh)
       throws Exception {
     Disk disk = new Disk(store.replica(fresh, UNIT));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ResolvedCacheTest {
 
   @Test
-  void itKeepsToItsSizeAndSparesWhatIsUsed() {
+  void cacheStaysWithinItsSizeAndKeepsUsedEntries() {
     ResolvedUnit map = ResolvedUnit.of(UnitLayers.of(16, true, List.of()), View.PLAIN);
     ResolvedCache cache = new ResolvedCache(50L * map.heapBytes());
     int loads = 0;

@@ -33,19 +33,19 @@ class SingleWriterDetectorTest {
   }
 
   @Test
-  void oneSlowSyncEndsIt() {
+  void slowSyncEndsInlineFlushing() {
     lone.flushed("a", SingleWriterDetector.FAST_NANOS + 1);
     assertThat(lone.mayFlushInline("a")).isFalse();
   }
 
   @Test
-  void aWriteToAnotherVolumeEndsIt() {
+  void writeToAnotherVolumeEndsInlineFlushing() {
     lone.wrote("b");
     assertThat(lone.mayFlushInline("a")).isFalse();
   }
 
   @Test
-  void aSecondWriteBeforeTheFlushEndsIt() {
+  void secondWriteBeforeTheFlushEndsInlineFlushing() {
     lone.wrote("a");
     lone.wrote("a");
     assertThat(lone.mayFlushInline("a")).isFalse();

@@ -52,7 +52,7 @@ class SlotReclaimerTest {
     index.close();
   }
 
-  /** A family whose slots are all in use, with something in each page. */
+  /** A pool whose slots are all in use, with data in each page. */
   private SlotPool used(int slotBytes, int slots) throws Exception {
     SlotPool family =
         new SlotPool(
@@ -72,7 +72,7 @@ class SlotReclaimerTest {
   }
 
   @Test
-  void whatIsFreedIsClearedAndNothingElse() throws Exception {
+  void onlyFreedSlotsAreCleared() throws Exception {
     SlotPool family = used(SLOT, SLOTS);
     for (int slot = 0; slot < SLOTS; slot++) {
       if (slot != 3 && slot != 30) {
@@ -93,7 +93,7 @@ class SlotReclaimerTest {
   }
 
   @Test
-  void whereThereAreNoHolesAllIsZeroedInRounds() throws Exception {
+  void slotsAreZeroedInRoundsWithoutHoleSupport() throws Exception {
     files.setHoles(false);
     SlotPool family = used(SLOT, SLOTS);
     for (int slot = 0; slot < SLOTS; slot++) {
@@ -150,7 +150,7 @@ class SlotReclaimerTest {
   }
 
   @Test
-  void anErrorThatShouldNotBeDoesNotEndIt() throws Exception {
+  void unexpectedErrorDoesNotStopTheReclaimer() throws Exception {
     SlotPool family = used(SLOT, 1);
     AtomicInteger failures = new AtomicInteger();
     files.setSyncHook(
@@ -165,7 +165,7 @@ class SlotReclaimerTest {
     assertThat(failures).hasValue(2);
   }
 
-  /** Then nobody knows what the disk holds. */
+  /** After a failed sync, the disk's contents are unknown. */
   @Test
   void onceASyncHasFailedNothingIsGivenOutAgain() throws Exception {
     SlotPool family = used(SLOT, 2);

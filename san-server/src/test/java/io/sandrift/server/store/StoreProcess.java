@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A process of its own that a store is used by, with little memory, or killed together with. */
+/** Runs a store in a separate process, to limit its memory or to kill it. */
 final class StoreProcess {
 
   private StoreProcess() {}
 
-  /** Runs a class's main method to its end, which has to come soon and be a good one. */
+  /** Runs a class's main method, which must end soon and successfully. */
   static void run(Class<?> main, Path output, String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

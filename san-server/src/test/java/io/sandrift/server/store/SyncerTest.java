@@ -57,10 +57,7 @@ class SyncerTest {
     }
   }
 
-  /**
-   * The kernel tells of what it couldn't write once. Here it tells whoever clears freed space, and
-   * a flush of the same file that comes meanwhile is told that all is well.
-   */
+  /** The kernel reports a write failure only once. Here the reclaimer gets the report, and a concurrent sync of the same file for a flush succeeds. */
   @Test
   void aFlushFailsWhenAnotherSyncWasToldOfItsFailure() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
@@ -99,9 +96,9 @@ class SyncerTest {
     }
   }
 
-  /** Whatever it is: nobody waits for ever, and nobody is told that his data are safe. */
+  /** After any error, no flush may wait forever or report that data are safe. */
   @Test
-  void aFlushThatMeetsAnErrorThatShouldNotBeFailsAndSoDoAllAfterIt() throws Exception {
+  void unexpectedErrorFailsTheFlushAndAllLaterOnes() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
       Disk disk = new Disk(store.replica(A, UNIT));
       disk.write(0, 0, filled(512, 1));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("try") // a held lock is there to be closed
+@SuppressWarnings("try") // the lock is held only to be closed
 class UnitLocksTest {
 
   private final UnitLocks locks = new UnitLocks();

@@ -14,7 +14,7 @@ class UnsyncedFilesTest {
   private final UnsyncedFiles marks = new UnsyncedFiles(new LongAdder());
 
   @Test
-  void whatWasWrittenIsDurableOnceAFlushHasTakenItsMarksAndEnded() {
+  void writesAreDurableOnceAFlushHasTakenTheirMarksAndEnded() {
     assertThat(marks.isDurable()).isTrue();
     marks.markFile(3);
     assertThat(marks.isDurable()).isFalse();
@@ -45,7 +45,7 @@ class UnsyncedFilesTest {
   }
 
   @Test
-  void whatIsOwedIsCountedSinceTheLastFlush() {
+  void dirtyBytesAreCountedSinceTheLastFlush() {
     marks.count(512);
     marks.count(4096);
     assertThat(marks.bytes()).isEqualTo(4608);

@@ -3,7 +3,7 @@ package io.sandrift.server.admin.cluster;
 import io.sandrift.load.membership.ServerId;
 import java.util.List;
 
-/** What servers are to the cluster besides being its members. Safe for all threads. */
+/** The roles that servers have besides membership. Safe for all threads. */
 @FunctionalInterface
 public interface ClusterRoles {
 

@@ -10,10 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The servers that are being emptied of sessions, or are empty and kept so. The flag lies in
- * ZooKeeper, and the sessions are counted where they are, so that every server knows of all.
- */
+/** Lists the servers that are draining or drained. The flag is in ZooKeeper, and each server counts its own sessions, so any server can list all drains. */
 final class DrainOperations implements OperationSource {
 
   private static final String KIND = "drain";

@@ -17,9 +17,7 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Servers that the cluster knows and that aren't registered. Safe for all threads that may wait.
- */
+/** Known servers that aren't registered now. Safe for all threads that may wait. */
 public final class GoneServers {
 
   /** Longer than ZooKeeper's usual session timeout. */
@@ -82,11 +80,8 @@ public final class GoneServers {
     return redundancies.replicasAt(server);
   }
 
-  /**
-   * Waits while a server is registered and doesn't answer: ZooKeeper lists a dead one for a while.
-   *
-   * @return false if that is still so
-   */
+  /** Waits while a server is registered but doesn't answer, since ZooKeeper lists a dead server for a while.
+ * @return false if the server is still registered and silent */
   boolean awaitGoneOrAnswering(ServerId server) {
     long end = System.nanoTime() + REGISTERED_LIMIT.toNanos();
     while (!isGone(server) && !redundancies.survey(List.of()).answering().contains(server)) {
@@ -98,7 +93,7 @@ public final class GoneServers {
     return true;
   }
 
-  /** How it stands with the copies of a server, which may be running. */
+  /** The state of a server's replicas for its removal. The server may be running. */
   RemovalWords removalOf(ServerId server) {
     redundancies.catchUp();
     return new RemovalWords(server, redundancies.all());

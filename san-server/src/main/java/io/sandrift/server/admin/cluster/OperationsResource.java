@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** {@code /v1/operations}: whatever goes on in the cluster after its request was answered. */
+/** {@code /v1/operations}: work that continues in the cluster after its request was answered. */
 public final class OperationsResource implements AdminResource {
 
   private final List<OperationSource> sources;

@@ -25,15 +25,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Empties servers for good: holds sessions and new partitions off, moves the ones that are there
- * away, and tells how far that is.
- *
- * <p>Nothing is remembered here. A server that is drained, with a plan to remove it, is being
- * removed; both lie in ZooKeeper, so every server knows, and it goes on when the one that was asked
- * stops. A server that is gone needs no plan: its drain is marked as a removal, and the primaries
- * of its partitions replace its copies. Safe for all threads that may wait.
- */
+/** Removes servers: keeps new sessions and partitions off a server, moves the existing ones, and reports progress.
+ * <p>This class has no state. A server is being removed if it is drained and has a removal plan. Both facts are in ZooKeeper, so every server sees them, and the removal continues if the server that was asked stops. A dead server needs no plan: its drain is marked as a removal, and the primaries of its partitions replace its replicas. Safe for all threads that may wait. */
 public final class ServerRemoval implements OperationSource {
 
   private static final String KIND = "remove";
@@ -51,13 +44,10 @@ public final class ServerRemoval implements OperationSource {
     this.distribution = Objects.requireNonNull(distribution);
   }
 
-  /**
-   * Begins to empty a server, or goes on with that.
-   *
-   * @param bytesPerSecond the most to copy; 0 for no limit
-   * @return the operation's id: of its drain alone, if it owns nothing
-   * @throws Problem 409 if the others have no room, or another plan runs: it is as it was then
-   */
+  /** Starts or resumes emptying a server.
+ * @param bytesPerSecond the copy rate limit; 0 for none
+ * @return the operation's id; the drain's id if the server holds no partitions
+ * @throws Problem 409 if the other servers have no room, or another plan runs; nothing is changed then */
   String begin(ServerId server, long bytesPerSecond, String by) {
     if (!gone.awaitGoneOrAnswering(server)) {
       throw new Problem(
@@ -100,7 +90,7 @@ public final class ServerRemoval implements OperationSource {
     return removal.unreachableData().or(removal::tooFewServers);
   }
 
-  /** Whether there is anything to move; it is under way then. */
+  /** Starts moving the server's partitions. Returns false if there is nothing to move. */
   private boolean moveAway(ServerId server, long bytesPerSecond, String by) {
     Planning planning = repartitioner.plan(PlanRequest.removing(server));
     if (planning instanceof Planning.Refused refused) {
@@ -208,7 +198,7 @@ public final class ServerRemoval implements OperationSource {
     return removal.noDestination(drained, gone.nearlyFull());
   }
 
-  /** When the later of the two was done: its partitions away, and its sessions. */
+  /** When both the partitions and the sessions had left the server. */
   private static @Nullable Instant ended(Drain drain, PlanRecord plan) {
     Instant emptied = drain.emptied();
     Instant moved = plan.ended();

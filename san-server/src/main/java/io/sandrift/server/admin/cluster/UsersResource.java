@@ -17,7 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
 
-/** {@code /v1/users}: who may use the API; and {@code /v1/whoami}. */
+/** {@code /v1/users}: the API's users; and {@code /v1/whoami}. */
 public final class UsersResource implements AdminResource {
 
   private final Users users;

@@ -28,13 +28,8 @@ import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The admin API's HTTP server: listens, checks who asks, and hands each request to the {@link
- * AdminResource} whose route it is.
- *
- * <p>{@link #start} and {@link #close} are called by the node; everything else runs on Jetty's
- * threads.
- */
+/** The admin API's HTTP server: listens, authenticates callers, and passes each request to the {@link AdminResource} that owns its route.
+ * <p>{@link #start} and {@link #close} are called by the node; everything else runs on Jetty's threads. */
 public final class AdminServer implements AutoCloseable {
 
   private static final Duration IDLE_LIMIT = Duration.ofSeconds(30);
@@ -134,7 +129,7 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** Says which addresses many callers share: the limit for one address isn't held against them. */
+  /** Sets the addresses that many callers share. The limit per address doesn't apply to them. */
   public void expectProxies(Predicate<InetAddress> isProxy) {
     arrivals.expectProxies(isProxy);
   }
@@ -178,7 +173,7 @@ public final class AdminServer implements AutoCloseable {
       config.routes.addHttpHandler(
           HandlerType.findOrCreate(route.method()), route.path(), context -> serve(context, route));
       if (route.method().equals("GET")) {
-        // The same answer, of which Jetty sends the head.
+        // HEAD gets the same response as GET; Jetty sends only the headers.
         config.routes.addHttpHandler(
             HandlerType.HEAD, route.path(), context -> serve(context, route));
       }
@@ -207,7 +202,7 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** The route's endpoint, which isn't asked with a parameter that its description lacks. */
+  /** Wraps the route's endpoint to refuse query parameters that its description doesn't list. */
   private AdminRoutes.Endpoint strict(AdminRoutes.Route route) {
     Set<String> known = parameters.get(route);
     if (known == null) {
@@ -225,8 +220,8 @@ public final class AdminServer implements AutoCloseable {
     if (tls == null) {
       return new ServerConnector(server, 1, 1, plain);
     }
-    // There is one certificate, whatever name or address is asked for: whether it is the right one
-    // is for who asks to say, and a probe doesn't care.
+    // One certificate serves every name and address. Checking it is up to the client, and
+// probes don't check.
     configuration.addCustomizer(new SecureRequestCustomizer(false));
     SslContextFactory.Server factory = new SslContextFactory.Server();
     factory.setSslContext(tls);

@@ -22,7 +22,7 @@ final class ApiResource implements AdminResource {
             exchange -> exchange.answer(JsonNodeFactory.instance.objectNode().put("status", "up")));
   }
 
-  /** Takes what is known only when all routes are; called before the server listens. */
+  /** Sets the data that are known only after all routes are declared. Called before the server listens. */
   void complete(AdminRoutes routes, ObjectNode description) {
     ObjectNode all = JsonNodeFactory.instance.objectNode();
     routes.links().forEach(all::put);

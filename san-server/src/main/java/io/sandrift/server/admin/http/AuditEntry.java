@@ -8,20 +8,17 @@ import io.sandrift.volume.text.Visible;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One requested change and its outcome.
- *
- * @param server who was asked
- * @param caller who asked
- * @param trace what the log lines about it have in common, on all servers
- * @param action what was to be done: the route, such as {@code POST /v1/servers/{id}/drain}
- * @param target what it was to be done to: the values of the route's variables
+/** One requested change and its outcome.
+ * @param server the server that received the request
+ * @param caller the sender of the request
+ * @param trace the id in the request's log lines, on all servers
+ * @param action the route, such as {@code POST /v1/servers/{id}/drain}
+ * @param target the values of the route's variables
  * @param request method, path and query, as they were sent, without secrets
  * @param body the body's JSON, without secrets; empty if there was none
  * @param status the answer's HTTP status
  * @param detail why it was refused; empty if it wasn't
- * @param changes see {@link Differences}; null if the route doesn't tell them
- */
+ * @param changes see {@link Differences}; null if the route doesn't report them */
 record AuditEntry(
     Instant at,
     String server,
@@ -50,7 +47,7 @@ record AuditEntry(
         exchange.changes());
   }
 
-  /** The same with the parts cut short whose length a stranger can choose. */
+  /** A copy that truncates the fields whose length an unauthenticated caller controls. */
   AuditEntry shortened(String detail) {
     return new AuditEntry(
         at,

@@ -29,7 +29,7 @@ public final class AuditLog {
     return trail;
   }
 
-  /** A request that only reads comes here if its token was refused, and counts as a login. */
+  /** A read request is recorded only if its token was refused, and counts as a login. */
   void record(AuditEntry entry) {
     if (entry.action().startsWith("GET ")) {
       trail.refused(

@@ -32,7 +32,7 @@ public final class EventStream {
 
   private boolean isUnflushed;
 
-  /** Whether the connection takes nothing now; it tells when it does again. */
+  /** Whether the connection is unwritable. It calls back when it is writable again. */
   private boolean isBlocked = true;
 
   private EventStream(ServletOutputStream out) {
@@ -49,7 +49,7 @@ public final class EventStream {
     response.setStatus(200);
     response.setContentType("text/event-stream");
     response.setCharacterEncoding(StandardCharsets.UTF_8.name());
-    // Proxies that collect answers would keep the events back.
+    // Buffering proxies would delay the events.
     response.setHeader("X-Accel-Buffering", "no");
     response.setHeader("Connection", "close");
     ServletOutputStream out = response.getOutputStream();

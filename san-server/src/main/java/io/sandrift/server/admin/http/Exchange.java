@@ -23,11 +23,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request and its answer, as an endpoint sees them. Requests are read strictly, so that a
- * mistyped name is never ignored; answers are JSON, or YAML for who asks for it. Used by the thread
- * that serves the request.
- */
+/** One request and its answer, as an endpoint sees them. Requests are read strictly, so that a mistyped name is never ignored. Answers are JSON, or YAML on request. Used by the thread that serves the request. */
 public final class Exchange {
 
   private static final Pattern SECRET_IN_QUERY =
@@ -40,11 +36,8 @@ public final class Exchange {
           .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
           .build();
 
-  /**
-   * What was answered.
-   *
-   * @param location of what was made; null if nothing was
-   */
+  /** A response that was sent.
+ * @param location the path of the created resource; null if none was created */
   record Answer(int status, String contentType, byte[] body, @Nullable String location) {}
 
   private final Context context;
@@ -78,7 +71,7 @@ public final class Exchange {
     entry.opened(context, caller, stream);
   }
 
-  /** Who asks. */
+  /** The sender of the request. */
   public Caller caller() {
     return caller;
   }
@@ -183,7 +176,7 @@ public final class Exchange {
     return parsed;
   }
 
-  /** Refuses a body that says anything; there needn't be one. */
+  /** Refuses a body that has any fields. The body may be absent. */
   public void expectNoFields() {
     if (bytes().length > 0) {
       body();
@@ -236,7 +229,7 @@ public final class Exchange {
         left -= read < 0 ? left : read;
       }
     } catch (IOException e) {
-      // It was cut off: nobody waits for the answer.
+      // The connection was closed, so no client waits for the answer.
     }
   }
 
@@ -268,7 +261,7 @@ public final class Exchange {
     answer(200, view);
   }
 
-  /** Answers with what the caller wants to read: JSON, unless it asks for YAML first of all. */
+  /** Answers in JSON, or in YAML if the caller prefers that. */
   public void answer(int status, JsonNode view) {
     String accept = Optional.ofNullable(context.header("Accept")).orElse("");
     String first = accept.split("[,;]", 2)[0].strip().toLowerCase(Locale.ROOT);
@@ -281,24 +274,24 @@ public final class Exchange {
             context.res().getHeader("Location")));
   }
 
-  /** Answers 202: it goes on, and can be watched as that operation. */
+  /** Answers 202: the work continues, and can be watched as the given operation. */
   public void accepted(String operation, JsonNode view) {
     context.header("Location", Operation.path(operation));
     answer(202, view);
   }
 
-  /** Whether the caller would rather watch than wait (RFC 7240 clause 4.1). */
+  /** Whether the caller prefers an asynchronous response (RFC 7240 clause 4.1). */
   public boolean isInAHurry() {
     return Optional.ofNullable(context.header("Prefer")).orElse("").contains("respond-async");
   }
 
-  /** Answers 201 with the place of what was made. */
+  /** Answers 201 with the location of the created resource. */
   public void created(String location, JsonNode view) {
     context.header("Location", location);
     answer(201, view);
   }
 
-  /** Answers 204: done, and nothing to say. */
+  /** Answers 204 No Content. */
   public void done() {
     context.status(204);
     answered = new Answer(204, "", new byte[0], null);
@@ -309,7 +302,7 @@ public final class Exchange {
     isSecret = true;
   }
 
-  /** Answers so. */
+  /** Sends a stored response again. */
   void repeat(Answer answer) {
     context.status(answer.status());
     if (answer.status() != 204) {
@@ -322,22 +315,22 @@ public final class Exchange {
     answered = answer;
   }
 
-  /** What was answered; null if nothing was yet, or it may not be kept. */
+  /** The response that was sent; null if there is none yet, or it must not be stored. */
   @Nullable Answer answered() {
     return isSecret ? null : answered;
   }
 
-  /** What the log lines about this request have in common, on all servers. */
+  /** The id in this request's log lines, on all servers. */
   public Trace trace() {
     return trace;
   }
 
-  /** What is to be done: the route. */
+  /** The request's route. */
   String action() {
     return route.method() + " " + route.path();
   }
 
-  /** What it is to be done to: the values of the route's variables. */
+  /** The values of the route's variables. */
   String target() {
     return String.join(" ", context.pathParamMap().values());
   }
@@ -351,7 +344,7 @@ public final class Exchange {
         + (query == null || query.isEmpty() ? "" : "?" + query);
   }
 
-  /** The same without secrets, which don't belong there and are refused. */
+  /** The request line without secrets. Secrets in a query are refused. */
   String shownLine() {
     return SECRET_IN_QUERY.matcher(line()).replaceAll("$1(hidden)");
   }

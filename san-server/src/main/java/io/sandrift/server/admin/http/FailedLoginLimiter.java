@@ -6,11 +6,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Counts wrong tokens by where they come from: after {@link #MOST} within {@link #WINDOW} an
- * address isn't listened to until the window is over. Bounded: of too many addresses the oldest is
- * forgotten. Safe for all threads.
- */
+/** Counts wrong tokens by source address. After {@link #MOST} within {@link #WINDOW}, the address is blocked until the window ends. If there are too many addresses, the oldest is forgotten. Safe for all threads. */
 final class FailedLoginLimiter {
 
   static final int MOST = 10;
@@ -39,7 +35,7 @@ final class FailedLoginLimiter {
     tries.put(address, new Tries(now.since(), now.count() + 1));
   }
 
-  /** How long nothing is heard from this address any more; zero if it is. */
+  /** How long this address stays blocked; zero if it isn't blocked. */
   synchronized Duration blockedFor(String address) {
     Tries now = current(address);
     return now.count() < MOST

@@ -9,10 +9,7 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Answers what Jetty refuses before any route is looked for, such as a header that is too long: as
- * a problem, like all other errors. Used by Jetty's threads.
- */
+/** Formats errors that Jetty raises before routing, such as an oversized header, as problems like all other errors. Used by Jetty's threads. */
 final class JettyErrorHandler extends ErrorHandler {
 
   @Override

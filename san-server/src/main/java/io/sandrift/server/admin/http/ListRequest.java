@@ -26,11 +26,8 @@ public record ListRequest(String search, String sort, String after, int offset, 
     return exchange.number("names", 0, Page.MOST, Integer.MAX_VALUE);
   }
 
-  /**
-   * Runs what interprets parameters.
-   *
-   * @throws Problem 400 if it refuses them
-   */
+  /** Runs code that parses parameters.
+ * @throws Problem 400 if that code refuses them */
   public static <T> T checked(Supplier<T> interpretation) {
     try {
       return interpretation.get();

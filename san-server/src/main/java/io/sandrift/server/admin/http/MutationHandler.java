@@ -16,21 +16,17 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries out whatever changes something: writes down who asked for what and what came of it, and
- * answers a request that is repeated with its {@code Idempotency-Key} as the first time, without
- * doing it again. Keys are this server's, kept for an hour in memory. Safe for all threads.
- */
+/** Runs mutating requests, and audits the caller, the request and the outcome. A request repeated with its {@code Idempotency-Key} gets the first response, and doesn't run again. Keys are local to this server, and kept in memory for an hour. Safe for all threads. */
 final class MutationHandler {
 
   private static final int MOST_KEYS = 1000;
   private static final int MOST_KEY_CHARACTERS = 200;
   private static final Duration KEPT = Duration.ofHours(1);
 
-  /** Of the answers that are kept; the oldest ones are forgotten sooner when there are more. */
+  /** The total size of stored responses. Beyond it, the oldest are dropped early. */
   static final int MOST_KEPT_BYTES = 4 << 20;
 
-  /** Refused requests of strangers that are written down each minute. */
+  /** How many refused unauthenticated requests are audited each minute. */
   static final int MOST_STRANGERS = 10;
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -48,13 +44,13 @@ final class MutationHandler {
         }
       };
 
-  /** When the minute began in which strangers are counted. Guarded by this. */
+  /** The start of the minute in which unauthenticated requests are counted. Guarded by this. */
   private Instant minute = Instant.EPOCH;
 
-  /** How many came in it. Guarded by this. */
+  /** The unauthenticated requests in that minute. Guarded by this. */
   private int strangers;
 
-  /** A long body, and what is made of it, takes much memory: there is one at a time. */
+  /** Parsing a long body takes much memory, so only one is handled at a time. */
   private final Semaphore longBody = new Semaphore(1);
 
   /**
@@ -110,7 +106,7 @@ final class MutationHandler {
     }
   }
 
-  /** Writes down a request to read that came with a wrong token. The audit log limits how many. */
+  /** Audits a read request with a wrong token. The audit log limits their number. */
   void refusedToken(Exchange exchange, Problem problem) {
     audit.accept(
         AuditEntry.of(
@@ -194,7 +190,7 @@ final class MutationHandler {
     return before.answer();
   }
 
-  /** What failed, or told a secret, is forgotten: it may be asked again. */
+  /** A failed response, or one with a secret, isn't stored, so the request may run again. */
   private synchronized void end(String key, String fingerprint, Exchange.@Nullable Answer answer) {
     if (answer == null) {
       known.remove(key);

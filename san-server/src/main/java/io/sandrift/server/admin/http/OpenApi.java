@@ -14,11 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Puts the API's description together: what all share ({@code openapi.json}: the head, the
- * component {@code Problem}, the parameters {@code after} and {@code limit}), the resources' parts,
- * and from the routes each operation's role and the refusals that every operation may answer with.
- */
+/** Assembles the API's description from the shared part ({@code openapi.json}: the head, the component {@code Problem}, the parameters {@code after} and {@code limit}) and the resources' parts. Adds each operation's role from its route, and the errors that every operation may return. */
 final class OpenApi {
 
   private static final String PROBLEM = "#/components/responses/Problem";

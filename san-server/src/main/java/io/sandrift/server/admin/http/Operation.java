@@ -7,18 +7,15 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Work that goes on after its request was answered, as {@code /v1/operations} shows it.
- *
- * @param id its kind, a hyphen, and what tells it from others of its kind
- * @param target what it is done to
- * @param progress how much of it is done, 0 to 1
- * @param detail what it is about, how far it is and what came of it, in words
- * @param by who asked for it; empty where that isn't kept
- * @param started null if that isn't known
- * @param ended null while it goes on, or if that isn't known
- * @param links paths of what belongs to it, by name
- */
+/** Work that continues after its request was answered, as {@code /v1/operations} shows it.
+ * @param id the kind, a hyphen, and a part that is unique within the kind
+ * @param target the object of the work
+ * @param progress the fraction done, 0 to 1
+ * @param detail the subject, progress and outcome, in words
+ * @param by the requesting user; empty if not recorded
+ * @param started null if unknown
+ * @param ended null while the work continues, or if unknown
+ * @param links paths of related resources, by name */
 public record Operation(
     String id,
     String target,
@@ -32,7 +29,7 @@ public record Operation(
 
   public static final String ROOT = "/v1/operations";
 
-  /** How it stands. */
+  /** The state of an operation. */
   public enum State {
     RUNNING,
     PAUSED,
@@ -41,7 +38,7 @@ public record Operation(
     CANCELLED
   }
 
-  /** Where the operation of that id is looked at. */
+  /** The API path of the operation with that id. */
   static String path(String id) {
     return ROOT + "/" + id;
   }

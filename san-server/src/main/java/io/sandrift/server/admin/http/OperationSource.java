@@ -8,13 +8,9 @@ import java.util.List;
 /** Operations of one kind, wherever in the cluster they go on. Safe for all threads that wait. */
 public interface OperationSource {
 
-  /**
-   * What is known of them.
-   *
-   * @param operations each as {@link Operation#view}
-   * @param missing servers that might know of more, and didn't answer; as {@link
-   *     io.sandrift.server.admin.query.Gathered#missing}
-   */
+  /** The operations found.
+ * @param operations each as {@link Operation#view}
+ * @param missing servers that might know of more, and didn't answer; as {@link io.sandrift.server.admin.query.Gathered#missing} */
   record Known(List<? extends JsonNode> operations, ArrayNode missing) {
 
     public static Known all(List<Operation> operations) {
@@ -23,7 +19,7 @@ public interface OperationSource {
     }
   }
 
-  /** What the ids begin with, without the hyphen. */
+  /** The prefix of the ids, without the hyphen. */
   String kind();
 
   Known list();

@@ -15,7 +15,7 @@ import java.util.function.Function;
  */
 public record Page(String after, int limit) {
 
-  /** How many elements a request gets that doesn't say. */
+  /** The default page size. */
   public static final int USUAL = 1000;
 
   /** The most that a request may ask for. */

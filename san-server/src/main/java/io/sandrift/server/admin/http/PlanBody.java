@@ -17,14 +17,9 @@ import java.io.InputStream;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The one request that may be long: a repartition plan, and a few fields beside it. It is read as
- * it comes in. Neither its bytes nor a tree of them are ever in memory as a whole, as a tree takes
- * dozens of times the room of its text.
- *
+/** The only request body that may be long: a repartition plan, and a few other fields. It is parsed as a stream. Neither its bytes nor a JSON tree are ever wholly in memory, since a tree takes dozens of times the size of its text.
  * @param plan null if there is none
- * @param rest the other fields
- */
+ * @param rest the other fields */
 public record PlanBody(@Nullable Plan plan, RequestBody rest) {
 
   /** The most that all fields besides the plan may take: as much as any other request's body. */
@@ -32,7 +27,7 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
 
   private static final String PLAN = "plan";
 
-  /** Remembers no names: a sender can make up as many as it likes. */
+  /** Doesn't cache field names, since a sender can invent any number of them. */
   private static final ObjectMapper JSON =
       new JsonMapper(
           JsonFactory.builder()
@@ -47,11 +42,9 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
                       .build())
               .build());
 
-  /**
-   * @param most bytes of the body that are read
-   * @throws Problem 400 if it is no JSON object with known fields, 413 if it is too long, 422 if
-   *     the plan is none
-   */
+  /** 
+ * @param most the limit on bytes read
+ * @throws Problem 400 if the body is not a JSON object with known fields, 413 if it is too long, 422 if the plan is invalid */
   static PlanBody read(InputStream body, int most, Set<String> fields) {
     Metered metered = new Metered(body, most);
     try (JsonParser parser = JSON.createParser(metered)) {
@@ -88,7 +81,7 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
     }
   }
 
-  /** Counts what is read, and what of it isn't the plan's. */
+  /** Counts the bytes read, in total and outside the plan. */
   private static final class Metered extends FilterInputStream {
     private final int most;
     private boolean isPlan;

@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  */
 public final class Problem extends RuntimeException {
 
-  /** What problem types' names begin with; docs/api.md lists them. */
+  /** The prefix of problem types; docs/api.md lists the types. */
   public static final String TYPES = "urn:sandrift:problem:";
 
-  /** What exceptions' texts begin with; people are told what was wrong, not which class says so. */
+  /** Matches the class name at the start of an exception's text, which users shouldn't see. */
   private static final Pattern CLASS_NAME =
       Pattern.compile("\\b([a-z][a-z0-9_]*\\.)+[A-Z][\\w$]*(Exception|Error): ");
 
@@ -57,12 +57,12 @@ public final class Problem extends RuntimeException {
     return status;
   }
 
-  /** The word for programs. */
+  /** The machine-readable type. */
   public String type() {
     return type;
   }
 
-  /** As RFC 9457 wants it. */
+  /** The problem in the JSON form of RFC 9457. */
   public ObjectNode view() {
     return JsonNodeFactory.instance
         .objectNode()

@@ -11,29 +11,18 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Authenticates callers and determines their role: the one place where requests are admitted or
- * refused.
- *
- * <p>A user proves itself with a token, {@code Authorization: Bearer}; there are no cookies, so a
- * browser says nothing by itself on behalf of the page that it shows. Where nobody is asked (on a
- * loopback address, unless a setting says otherwise) only requests that name a loopback host are
- * let in, and no changes that another site's page sends: that page can then neither reach the API
- * by a name of its own (DNS rebinding) nor act from afar (CSRF).
- */
+/** Authenticates callers and determines their role: the one place where requests are admitted or refused.
+ * <p>Users authenticate with a token, {@code Authorization: Bearer}. There are no cookies, so a browser never authenticates implicitly for a page. Without authentication (on a loopback address, unless a setting says otherwise), requests must name a loopback host, and changes sent by another site's page are refused. This prevents DNS rebinding and CSRF. */
 public final class RequestAuthenticator {
 
   /** Streams of events that are open at a time; each costs memory and some work. */
   static final int MOST_STREAMS = 64;
 
-  /** Of one user: as many as there are pages that a person keeps open. */
+  /** The limit for one user: about as many pages as a person keeps open. */
   static final int MOST_STREAMS_OF_USER = 16;
 
-  /**
-   * Who has a stream open.
-   *
-   * @param token that it was opened with; none is the empty string
-   */
+  /** The user of an open stream.
+ * @param token the token that opened the stream; empty if there was none */
   private record Listener(String user, String token) {}
 
   private final InetAddress listening;
@@ -68,11 +57,8 @@ public final class RequestAuthenticator {
     return new RequestAuthenticator(listening, false, Users.NONE, null, InstantSource.system());
   }
 
-  /**
-   * Called before every request, also for paths that don't exist.
-   *
-   * @throws Problem if the request isn't looked at
-   */
+  /** Called before every request, also for paths that don't exist.
+ * @throws Problem if the request is refused */
   void admit(Context context) {
     context.header("X-Content-Type-Options", "nosniff");
     context.header("Cache-Control", "no-store");
@@ -82,11 +68,8 @@ public final class RequestAuthenticator {
     }
   }
 
-  /**
-   * Who sent this request, from a program or from one of the server's own pages.
-   *
-   * @throws Problem 401, 403, 421 or 429 if they may not do what needs this role
-   */
+  /** Identifies the sender: a program, or one of the server's own pages.
+ * @throws Problem 401, 403, 421 or 429 if the sender may not act in this role */
   Caller caller(Context context, Role needed) {
     if (!asksForToken) {
       requireOurHost(context);
@@ -109,8 +92,8 @@ public final class RequestAuthenticator {
       }
       return new Caller("local", Role.ADMIN, address);
     }
-    // A valid one counts also where wrong ones came from: hosts behind one address share it, and a
-    // token is too long to be found by trying.
+    // A valid token is accepted even from a blocked address: many hosts may share an
+// address, and a token is too long to guess.
     Caller caller = known(token.get(), address);
     if (caller == null) {
       long blocked = failures.blockedFor(address).toSeconds();

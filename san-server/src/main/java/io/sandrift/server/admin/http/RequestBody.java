@@ -42,7 +42,7 @@ public final class RequestBody {
     } catch (JsonProcessingException e) {
       throw noJson(e);
     } catch (IOException e) {
-      // Of bytes in memory, that is their encoding; the message quotes some.
+      // Reading from memory fails only on a bad encoding, and the message quotes some bytes.
       throw new Problem(400, "the body is no valid JSON in UTF-8");
     }
     if (!node.isObject()) {
@@ -54,7 +54,7 @@ public final class RequestBody {
     return new RequestBody(node);
   }
 
-  /** What was read in another way. */
+  /** Wraps a body that was parsed elsewhere. */
   public static RequestBody of(ObjectNode node) {
     return new RequestBody(node);
   }
@@ -74,7 +74,7 @@ public final class RequestBody {
     return new Problem(400, "the body is no JSON object; expected one with " + sorted(fields));
   }
 
-  /** Names the unknown field, unless a secret belongs beside it, which may stand in its place. */
+  /** Names the unknown field, unless the request takes a secret, which may have been sent as a field name. */
   public static void requireKnown(String name, Set<String> fields) {
     if (!fields.contains(name)) {
       boolean takesSecret =

@@ -10,7 +10,7 @@ public enum Role {
   VIEWER,
   /** Run the cluster: move sessions, drain servers, repartition, create and grow volumes. */
   OPERATOR,
-  /** Whatever can't be undone or gives power to others: delete volumes, users, access lists. */
+  /** Make irreversible changes and grant access: delete volumes, manage users and access lists. */
   ADMIN;
 
   /** Whether a caller of this role may do what {@code needed} may. */

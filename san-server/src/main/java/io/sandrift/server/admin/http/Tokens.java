@@ -7,10 +7,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/**
- * What users prove themselves with: 256 random bits. Being random, a plain hash keeps them; what
- * slows guessing down for passwords would only cost time here.
- */
+/** User tokens: 256 random bits. Because they are random, a plain hash protects them; a slow password hash would only cost time. */
 public final class Tokens {
 
   /** Marks a token as ours, so that scanners of leaked secrets can find it. */
@@ -37,7 +34,7 @@ public final class Tokens {
     }
   }
 
-  /** Compares in a time that tells nothing. */
+  /** Compares in constant time. */
   public static boolean same(String hash, String other) {
     return MessageDigest.isEqual(
         hash.getBytes(StandardCharsets.US_ASCII), other.getBytes(StandardCharsets.US_ASCII));

@@ -41,7 +41,7 @@ public interface Users {
   /** All users, by name. */
   List<User> list();
 
-  /** Whose token this is; from memory, so that it is known without ZooKeeper too. */
+  /** The user with this token. Answered from memory, so it works without ZooKeeper. */
   Optional<User> ofToken(String token);
 
   /**
@@ -61,6 +61,6 @@ public interface Users {
    */
   boolean remove(String name);
 
-  /** Calls {@code listener} whenever a user or a token may be no longer what it was. */
+  /** Calls {@code listener} whenever a user or a token may have changed. */
   void onChange(Runnable listener);
 }

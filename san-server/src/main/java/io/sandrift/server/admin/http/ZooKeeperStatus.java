@@ -3,7 +3,7 @@ package io.sandrift.server.admin.http;
 import java.time.Instant;
 import java.util.Optional;
 
-/** How this server stands with ZooKeeper. Safe for all threads. */
+/** The state of this server's connection to ZooKeeper. Safe for all threads. */
 public interface ZooKeeperStatus {
 
   /** ZooKeeper that is always there. */
@@ -20,10 +20,10 @@ public interface ZooKeeperStatus {
         }
       };
 
-  /** Where it is looked for. */
+  /** ZooKeeper's addresses. */
   String connectString();
 
-  /** Since when it can't be reached; empty while it can. */
+  /** Since when ZooKeeper has been unreachable; empty while it is reachable. */
   Optional<Instant> awaySince();
 
   /**
@@ -42,11 +42,8 @@ public interface ZooKeeperStatus {
                     + " deleted or moved until it is back: start it, or mend the network");
   }
 
-  /**
-   * Refuses at once what would only wait for ZooKeeper.
-   *
-   * @throws Problem 503
-   */
+  /** Fails at once if ZooKeeper is unreachable, so that the request doesn't wait.
+ * @throws Problem 503 */
   default void require() {
     trouble()
         .ifPresent(

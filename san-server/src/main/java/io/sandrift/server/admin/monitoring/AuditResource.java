@@ -21,10 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
-/**
- * {@code /v1/audit}: what happened in the cluster. Each server keeps its own log; whichever is
- * asked gathers them, and says whose it doesn't have.
- */
+/** {@code /v1/audit}: the cluster's audit log. Each server keeps its own log. The queried server gathers them, and names the servers whose logs are missing. */
 public final class AuditResource implements AdminResource {
 
   private static final String TOPIC = "admin.audit";
@@ -36,7 +33,7 @@ public final class AuditResource implements AdminResource {
   private final PeerQuestions peers;
   private final Function<Instant, List<String>> goneSince;
 
-  /** Answers the others from now on. */
+  /** Starts answering other servers' queries. */
   public AuditResource(AuditLog log, ServerStatus status, PeerQuestions peers) {
     this(log, status, peers, since -> List.of());
   }

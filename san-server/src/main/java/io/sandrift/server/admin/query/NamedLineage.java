@@ -13,11 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A lineage together with its volumes, so that all in it has a name.
- *
- * @param volumes at least one, by name
- */
+/** A lineage with its volumes, which supply the names of its branches and snapshots.
+ * @param volumes at least one, by name */
 public record NamedLineage(Lineage lineage, List<Volume> volumes) {
 
   /** The oldest first. */
@@ -31,7 +28,7 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
     return volumes.stream().map(Volume::name).filter(name -> !name.equals(volume.name())).toList();
   }
 
-  /** The volume with which the space of all is counted, so that a sum has it once. */
+  /** The volume to which the whole lineage's space is charged, so that sums count it once. */
   public VolumeName countedAt() {
     return oldest();
   }

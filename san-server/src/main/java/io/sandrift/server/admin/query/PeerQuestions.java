@@ -27,11 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Questions between the admin APIs of servers, in JSON, over {@link PeerRpc}: what only another
- * server knows is asked of it, so that any server answers for the cluster. Safe for all threads
- * that may wait; never to be used on an event loop.
- */
+/** JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch data that only another server has, so that any server can answer for the cluster. Safe for all threads that may wait; never to be used on an event loop. */
 public final class PeerQuestions implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
@@ -41,10 +37,9 @@ public final class PeerQuestions implements AutoCloseable {
   /** Answers one topic; on a thread of its own, so it may wait a bounded time. */
   @FunctionalInterface
   public interface Answer {
-    /**
-     * @param from the server that asks
-     * @throws Problem that the caller is answered with, as if it were its own
-     */
+    /** 
+ * @param from the calling server
+ * @throws Problem passed on to the caller, which treats it as its own */
     JsonNode answer(ServerId from, JsonNode question) throws Exception;
   }
 
@@ -132,7 +127,7 @@ public final class PeerQuestions implements AutoCloseable {
     return replies;
   }
 
-  /** Ends what is being answered. */
+  /** Stops the queries being answered. */
   @Override
   public void close() {
     threads.shutdownNow();
@@ -144,12 +139,12 @@ public final class PeerQuestions implements AutoCloseable {
     } catch (Problem problem) {
       return bytes(problem.view());
     } catch (Exception e) {
-      log.error("{} asked by {} failed", topic, from, e);
+      log.error("query {} from {} failed", topic, from, e);
       throw new PeerException(PeerException.Reason.REFUSED, "it failed there; its log says why");
     }
   }
 
-  /** An answer stands in {@code answer}; a problem stands for itself. */
+  /** An answer is wrapped in the field {@code answer}; a problem is sent unwrapped. */
   private static JsonNode envelope(JsonNode answer) {
     return Json.MAPPER.createObjectNode().set("answer", answer);
   }

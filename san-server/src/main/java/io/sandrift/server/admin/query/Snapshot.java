@@ -11,7 +11,7 @@ public record Snapshot(NamedLineage family, Volume volume, Point point) {
     return new SnapshotName(volume.name(), point.name());
   }
 
-  /** Its place in lists: by volume, then by age. A comma sorts before all that names have. */
+  /** The sort key in lists: by volume, then by age. A comma sorts before every character of a name. */
   public String key() {
     return "%s,%016x".formatted(volume.name(), point.number());
   }

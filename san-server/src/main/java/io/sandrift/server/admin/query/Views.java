@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What the API's resources look like as JSON; the OpenAPI parts describe the same. */
+/** The JSON views of the API's resources, as the OpenAPI parts describe them. */
 public final class Views {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -27,10 +27,9 @@ public final class Views {
 
   private Views() {}
 
-  /**
-   * @param served by the server that answers
-   * @param total what all servers have of it
-   */
+  /** 
+ * @param served the volume's state at the answering server
+ * @param total the volume's usage summed over all servers */
   public static ObjectNode volume(Volume volume, Served served, UsageQuery.Share total) {
     ObjectNode view =
         JSON.objectNode().put("name", volume.name().value()).put("id", volume.id().toString());

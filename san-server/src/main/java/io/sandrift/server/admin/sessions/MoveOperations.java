@@ -40,7 +40,7 @@ public final class MoveOperations implements OperationSource {
         }
       };
 
-  /** Answers the others from now on. */
+  /** Starts answering other servers' queries. */
   public MoveOperations(
       Distribution distribution, ServerStatus status, PeerQuestions peers, InstantSource clock) {
     this.distribution = Objects.requireNonNull(distribution);

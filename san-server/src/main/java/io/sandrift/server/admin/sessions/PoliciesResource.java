@@ -139,9 +139,8 @@ public final class PoliciesResource implements AdminResource {
     return service;
   }
 
-  /**
-   * @param notes what was stored and can't be; what counts instead is in the policy
-   */
+  /** 
+ * @param notes stored values that are invalid; the policy has the values used instead */
   private ObjectNode view(
       String service, ServicePolicy policy, List<IntakeInfo> intakes, List<String> notes) {
     ObjectNode view =

@@ -28,12 +28,12 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/sessions} and {@code /v1/assignments}: who is served where, and why. */
+/** {@code /v1/sessions} and {@code /v1/assignments}: which server serves each client, and why. */
 public final class SessionsResource implements AdminResource {
 
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
 
-  /** A move's own limits end before. */
+  /** Longer than a move's own timeouts. */
   private static final Duration MOVE_LIMIT = Duration.ofSeconds(55);
 
   private static final int MOST_DECISIONS = 100;
@@ -115,7 +115,7 @@ public final class SessionsResource implements AdminResource {
     } catch (IllegalArgumentException e) {
       throw new Problem(404, "there is no volume '" + Exchange.shortened(name) + "'");
     } catch (CatalogException e) {
-      // Whether it exists can't be known now; that it has no sessions is.
+      // The volume's existence can't be checked now, but it is known to have no sessions.
     }
   }
 

@@ -67,12 +67,9 @@ public final class ReplicaAdmission {
     this.setting = setting;
   }
 
-  /**
-   * What a new volume is to be.
-   *
-   * @param saysReplicas whether the request named a number
-   * @throws Problem 422
-   */
+  /** Completes and checks a new volume's specification.
+ * @param saysReplicas whether the request named a number
+ * @throws Problem 422 */
   VolumeSpec admit(VolumeSpec asked, boolean saysReplicas) {
     ReplicaLimits limits = limits();
     int replicas = saysReplicas ? asked.live().replicas() : limits.byDefault(setting);
@@ -88,11 +85,8 @@ public final class ReplicaAdmission {
     return spec;
   }
 
-  /**
-   * Fewer replicas can always be had.
-   *
-   * @throws Problem 422
-   */
+  /** Lowering the number of replicas is always allowed.
+ * @throws Problem 422 */
   void admitChange(Volume before, Volume after) {
     if (after.live().replicas() > before.live().replicas()) {
       require(limits(), after.live().replicas(), "");

@@ -2,7 +2,7 @@ package io.sandrift.server.admin.volumes;
 
 import io.sandrift.volume.catalog.VolumeId;
 
-/** What becomes of a volume's access list with the volume. Blocks on ZooKeeper. */
+/** Creates and deletes a volume's access list along with the volume. Blocks on ZooKeeper. */
 public interface VolumeAccess {
 
   /** Volumes that have no lists. */

@@ -9,18 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who may use one volume. Immutable.
- *
- * @param isOpen whether initiators are allowed unless a rule denies them; if false, a rule must
- *     allow them
+/** The initiators that may use one volume. Immutable.
+ * @param isOpen whether initiators are allowed unless a rule denies them; if false, a rule must allow them
  * @param rules at most {@link #MOST_RULES}
- * @param chapUsers whose secrets are accepted, by name, sealed; when there is one, everybody must
- *     be one of them
- * @param mutual what the target proves itself with; null when it doesn't
- * @param tied which initiators may be a CHAP user: those that one of its patterns is for; a user
- *     that isn't here, every initiator
- */
+ * @param chapUsers the encrypted secrets by user name; if there is any, every initiator must authenticate
+ * @param mutual the target's credentials for mutual CHAP, or null
+ * @param tied the initiator patterns that each CHAP user is restricted to; a user without an entry is unrestricted */
 public record AccessList(
     boolean isOpen,
     List<AccessRule> rules,
@@ -31,10 +25,10 @@ public record AccessList(
   /** More would make the list's znode, and each login, heavy. */
   public static final int MOST_RULES = 256;
 
-  /** The same for CHAP users. */
+  /** The limit on CHAP users, for the same reason. */
   public static final int MOST_USERS = 64;
 
-  /** And for the patterns that one of them is tied to. */
+  /** The limit on initiator patterns for one CHAP user. */
   public static final int MOST_PATTERNS = 64;
 
   /** Lets nobody in. */
@@ -102,14 +96,14 @@ public record AccessList(
     return new AccessList(open, rules, chapUsers, mutual, tied);
   }
 
-  /** With this rule, which takes the place of one about the same. */
+  /** Adds a rule, replacing any rule with the same initiator and network. */
   public AccessList with(AccessRule rule) {
     List<AccessRule> changed = new ArrayList<>(without(rule).rules);
     changed.add(rule);
     return new AccessList(isOpen, changed, chapUsers, mutual, tied);
   }
 
-  /** Without the rule about the same, if there is one. */
+  /** Removes the rule with the same initiator and network, if there is one. */
   public AccessList without(AccessRule rule) {
     return new AccessList(
         isOpen,
@@ -119,7 +113,7 @@ public record AccessList(
         tied);
   }
 
-  /** With this user, or without it when there is no secret. */
+  /** Sets this user's secret, or removes the user if no secret is given. */
   AccessList withUser(String name, @Nullable String sealed) {
     SortedMap<String, String> changed = chapUsers();
     if (sealed == null) {
@@ -130,11 +124,8 @@ public record AccessList(
     return new AccessList(isOpen, rules, changed, mutual, tied);
   }
 
-  /**
-   * With this user for these initiators alone, or for all when there is none.
-   *
-   * @throws IllegalArgumentException if there is no such user
-   */
+  /** Restricts this user to these initiators. An empty list lifts the restriction.
+ * @throws IllegalArgumentException if there is no such user */
   AccessList withTie(String name, List<InitiatorPattern> initiators) {
     if (!chapUsers.containsKey(name)) {
       throw new IllegalArgumentException(

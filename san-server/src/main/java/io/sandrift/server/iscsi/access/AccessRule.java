@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record AccessRule(boolean isAllowed, String initiator, String network) {
 
-  /**
-   * @throws IllegalArgumentException if both are empty, or one isn't what it should be
-   */
+  /** 
+ * @throws IllegalArgumentException if both criteria are empty, or one is invalid */
   public AccessRule {
     if (!initiator.isEmpty()) {
       initiator = new InitiatorPattern(initiator).value();
@@ -38,7 +37,7 @@ public record AccessRule(boolean isAllowed, String initiator, String network) {
     return named && (network.isEmpty() || Network.parse(network).contains(from));
   }
 
-  /** The same about the same, letting in or keeping out. */
+  /** Whether both rules have the same criteria, regardless of allow or deny. */
   boolean isAboutTheSame(@Nullable AccessRule other) {
     return other != null && initiator.equals(other.initiator) && network.equals(other.network);
   }

@@ -2,14 +2,11 @@ package io.sandrift.server.iscsi.access;
 
 import java.time.Instant;
 
-/**
- * What a command logs in with to copy a volume, whatever the volume's access list says.
- *
+/** Credentials with which a command copies a volume, regardless of the volume's access list.
  * @param initiator the name to log in under
  * @param user the CHAP name
- * @param secret what proves it
- * @param expires when it is worthless; a session that is there by then stays
- */
+ * @param secret the CHAP secret
+ * @param expires when the pass stops working for logins; existing sessions stay */
 public record CopyPass(String initiator, String user, String secret, Instant expires) {
 
   @Override

@@ -19,15 +19,8 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Passes by which an administrator's command copies a volume that is closed to it. The volume's
- * access list stays as it is, and nobody else gets in.
- *
- * <p>A pass is an initiator name and a CHAP user with its secret. Both come of the cluster's
- * secret, the volume and the hour, so that every server knows a pass when it is shown, and none has
- * to keep or forget any: each ends by itself, also when the command was killed. Safe for all
- * threads.
- */
+/** Issues passes with which an administrator's command copies a volume that its access list would deny. The list doesn't change, and no other initiator gains access.
+ * <p>A pass is an initiator name and a CHAP user with its secret. Both are derived from the cluster's secret, the volume and the hour. So every server can verify a pass without storing it, and each pass expires by itself, even if the command was killed. Safe for all threads. */
 final class CopyPasses {
 
   private static final String PURPOSE = "sandrift: passes for copying volumes, 1";
@@ -38,7 +31,7 @@ final class CopyPasses {
   /** A pass is good for the rest of the hour in which it is given, and the next one. */
   private static final Duration PERIOD = Duration.ofHours(1);
 
-  /** The same for all: a command that logs in again with its next secret takes its own place. */
+  /** All passes use this user, so a command that logs in with a renewed secret reinstates its own session. */
   private static final String USER = "copy";
 
   private static final int NONCE_BYTES = 8;
@@ -48,9 +41,8 @@ final class CopyPasses {
   private final SecretKeySpec key;
   private final InstantSource clock;
 
-  /**
-   * @param clusterSecret what all servers of the cluster know
-   */
+  /** 
+ * @param clusterSecret the secret that all servers share */
   CopyPasses(byte[] clusterSecret, InstantSource clock) {
     this.key =
         new SecretKeySpec(
@@ -66,11 +58,8 @@ final class CopyPasses {
     return pass(volume, PREFIX + drawn + "." + mark(volume, drawn));
   }
 
-  /**
-   * The pass that follows one, for a command that still copies: the same name with a new secret.
-   *
-   * @throws IllegalArgumentException if the name is of no pass for this volume
-   */
+  /** Renews a pass for a command that is still copying: the same name with a new secret.
+ * @throws IllegalArgumentException if the name doesn't belong to a pass for this volume */
   CopyPass renew(VolumeId volume, String initiator) {
     if (!isFor(volume, initiator)) {
       throw new IllegalArgumentException(
@@ -79,7 +68,7 @@ final class CopyPasses {
     return pass(volume, initiator);
   }
 
-  /** Whether the name is of a pass for this volume. What it lets in must prove its secret. */
+  /** Whether the name belongs to a pass for this volume. The initiator must still authenticate. */
   boolean isFor(VolumeId volume, String initiator) {
     Matcher name = NAME.matcher(initiator);
     return name.matches()
@@ -88,7 +77,7 @@ final class CopyPasses {
             name.group(2).getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** What the holder of the pass must prove now. */
+  /** The authentication currently required of the pass's holder. */
   Authentication authentication(VolumeId volume, String initiator) {
     long period = period(clock.instant());
     return new Authentication.Chap(

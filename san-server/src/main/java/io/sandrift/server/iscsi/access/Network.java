@@ -5,10 +5,7 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/**
- * The addresses that begin with some bits, written as CIDR (RFC 4632): {@code 10.1.0.0/16}, or one
- * address alone. Two are equal if they are of the same addresses.
- */
+/** An address range in CIDR notation (RFC 4632), such as {@code 10.1.0.0/16}, or a single address. Two networks are equal if they cover the same addresses. */
 public final class Network {
 
   private static final Pattern ADDRESS = Pattern.compile("[0-9]+(\\.[0-9]+){3}|[0-9a-fA-F:.]*:.*");
@@ -49,7 +46,7 @@ public final class Network {
     }
   }
 
-  /** Whether the address is one of them. */
+  /** Whether the address is in this network. */
   public boolean contains(InetAddress address) {
     byte[] bytes = address.getAddress();
     if (bytes.length != prefix.length) {

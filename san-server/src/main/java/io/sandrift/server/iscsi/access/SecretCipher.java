@@ -10,10 +10,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Seals secrets for ZooKeeper: AES-256-GCM with a key that comes of the cluster's secret. What a
- * secret is for is sealed with it, so that none can be put in another's place.
- */
+/** Encrypts secrets for ZooKeeper, with AES-256-GCM and a key derived from the cluster's secret. Each secret's purpose is authenticated with it, so one secret can't be substituted for another. */
 final class SecretCipher {
 
   private static final int NONCE_BYTES = 12;
@@ -23,9 +20,8 @@ final class SecretCipher {
   private final SecureRandom random = new SecureRandom();
   private final SecretKeySpec key;
 
-  /**
-   * @param clusterSecret what all servers of the cluster know
-   */
+  /** 
+ * @param clusterSecret the secret that all servers share */
   SecretCipher(byte[] clusterSecret) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");

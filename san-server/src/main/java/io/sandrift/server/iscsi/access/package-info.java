@@ -1,11 +1,5 @@
-/**
- * Who may log in to which volume: a list for each, by initiator name and by network, and the CHAP
- * users that must prove themselves. The lists are in ZooKeeper, their secrets sealed with a key
- * that comes of the cluster's secret, and in every server's memory.
- *
- * <p>Started and stopped by the node, asked by the target at each login on its event loop, changed
- * by the admin API on threads that may wait. Imports the login's words and the catalog.
- */
+/** Controls which initiators may log in to each volume, by initiator name, network and CHAP user. The access lists are stored in ZooKeeper and cached by every server. Their secrets are encrypted with a key derived from the cluster's secret.
+ * <p>The node starts and stops the lists. The target reads them at each login, on its event loop. The admin API changes them on threads that may block. */
 @NullMarked
 package io.sandrift.server.iscsi.access;
 

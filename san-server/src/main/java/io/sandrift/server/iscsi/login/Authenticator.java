@@ -42,10 +42,10 @@ final class Authenticator {
   private final RandomGenerator random;
   private Progress progress = Progress.OPEN;
 
-  /** What was asked; set from CHALLENGED on. */
+  /** The challenge that was sent; set from CHALLENGED on. */
   private @Nullable ChapChallenge challenge;
 
-  /** What CHAP computes with; set from CHALLENGED on. */
+  /** The CHAP hash algorithm; set from CHALLENGED on. */
   private @Nullable ChapAlgorithm algorithm;
 
   /** The CHAP name that was proven. */
@@ -60,7 +60,7 @@ final class Authenticator {
     this.random = random;
   }
 
-  /** Whether the initiator has proven what it has to. */
+  /** Whether the initiator has completed the required authentication. */
   boolean isSatisfied() {
     return progress == Progress.DONE
         || (progress == Progress.OPEN && !(required instanceof Authentication.Chap));
@@ -162,7 +162,7 @@ final class Authenticator {
     Authentication.Chap chap = null;
     for (Authentication.Chap each : settingsOf(name)) {
       for (ChapCredentials credentials : each.named(name)) {
-        // Volumes may have a user in common, and tie it to other initiators each.
+        // Volumes may share a user, and each may restrict it to different initiators.
         if ((chap == null || !chap.isFor(name, initiator))
             && asked.isAnswered(credentials, name, response)) {
           chap = each;

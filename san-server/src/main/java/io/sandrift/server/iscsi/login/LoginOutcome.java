@@ -30,7 +30,7 @@ public record LoginOutcome(
     int nextStatSn,
     @Nullable String chapUser) {
 
-  /** Of an initiator that has proven nothing. */
+  /** The outcome of a login without authentication. */
   public LoginOutcome(
       SessionType sessionType,
       IscsiName initiatorName,

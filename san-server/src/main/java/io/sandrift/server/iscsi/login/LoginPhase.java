@@ -68,7 +68,7 @@ public final class LoginPhase {
   private final RandomGenerator random;
   private final TextAssembly received;
 
-  /** What is to be sent and didn't fit into a response yet. */
+  /** Response text that didn't fit into a response yet. */
   private final ByteBuf unsent = Unpooled.buffer();
 
   private State state = State.FIRST;
@@ -78,17 +78,17 @@ public final class LoginPhase {
   /** The first request's header, which later ones must agree with. */
   private @Nullable LoginRequest first;
 
-  /** Who logs in to what; set once the first text is complete. */
+  /** The initiator and its target; set once the first text is complete. */
   private @Nullable Login login;
 
   private @Nullable String initiatorAlias;
 
-  /** What waits for a decision. */
+  /** The request that waits for the routing decision. */
   private @Nullable Waiting waiting;
 
   private record Waiting(LoginRequest request, LoginQuery query, TextPairs text) {}
 
-  /** What is known from the first complete text on. */
+  /** The facts known from the first complete text. */
   private record Login(
       LoginQuery query, Authenticator authenticator, ParameterNegotiation negotiation) {}
 
@@ -173,7 +173,7 @@ public final class LoginPhase {
     return null;
   }
 
-  /** The first text is complete: find out who wants what, and whether it is here. */
+  /** The first text is complete: identifies the initiator and looks up its target. */
   private LoginStep begin(LoginRequest request, TextPairs text) throws MalformedTextException {
     String type = text.get(TextKey.SESSION_TYPE);
     SessionType sessionType = type == null ? SessionType.NORMAL : SessionType.parse(type);
@@ -228,7 +228,7 @@ public final class LoginPhase {
     }
   }
 
-  /** Where the login belongs is known. Of the request only the header is used. */
+  /** Continues once the login's server is known. Only the request's header is used. */
   private LoginStep settle(
       LoginRequest request, LoginQuery query, TextPairs text, TargetLookup lookup)
       throws MalformedTextException {
@@ -308,16 +308,15 @@ public final class LoginPhase {
           error("%s is the target's to say".formatted(pair.key()));
       case SEND_TARGETS -> error("SendTargets in the login phase; it belongs after it");
       case AUTH_METHOD, CHAP_A, CHAP_I, CHAP_C, CHAP_N, CHAP_R -> {
-        // jSCSI says AuthMethod=None in the operational stage. It asks for nothing there: whoever
-        // has
-        // something to prove does not get that far without.
+        // jSCSI sends AuthMethod=None in the operational stage. That is harmless: an initiator
+// that must authenticate can't reach this stage without doing so.
         boolean isHarmless = key == TextKey.AUTH_METHOD && pair.value().equals("None");
         yield state == State.SECURITY || isHarmless
             ? null
             : error("%s outside of the security negotiation".formatted(pair.key()));
       }
       default -> {
-        // Some initiators bring operational keys along with the security ones; no harm is in it.
+        // Some initiators send operational keys in the security stage, which is harmless.
         login.negotiation.receive(key, pair.value(), reply);
         yield null;
       }

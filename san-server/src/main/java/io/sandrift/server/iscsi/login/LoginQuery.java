@@ -5,12 +5,9 @@ import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.iscsi.text.SessionType;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who wants to log in to what, as the first login request said.
- *
+/** The initiator and target named in the first login request.
  * @param targetName null in a discovery session
- * @param tsih 0 for a new session, else the session that a connection is to be added to
- */
+ * @param tsih 0 for a new session, else the session that a connection is to be added to */
 public record LoginQuery(
     SessionType sessionType,
     IscsiName initiatorName,

@@ -27,13 +27,9 @@ public sealed interface LoginStep {
    */
   record Failed(LoginResponse response, String reason) implements LoginStep {}
 
-  /**
-   * Send nothing yet: where the login belongs is being decided. What comes of it goes to {@link
-   * LoginPhase#decided}, or, if the connection is to be relayed, the request to where it goes.
-   *
-   * @param request with a reference to its data, owned by the caller
-   * @param isWhole whether the request is all that the initiator has sent
-   */
+  /** Send nothing yet: the login is being routed. Pass the decision to {@link LoginPhase#decided}, or, for a relay, forward the request to the chosen server.
+ * @param request with a reference to its data, owned by the caller
+ * @param isWhole whether the request is all that the initiator has sent */
   record Waiting(LoginRequest request, boolean isWhole, CompletableFuture<TargetLookup> decision)
       implements LoginStep {
     @Override
@@ -45,12 +41,8 @@ public sealed interface LoginStep {
   /** Send the response, which names the address, then close the connection. */
   record Redirected(LoginResponse response, TargetAddress address) implements LoginStep {}
 
-  /**
-   * The initiator is through. Set up the session, give the response its TSIH and command window,
-   * and send it; or send a refusal in its place.
-   *
-   * @param response as yet with the TSIH of the request, and a window of one command
-   */
+  /** The login has succeeded. Set up the session, give the response its TSIH and command window, and send it; or send a refusal instead.
+ * @param response still has the request's TSIH, and a window of one command */
   record Completed(LoginOutcome outcome, LoginResponse response) implements LoginStep {
 
     /**

@@ -4,17 +4,13 @@ import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.iscsi.text.TargetAddress;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a login belongs. */
+/** The result of looking up a login's target. */
 public sealed interface TargetLookup {
 
-  /**
-   * Here.
-   *
-   * @param portalGroupTag of the portal that the connection came in through, 0 to 65535; not used
-   *     for discovery
-   * @param targetAlias a name for people, or empty
-   * @param authentication what the initiator has to prove
-   */
+  /** This server serves the login.
+ * @param portalGroupTag of the portal that the connection came in through, 0 to 65535; not used for discovery
+ * @param targetAlias a name for people, or empty
+ * @param authentication the authentication required of the initiator */
   record Found(int portalGroupTag, String targetAlias, Authentication authentication)
       implements TargetLookup {
 
@@ -26,36 +22,20 @@ public sealed interface TargetLookup {
     }
   }
 
-  /**
-   * At another portal. Said before the initiator has proven anything, as initiators expect; what it
-   * learns is an address.
-   *
-   * @param permanently whether the initiator should forget this address; see the design: a move for
-   *     balance is a temporary one
-   */
+  /** The login is redirected to another portal. This happens before authentication, as initiators expect, and reveals only an address.
+ * @param permanently whether the initiator should forget this address; a move for load balancing is temporary */
   record Moved(TargetAddress address, boolean permanently) implements TargetLookup {}
 
-  /**
-   * At another portal, to which this server carries the connection: for initiators or networks that
-   * can't follow a redirection. Comes as the answer of an {@link Undecided} only, as the login is
-   * over for this server then.
-   *
-   * @param ended run once the initiator's connection has ended
-   */
+  /** This server relays the connection to another portal, for initiators or networks that can't follow a redirect. Occurs only as the answer of an {@link Undecided}, as it ends the login at this server.
+ * @param ended run once the initiator's connection has ended */
   record Relayed(TargetAddress address, Runnable ended) implements TargetLookup {}
 
-  /**
-   * Others are being asked. The answer comes within a bounded time, and is neither a failure nor
-   * another {@code Undecided}.
-   */
+  /** Other servers are being asked. The answer comes within a bounded time, and is neither a failure nor another {@code Undecided}. */
   record Undecided(CompletableFuture<TargetLookup> decision) implements TargetLookup {}
 
-  /**
-   * Nowhere, or not now.
-   *
-   * @param status a failure
-   * @param reason for the log
-   */
+  /** The login is refused, permanently or for now.
+ * @param status a failure
+ * @param reason for the log */
   record Refused(LoginStatus status, String reason) implements TargetLookup {
 
     public Refused {

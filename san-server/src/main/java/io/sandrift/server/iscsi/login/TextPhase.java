@@ -35,7 +35,7 @@ public final class TextPhase {
   private final TargetDirectory directory;
   private final TextAssembly received;
 
-  /** What is to be sent and didn't fit into a response yet. */
+  /** Response text that didn't fit into a response yet. */
   private ByteBuf unsent = Unpooled.EMPTY_BUFFER;
 
   /** The tag that the open exchange goes on with; the reserved tag when none is open. */

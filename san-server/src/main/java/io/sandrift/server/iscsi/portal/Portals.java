@@ -9,23 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which of a server's portals is in the network that a client came through. Nobody says where a
- * network ends, so it is the portal whose address has most of its first bits in common with the one
- * that the client has reached: of portals in several networks, that is the one in the same.
- */
+/** Picks the portal of a server that is in the client's network. Netmasks are unknown, so it picks the portal whose address shares the longest prefix with the portal that the client reached. */
 public final class Portals {
 
-  /** Less than an address of another family, or a name, has in common. */
+  /** Ranks below a host name or an address of another family. */
   private static final int OUT_OF_REACH = -1;
 
   private Portals() {}
 
-  /**
-   * @param portals of one server; of equals the first is taken, and the first of all where no
-   *     address is of the same family, or known
-   * @param reached the portal that the client has connected to, as it knows it
-   */
+  /** 
+ * @param portals one server's portals; the first wins a tie, or if no address is known or of the same family
+ * @param reached the portal as the client addressed it */
   public static Optional<TargetAddress> nearest(
       List<TargetAddress> portals, TargetAddress reached) {
     TargetAddress nearest = null;
@@ -43,10 +37,7 @@ public final class Portals {
     return Optional.ofNullable(nearest);
   }
 
-  /**
-   * Where a client of a group portal is sent. Nobody carries it, so a server of this machine that
-   * is known by its loopback address is named as the client knows the machine.
-   */
+  /** The redirect address for a client of a group portal. Such clients aren't relayed, so a local server's loopback address is replaced by the address at which the client reached this machine. */
   public static Optional<TargetAddress> fromGroup(
       List<TargetAddress> portals, TargetAddress reached) {
     return nearest(portals, reached)

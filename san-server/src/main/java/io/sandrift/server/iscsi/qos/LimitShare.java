@@ -55,7 +55,7 @@ final class LimitShare {
     return demand;
   }
 
-  /** Takes over the count of a server not heard before, so that moving earns no new burst. */
+  /** Adopts the excess count of a newly seen server, so that moving a session earns no new burst. */
   void meet(Demand other) {
     excess = Math.max(excess, other.excessSeconds());
   }
@@ -90,7 +90,7 @@ final class LimitShare {
     return Math.max(LEAST_TOTAL, total);
   }
 
-  /** What this server gets if it wants all that it can have. */
+  /** This server's share if its demand is unlimited. */
   private static double fairPart(double total, List<Demand> others) {
     double left = total;
     int servers = others.size() + 1;

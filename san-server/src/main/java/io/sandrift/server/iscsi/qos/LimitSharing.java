@@ -15,11 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * Runs the rounds of the limiters that are awake, and exchanges their claims with the other
- * servers: at most one call to each in a round. No round waits for an answer, so a server that
- * hangs or doesn't know the topic only goes unheard. Confined to its thread, but for {@link #wake}.
- */
+/** Runs the rounds of active limiters, and exchanges their claims with the other servers: at most one call to each in a round. No round waits for an answer, so a server that hangs or doesn't know the topic is merely left out. Confined to its thread, except for {@link #wake}. */
 final class LimitSharing {
 
   private static final Topic<Claims, Claims> TOPIC =
@@ -27,7 +23,7 @@ final class LimitSharing {
   private static final Duration ROUND = Duration.ofMillis(250);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Every so many rounds all servers are told, so that those find each other that lost touch. */
+  /** Claims go to all servers at this interval of rounds, so that servers that lost contact find each other. */
   private static final int TELL_ALL_EVERY = 12;
 
   private record Claims(Map<String, Claim> byVolume) {}
@@ -51,7 +47,7 @@ final class LimitSharing {
     rpc.serve(TOPIC, (from, claims) -> CompletableFuture.completedFuture(hear(from, claims)));
   }
 
-  /** Gives a limiter rounds, in place of the volume's earlier one. From any thread. */
+  /** Starts rounds for a limiter, replacing the volume's earlier limiter. Called on any thread. */
   void wake(String volume, Limiter limiter) {
     thread.execute(
         () -> {

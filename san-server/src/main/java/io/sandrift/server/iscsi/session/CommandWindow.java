@@ -17,7 +17,7 @@ final class CommandWindow {
 
   /** What to do with a PDU that has a CmdSN. */
   enum Verdict {
-    /** It is the next one: carry it out, and then what {@link #next} gives. */
+    /** The PDU is next in order: execute it, and then those that {@link #next} returns. */
     DELIVER,
     /** An earlier one is missing; this one was kept for {@link #next}. */
     HELD,
@@ -76,7 +76,7 @@ final class CommandWindow {
     return pdu;
   }
 
-  /** How many bytes of data belong to what is held back. */
+  /** The data bytes of the PDUs held back. */
   long heldBytes() {
     return heldBytes;
   }
@@ -94,7 +94,7 @@ final class CommandWindow {
     maxCmdSn = expCmdSn + Math.min(commands - 1, maxCmdSn - expCmdSn);
   }
 
-  /** Lets go of everything held back. */
+  /** Releases all PDUs held back. */
   void clear() {
     held.values().forEach(InitiatorPdu::release);
     held.clear();

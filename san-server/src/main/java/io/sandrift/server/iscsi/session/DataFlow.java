@@ -65,7 +65,7 @@ final class DataFlow {
     this.pausesSinceNanos = now() - PAUSES_NANOS;
   }
 
-  // ---- What is asked for.
+  // ---- Solicited data.
 
   /** How many bytes the task may request now. After 0, {@link Task#goOn} is called later. */
   int room(Task task, int wanted) {
@@ -112,7 +112,7 @@ final class DataFlow {
     share.take(bytes);
   }
 
-  /** Counts any data out. */
+  /** Returns bytes to the share. */
   void giveBack(long bytes) {
     share.giveBack(bytes);
     lookSoon();
@@ -173,7 +173,7 @@ final class DataFlow {
     }
   }
 
-  // ---- What comes unasked.
+  // ---- Unsolicited data.
 
   /** Records a command's unsolicited bytes. */
   void arrived(int unasked) {
@@ -190,7 +190,8 @@ final class DataFlow {
     if (spare >= (long) usualUnasked * most) {
       return most;
     }
-    // One that comes when nothing is under way brings the news of a window that has opened.
+    // Always allow one command when idle: its response tells the initiator that the window
+// has reopened.
     return (int) Math.max(spare / usualUnasked, underWay == 0 ? 1 : 0);
   }
 
@@ -206,7 +207,7 @@ final class DataFlow {
     pauseIfOver();
   }
 
-  /** Counts them out. */
+  /** Returns a blocked task's bytes to the share. */
   void unpark(long bytes) {
     share.unpark(bytes);
     lookSoon();

@@ -68,7 +68,7 @@ final class DataInTransfer {
     return new DataInTransfer(task, new Execution.SendData(data.readableBytes(), source), data);
   }
 
-  /** The task is over. What is under way still gives its room back when it ends. */
+  /** Ends the transfer. Reads in flight still free their room when they complete. */
   void close() {
     for (Read read = ahead.poll(); read != null; read = ahead.poll()) {
       if (read.hasArrived()) {

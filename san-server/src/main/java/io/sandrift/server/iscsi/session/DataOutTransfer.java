@@ -34,7 +34,7 @@ final class DataOutTransfer {
   private final Session session;
   private final Execution.ReceiveData execution;
 
-  /** How much the command takes of what the initiator offers. */
+  /** The number of offered bytes that the command accepts. */
   private final long expected;
 
   private final Queue<Burst> bursts = new ArrayDeque<>();
@@ -125,7 +125,7 @@ final class DataOutTransfer {
     }
   }
 
-  /** Of R2Ts. */
+  /** The number of R2Ts sent. */
   int sentPdus() {
     return r2tSn;
   }
@@ -175,7 +175,7 @@ final class DataOutTransfer {
     }
   }
 
-  /** Asks for more, or finishes, if it's time. */
+  /** Requests more data, or finishes the transfer, when possible. */
   void goOn() {
     if (task.isOver() || isFinishing) {
       return;
@@ -235,7 +235,7 @@ final class DataOutTransfer {
 
   private void end(Response response) {
     hasResponse = isFinishing;
-    // A refused transfer has its length too, and the initiator learns what of it had no place.
+    // A refused transfer has a length too, and the initiator is told the residual.
     session.finish(task, response, task.residual(execution.length()), r2tSn);
   }
 
@@ -267,7 +267,7 @@ final class DataOutTransfer {
     }
   }
 
-  /** What is left to do when all data are there. */
+  /** The final step, after all data have arrived. */
   private final class Finish extends TaskIo {
 
     Finish() {

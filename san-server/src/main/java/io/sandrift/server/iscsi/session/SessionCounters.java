@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a session has done so far. Counted by its event loop, read by anyone. */
+/** A session's counters. Written by its event loop, read by any thread. */
 public final class SessionCounters {
 
   private final CommandMeter meter;

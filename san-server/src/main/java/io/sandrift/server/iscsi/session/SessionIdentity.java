@@ -9,16 +9,12 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who a session belongs to (RFC 7143 clause 4.4.3).
- *
+/** The identity of a session (RFC 7143 clause 4.4.3).
  * @param targetName the target's iSCSI name; null in a discovery session
  * @param tsih the target's part of the session identifier, 1 to 65535
  * @param connectionId the CID of its one connection
- * @param id what the session is called by people and between servers: the same wherever it is
- *     served, twelve hexadecimal digits
- * @param user the CHAP name that the initiator has proven; null when it had to prove nothing
- */
+ * @param id twelve hexadecimal digits that name the session for people and between servers; the same at every server
+ * @param user the authenticated CHAP name; null without authentication */
 public record SessionIdentity(
     String initiatorName,
     Isid isid,
@@ -74,7 +70,7 @@ public record SessionIdentity(
     return targetName == null;
   }
 
-  /** The nexus that a normal session is. */
+  /** The nexus of a normal session. */
   public NexusId nexusId() {
     return new NexusId(initiatorName.toLowerCase(Locale.ROOT) + ",i,0x" + isid, portalGroupTag);
   }

@@ -1,6 +1,6 @@
 package io.sandrift.server.iscsi.session;
 
-/** What a session tells whoever created it, on the session's event loop. */
+/** Callbacks from a session to its creator, on the session's event loop. */
 public interface SessionOwner {
 
   /** A normal session is about to take its first command. */

@@ -126,7 +126,7 @@ final class Task {
     }
   }
 
-  /** Has the device server decide, and does what it says. */
+  /** Asks the device server for the command's execution, and runs it. */
   void start() {
     unpark();
     state = State.RUNNING;
@@ -142,8 +142,7 @@ final class Task {
       dataOut.begin(data);
       if (earlyData != null) {
         Queue<DataOut> early = earlyData;
-        // With the last of them the task may be over, which would let go of all that are still
-        // here.
+        // The last PDU may end the task, which would release all PDUs still in the list.
         earlyData = null;
         early.forEach(this::receive);
       }
@@ -173,8 +172,7 @@ final class Task {
         session.finish(this, Response.of(ScsiStatus.TASK_SET_FULL), residual(0), 0);
       }
     } else {
-      // A command that takes no data, or not yet so much: what the initiator sent unasked is
-      // dropped.
+      // The command takes no data, or not this much yet: drop the unsolicited data.
       pdu.release();
     }
   }

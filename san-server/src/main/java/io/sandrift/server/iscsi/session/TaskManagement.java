@@ -23,7 +23,8 @@ final class TaskManagement {
     switch (pdu.function()) {
       case TaskManagementRequest.ABORT_TASK -> abortTask(pdu);
       case TaskManagementRequest.ABORT_TASK_SET, TaskManagementRequest.CLEAR_TASK_SET -> {
-        // The task set is this nexus's own (TST 001b), so that clearing it is aborting it.
+        // The task set belongs to this nexus alone (TST 001b), so clearing it equals aborting
+// it.
         if (pdu.lun() == 0) {
           session.abortAndWaitForAll(() -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
         } else {
@@ -49,8 +50,8 @@ final class TaskManagement {
     Task task = tasks.get(pdu.referencedTaskTag());
     Task before = session.aborted(pdu.referencedTaskTag());
     if (task == null && before != null && before.command.lun() == pdu.lun()) {
-      // It was ended already, by another nexus's reset say, and isn't quiet yet. Linux takes "no
-      // such task" for a failure, and resets in turn.
+      // The task was ended already, perhaps by another nexus's reset, but still has I/O in
+// flight. Linux takes "no such task" for a failure, and resets in turn.
       before.whenQuiet(() -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
     } else if (task == null || task.command.lun() != pdu.lun()) {
       answer(pdu, TaskManagementResponse.TASK_DOES_NOT_EXIST);
@@ -61,7 +62,8 @@ final class TaskManagement {
 
   private void reset(TaskManagementRequest pdu, boolean isTarget) {
     CompletableFuture<Boolean> others = session.device().reset(session.nexus());
-    // Our own at once: what the initiator sends after its reset is not to be caught by it.
+    // Abort this session's tasks at once, so that the reset doesn't catch commands sent
+// after it.
     session.abortAndWaitForAll(
         () ->
             others.whenComplete(

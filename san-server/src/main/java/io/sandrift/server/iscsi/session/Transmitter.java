@@ -97,7 +97,7 @@ final class Transmitter {
     return channel.isWritable() ? 0 : channel.bytesBeforeWritable();
   }
 
-  /** What this turn has given the channel, and which isn't counted yet. */
+  /** Bytes written to the channel in this turn, and not yet counted. */
   long uncounted() {
     return unsent.uncounted();
   }
@@ -161,11 +161,7 @@ final class Transmitter {
     flushSoon();
   }
 
-  /**
-   * Leaves the room that {@link #room} gave for {@code dataLength} bytes to the caller. The rest of
-   * the memory goes on as the batch: what waits for other servers is mostly short, and many such
-   * wait at a time.
-   */
+  /** Hands the caller the room that {@link #room} gave for {@code dataLength} bytes. The batch keeps the rest of the buffer, because reads that wait for other servers are mostly short and numerous. */
   Room detach(int dataLength) {
     ByteBuf current = Objects.requireNonNull(batch);
     if (slab == null) {
@@ -191,7 +187,7 @@ final class Transmitter {
     int dataLength = room.dataLength;
     encoder.writeHeader(room.buffer, start, pdu, dataLength);
     encoder.writeTrailer(room.buffer, start + encoder.headerSize(), dataLength);
-    // What was put into the batch before has the smaller StatSN and must go first.
+    // PDUs already in the batch have smaller StatSNs, and must go first.
     ship();
     write(room.buffer.setIndex(start, start + encoder.sizeOf(dataLength)));
     handedBack(room);
@@ -238,7 +234,8 @@ final class Transmitter {
     isFlushScheduled = false;
     ship();
     if (batch != null && !isRoomTaken && (slab == null || slab.rooms == 0)) {
-      // It would be held for as long as the session is idle. Rooms that wait hold it anyway.
+      // An idle session would hold the buffer indefinitely. Detached rooms keep their own
+// references.
       batch.release();
       batch = null;
     }

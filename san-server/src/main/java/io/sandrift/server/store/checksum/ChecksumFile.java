@@ -63,10 +63,7 @@ final class ChecksumFile implements Closeable {
     }
   }
 
-  /**
-   * Makes a page in which all blocks have the same sum. Not beside a new mapping, which sets the
-   * length.
-   */
+  /** Adds a page in which all blocks have the same checksum. Must not run concurrently with a remapping, which sets the file's length. */
   synchronized void addPage(int page, long sum) throws IOException {
     long[] sums = new long[BLOCKS_PER_PAGE];
     Arrays.fill(sums, sum);
@@ -114,7 +111,7 @@ final class ChecksumFile implements Closeable {
     return get(page * BLOCKS_PER_PAGE, BLOCKS_PER_PAGE);
   }
 
-  /** What is put survives the process. */
+  /** The stored value survives a process crash. */
   void put(int first, long... sums) throws IOException {
     if (!hasPage(first / BLOCKS_PER_PAGE)) {
       return;

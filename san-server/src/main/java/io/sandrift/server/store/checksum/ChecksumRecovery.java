@@ -3,11 +3,7 @@ package io.sandrift.server.store.checksum;
 import java.io.IOException;
 import java.util.BitSet;
 
-/**
- * Keeps the sums of one extent file right across power cuts: forgets those of marked regions after
- * one, and clears the marks of regions that have come to rest. After the start the {@link Scrubber}
- * asks what is forgotten, and the {@link MarkClearer} does the rest.
- */
+/** Keeps one extent file's checksums valid across power cuts. After a power cut it discards the checksums of marked regions; in normal operation it clears the marks of idle regions. After startup, the {@link Scrubber} asks for the discarded regions, and the {@link MarkClearer} does the rest. */
 public final class ChecksumRecovery {
 
   private static final int PAGES_PER_REGION =
@@ -111,7 +107,7 @@ public final class ChecksumRecovery {
     marks.turn();
   }
 
-  /** Makes durable what is known of damage, so that a power cut doesn't turn it into good data. */
+  /** Makes the records of damage durable, so that damaged data don't pass as good after a power cut. */
   public void saveDamage() throws IOException {
     syncSums();
     marks.noteDamaged(damage);
@@ -124,12 +120,12 @@ public final class ChecksumRecovery {
     clearIdleMarks(() -> {});
   }
 
-  /** Then the disk may give old sums back, as after a power cut. */
+  /** After a failed sync the disk may return old checksums, as after a power cut. */
   public boolean hasSyncFailed() {
     return hasSyncFailed;
   }
 
-  /** The kernel tells of a failure once. The marks stay from then on, for the next start. */
+  /** The kernel reports a failure only once. The marks are then kept for the next start. */
   private void syncSums() throws IOException {
     if (hasSyncFailed) {
       throw new IOException("an earlier sync of checksums has failed");

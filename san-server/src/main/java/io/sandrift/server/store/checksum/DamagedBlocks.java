@@ -17,7 +17,7 @@ public final class DamagedBlocks {
 
   private final AtomicInteger count = new AtomicInteger();
 
-  /** Returns whether that is news. */
+  /** Returns whether the state has changed. */
   synchronized boolean set(int block, boolean isDamaged) {
     if (blocks.get(block) == isDamaged) {
       return false;

@@ -3,11 +3,8 @@ package io.sandrift.server.store.checksum;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 
-/**
- * What could be read of a range, in sectors of 512 bytes. Not changed once it is handed on.
- *
- * @param bytes from index 0 to its capacity; those of lost sectors mean nothing
- */
+/** The readable 512-byte sectors of a range. Not changed once it is handed on.
+ * @param bytes from index 0 to its capacity; the bytes of lost sectors are undefined */
 public record ReadableSectors(ByteBuffer bytes, BitSet lost) {
 
   public static final int BYTES = BlockChecksum.SECTOR_BYTES;
@@ -29,7 +26,7 @@ public record ReadableSectors(ByteBuffer bytes, BitSet lost) {
     return bytes.capacity() / BYTES;
   }
 
-  /** All that either has of the same range. */
+  /** Combines the readable sectors of two reads of the same range. */
   public ReadableSectors with(ReadableSectors other) {
     ReadableSectors both = lost(bytes.capacity());
     for (int sector = 0; sector < count(); sector++) {

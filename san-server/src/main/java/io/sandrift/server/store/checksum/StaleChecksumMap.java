@@ -29,14 +29,14 @@ public final class StaleChecksumMap implements Closeable {
 
   private static final int BITMAP_BYTES = REGIONS / Byte.SIZE;
 
-  /** While new marks follow each other as closely as this, each takes more neighbours along. */
+  /** While new marks come within this time of each other, each one covers more neighbouring regions. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int CLEAR = 0;
   private static final int IDLE = 1;
   private static final int WRITTEN = 2;
 
-  /** What the file says. */
+  /** The file's contents. */
   record Saved(BitSet marked, BitSet damaged) {
     static Saved read(ExtentFile file) throws IOException {
       ByteBuffer sector = SealedSector.read(file);
@@ -74,7 +74,7 @@ public final class StaleChecksumMap implements Closeable {
     return (int) (position / REGION_BYTES);
   }
 
-  /** Takes up what the last run has left. */
+  /** Loads the marks of the previous run. */
   public synchronized void load() throws IOException {
     Saved saved = Saved.read(file);
     damaged = saved.damaged();
@@ -117,7 +117,7 @@ public final class StaleChecksumMap implements Closeable {
     return where(state -> state != CLEAR);
   }
 
-  /** Those that are marked, and in which no write has begun since the last turn. */
+  /** The marked regions in which no write has begun since the last turn. */
   BitSet idle() {
     return where(state -> state == IDLE);
   }
@@ -128,9 +128,7 @@ public final class StaleChecksumMap implements Closeable {
     }
   }
 
-  /**
-   * Clears those that are still idle, of regions whose data and sums were synced since they were.
-   */
+  /** Clears the marks of regions that are still idle. Their data and checksums must have been synced since they became idle. */
   public synchronized void clear(BitSet synced) throws IOException {
     synced.stream().forEach(region -> states.compareAndSet(region, IDLE, CLEAR));
     save(marked(), damaged);

@@ -22,7 +22,7 @@ public record Superblock(int format, String id) {
   /** The layout of a new store. */
   static final int FORMAT = 1;
 
-  /** The same with layer records, from before the first one on. */
+  /** The layout with layer records, set before the first such record is written. */
   public static final int LAYERED_FORMAT = 2;
 
   /** The same with a journal that a start must replay. An orderly stop goes back to format 2. */

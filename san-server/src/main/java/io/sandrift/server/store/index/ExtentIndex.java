@@ -28,10 +28,7 @@ public final class ExtentIndex implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExtentIndex.class);
 
-  /**
-   * The entry of this file says that the checksums are kept up. Versions without checksums want the
-   * file to exist, and delete the entry durably at their start, before they write anything.
-   */
+  /** A pseudo-file whose entry shows that the checksums are up to date. Versions without checksums find the file missing, and durably delete the entry at startup, before they write anything. */
   private static final String SUMS_KEPT = "lock";
 
   /** The same for the summary. The entry's value is the summary's format. */
@@ -89,7 +86,7 @@ public final class ExtentIndex implements AutoCloseable {
   private IndexSummary summarize(RocksDB entries) throws RocksDBException {
     if (!isSummaryStored) {
       LOG.info(
-          "Another version has had the store. Its index is read once in full, about a second for each TiB");
+          "Another version has used this store. Its index is read once in full, about a second for each TiB");
       return SummaryBuilder.of(entries, this::layersOf);
     }
     IndexSummary stored = IndexSummary.read(entries);
@@ -127,7 +124,7 @@ public final class ExtentIndex implements AutoCloseable {
     }
   }
 
-  /** Whether no version without checksums has had the store since {@link #noteSumsKept}. */
+  /** Whether no version without checksums has opened the store since {@link #noteSumsKept}. */
   public boolean areSumsKept() {
     return areSumsKept;
   }

@@ -39,7 +39,7 @@ public final class FlushGenerations {
     return synced;
   }
 
-  /** The generation of what the caller has just written. */
+  /** The generation of the data that the caller has just written. */
   public synchronized long stamp() {
     stamped = current;
     return current;
@@ -62,7 +62,7 @@ public final class FlushGenerations {
     }
   }
 
-  /** A record left behind would mislead a later share of the same volume. */
+  /** A leftover record would mislead this store if it held the same volume again. */
   public synchronized void retire() {
     isRetired = true;
   }

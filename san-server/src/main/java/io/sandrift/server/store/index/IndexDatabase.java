@@ -91,10 +91,10 @@ public final class IndexDatabase implements AutoCloseable {
   /** Guarded by the lock. */
   private @Nullable RocksDB database;
 
-  /** Why there can be no changes now; null when there can. */
+  /** The reason why changes are impossible now; null if they are possible. */
   private volatile @Nullable RocksDBException outage;
 
-  /** Waits for space; null if there was always some. Guarded by this. */
+  /** The thread that waits for space; null if space never ran out. Guarded by this. */
   private @Nullable Thread reopening;
 
   /** How many changes the database had taken when it ran out of space. */
@@ -105,7 +105,7 @@ public final class IndexDatabase implements AutoCloseable {
   /** Held for a whole sync, so that the numbers are in order. */
   private final Object syncing = new Object();
 
-  /** Its number. Used by whoever syncs, or has the lock alone. */
+  /** The last sync's number. Used by the syncing thread, or under the exclusive lock. */
   private long lastSync;
 
   /**
@@ -144,7 +144,8 @@ public final class IndexDatabase implements AutoCloseable {
             .setMaxLogFileSize(1024 * 1024)
             .setMaxManifestFileSize(4L * 1024 * 1024)
             .setMaxTotalWalSize(64L * 1024 * 1024)
-            // It would take 20 MB ahead, which a disk that is full but for a reserve may not have.
+            // RocksDB would preallocate 20 MB, which a disk with only its reserve left may not
+// have.
             .setAllowFAllocate(false)
             .setMaxOpenFiles(128)
             .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
@@ -153,11 +154,7 @@ public final class IndexDatabase implements AutoCloseable {
     }
   }
 
-  /**
-   * Options with which each log says how the one before it ended. A power cut may take the end of
-   * one log and leave the next; without this, RocksDB would go on with that one as if nothing was
-   * missing between them. Its Java classes have no method for this option.
-   */
+  /** Options that make each log record how the previous log ended. A power cut may lose the end of one log and keep the next; otherwise RocksDB would replay the next log without noticing the gap. RocksDB's Java API has no method for this option. */
   private static Options chained() {
     Properties properties = new Properties();
     properties.setProperty("track_and_verify_wals", "true");
@@ -175,7 +172,8 @@ public final class IndexDatabase implements AutoCloseable {
   void inspect(Inspection inspection) throws StoreException {
     checkLogs();
     try (RocksDB readOnly = RocksDB.openReadOnly(options, directory.toString())) {
-      // Blocks too that no entry is read from, such as those of whole volumes' deletions.
+      // Also verify blocks from which no entry is read, such as those with deletions of
+// whole volumes.
       readOnly.verifyChecksum();
       byte[] number = readOnly.get(SYNC);
       long found = number == null ? 0 : ByteBuffer.wrap(number).getLong();
@@ -232,7 +230,7 @@ public final class IndexDatabase implements AutoCloseable {
     lock.writeLock().lock();
     try {
       database = RocksDB.open(options, directory.toString());
-      // Of a store that was removed, the record may have been left.
+      // A removed store may have left its record behind.
       lastSync = Math.max(lastSync, record.read());
     } catch (RocksDBException | IOException e) {
       throw new StoreException(unreadable(e), e);
@@ -403,11 +401,8 @@ public final class IndexDatabase implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens the database anew, which makes durable all that it has taken.
-   *
-   * @return whether that is settled, for good or ill
-   */
+  /** Reopens the database, which makes all accepted changes durable.
+ * @return whether the outage has ended, in success or in permanent failure */
   private boolean reopen() {
     lock.writeLock().lock();
     try {
@@ -458,7 +453,7 @@ public final class IndexDatabase implements AutoCloseable {
         readOnly.close();
       }
     } catch (RocksDBException e) {
-      LOG.warn("the extent index in {} can't be read meanwhile", directory, e);
+      LOG.warn("the extent index in {} can't be read while it waits for space", directory, e);
     }
   }
 

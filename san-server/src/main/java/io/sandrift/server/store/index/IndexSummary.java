@@ -11,11 +11,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/**
- * All that a start needs of the index: the volumes, their sizes, and a bit for each unit and slot
- * in use. It changes in the same {@link IndexBatch} as the records that it sums up, so it is exact
- * after any crash. Safe for all threads.
- */
+/** The part of the index that startup needs: the volumes, their sizes, and a bit for each unit and slot in use. It changes in the same {@link IndexBatch} as the records that it summarizes, so it is exact after any crash. Safe for all threads. */
 public final class IndexSummary {
   private final Map<VolumeId, VolumeSummary> volumes = new ConcurrentHashMap<>();
   private final Map<Integer, StoredBitmap> slotsBySize = new ConcurrentHashMap<>();
@@ -100,7 +96,7 @@ public final class IndexSummary {
     return slotsBySize.computeIfAbsent(slotBytes, size -> new StoredBitmap(IndexKeys.slots(size)));
   }
 
-  /** Whether it says what a count of the records has found. */
+  /** Whether this summary matches one built from the records. */
   boolean agreesWith(IndexSummary counted) {
     return hasSlotsOf(counted)
         && counted.hasSlotsOf(this)

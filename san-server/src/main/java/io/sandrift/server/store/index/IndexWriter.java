@@ -71,7 +71,7 @@ public final class IndexWriter {
     byte[] entry = ByteBuffer.allocate(key.length + value.length).put(key).put(value).array();
     Unit unit = new Unit(volume, number);
     synchronized (this) {
-      // Nobody looks for the layers of a volume until its summary has some.
+      // Readers skip a volume's layers until its summary says that it has some.
       if (journal == null || !volume.totals().hasLayers()) {
         write(batch -> batch.putLayer(volume, number, layer));
         return;
@@ -128,7 +128,7 @@ public final class IndexWriter {
     drains.incrementAndGet();
   }
 
-  /** Enters what a killed process has left in its journal. May be repeated. */
+  /** Applies the journal that a killed process has left. May be repeated. */
   public void replay(List<ByteBuffer> entries) throws RocksDBException {
     write(
         batch -> {

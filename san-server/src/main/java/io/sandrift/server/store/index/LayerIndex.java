@@ -28,7 +28,7 @@ import org.rocksdb.Slice;
  */
 public final class LayerIndex {
 
-  /** A scan lets go of the database after about so many. */
+  /** A scan releases the database after about this many records. */
   private static final int RECORDS_AT_ONCE = 4096;
 
   /** A unit's records, which are decoded only when they matter. */

@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/**
- * What memory knows of the units that may have layer records: a {@link NumberFilter} of their
- * layers, and whether the collector is done with them. Any thread reads; whoever changes an entry
- * holds the lock of its unit.
- */
+/** In-memory state of the units that may have layer records: a {@link NumberFilter} of their layers, and whether the collector is done with them. Any thread reads; a thread that changes an entry holds its unit's lock. */
 public final class LayeredUnits {
 
   private static final long COLLECTED = 1L << NumberFilter.BITS;
@@ -79,7 +75,7 @@ public final class LayeredUnits {
     }
   }
 
-  /** The first from this one on that the collector has to look at, or {@link UnitMap#NONE}. */
+  /** The first unit from this one on that the collector must visit, or {@link UnitMap#NONE}. */
   public long nextToCollect(long from) {
     long unit = next(from);
     while (unit != UnitMap.NONE && (entries.get(unit) & COLLECTED) != 0) {

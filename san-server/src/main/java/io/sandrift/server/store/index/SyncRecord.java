@@ -7,14 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The number of the index's last sync, in a file of its own. The index's log holds these numbers
- * too; if it ends before this one, then it isn't a power cut that has shortened it. Used by one
- * thread at a time.
- *
- * <p>The file has two places, written in turns, each the number and its complement: a power cut
- * while one is written leaves the other.
- */
+/** The number of the index's last sync, in a file of its own. The index's log has these numbers too. If the log ends before this number, it was shortened by damage, not by a power cut. Used by one thread at a time.
+ * <p>The file has two slots, written alternately, each with the number and its complement. A power cut while one is written leaves the other intact. */
 final class SyncRecord implements AutoCloseable {
 
   /** No disk writes less than a sector, and no two places share one. */
@@ -44,7 +38,7 @@ final class SyncRecord implements AutoCloseable {
     return place.getLong() == ~number ? number : 0;
   }
 
-  /** Writes a number, durably; to be called once what it stands for is durable itself. */
+  /** Writes a number durably. Call this only after the sync with that number has completed. */
   void write(long number) throws IOException {
     ByteBuffer place = ByteBuffer.allocate(PLACE_BYTES).putLong(number).putLong(~number).rewind();
     file().write(place, number % 2 * PLACE_BYTES);

@@ -75,7 +75,7 @@ public final class VolumeSummary {
     this.totals = totals;
   }
 
-  /** Whether it accounts for all that a count of the records has found. */
+  /** Whether this summary covers everything found in the records. */
   boolean covers(VolumeSummary counted) {
     return totals.bytes == counted.totals.bytes
         && totals.generation >= counted.totals.generation

@@ -71,7 +71,7 @@ public final class Layer {
     return false;
   }
 
-  /** Whether the index must have it: it is neither empty nor what a home alone stands for. */
+  /** Whether the layer needs an index record: it is neither empty nor implied by the unit's home slot. */
   public boolean needsRecord(long synced) {
     if (key.isBase() && generation() <= synced && !hasAny(patch -> !patch.equals(Patch.WHOLE))) {
       return false;
@@ -84,7 +84,7 @@ public final class Layer {
     return false;
   }
 
-  /** The newest that it has pending blocks of; 0 if there is none. */
+  /** The newest generation with pending blocks; 0 if there is none. */
   public long generation() {
     long newest = 0;
     for (Pending blocks : pending) {
@@ -97,7 +97,7 @@ public final class Layer {
     return pendingMasks(piece, synced) != 0;
   }
 
-  /** What a power cut leaves of it. */
+  /** The layer as it is after a power cut. */
   public Layer withoutPending(long synced) {
     long[] kept = new long[patches.length];
     for (int piece = 0; piece < kept.length; piece++) {

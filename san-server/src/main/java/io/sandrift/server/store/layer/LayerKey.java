@@ -5,7 +5,7 @@ import io.sandrift.volume.lineage.View;
 /** Which layer of a unit. Of two layers that a view includes, the greater one is the newer. */
 public record LayerKey(long branch, long number) implements Comparable<LayerKey> {
 
-  /** What was written before the first snapshot. Every view includes it. */
+  /** The data written before the first snapshot. Every view includes this layer. */
   public static final LayerKey BASE = new LayerKey(0, 0);
 
   public LayerKey {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LayerTree {
 
-  /** Layers that could be one. */
+  /** Layers that could be merged into one. */
   static final class Node {
     final int index;
     final @Nullable Node parent;
@@ -39,7 +39,7 @@ final class LayerTree {
     final int[] held = new int[nodes.size()];
     final int[] covered = new int[nodes.size()];
 
-    /** What some view finds in no newer node. */
+    /** The blocks that at least one view finds in no newer node. */
     final int[] reached = new int[nodes.size()];
 
     /** The same for two views or more. */

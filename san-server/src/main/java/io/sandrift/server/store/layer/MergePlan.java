@@ -3,14 +3,10 @@ package io.sandrift.server.store.layer;
 import java.util.List;
 import java.util.Map;
 
-/**
- * How a piece sheds what no view needs, in three steps. No step changes what a live view reads, and
- * each must be durable before the next.
- *
- * @param trimmed first, its patches without the blocks that nobody reads
- * @param copies second, into places that no trimmed patch holds
- * @param merged third, its patches in the end
- */
+/** Three steps that drop from a piece the blocks that no view needs. No step changes the data of a live view, and each must be durable before the next.
+ * @param trimmed step one: the patches without the unread blocks
+ * @param copies step two: copies into places that no trimmed patch holds
+ * @param merged step three: the final patches */
 public record MergePlan(
     int piece, Map<LayerKey, Patch> trimmed, List<Copy> copies, Map<LayerKey, Patch> merged) {
 

@@ -7,11 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/**
- * Decides what becomes of a piece once views are gone. Blocks that nobody reads are dropped. Layers
- * with the same readers become one. A place at home that is empty goes to the oldest layer with
- * data. A unit that all views see alike ends up whole in its home. None of this takes a new slot.
- */
+/** Plans how a piece is merged after views are deleted. Blocks that no view reads are dropped. Layers with the same readers are merged. An empty place in the home slot goes to the oldest layer with data. A unit that all views see alike ends up wholly in its home. None of this takes a new slot. */
 public final class MergePlanner {
 
   private final LayerTree tree;
@@ -79,14 +75,14 @@ public final class MergePlanner {
           reached &= ~patch.covered();
         }
       }
-      // What is trimmed away hides nothing any more.
+      // Trimmed blocks no longer hide older ones.
       int hidden = masks.covered[node.index] & masks.reached[node.index];
       data[node.index] = (beneath & ~hidden) | masks.needed(node);
     }
   }
 
   private LayerTree.Node nodeForHome() {
-    // The first of the best, and so the oldest.
+    // Ties go to the first candidate, which is the oldest.
     LayerTree.Node best = tree.nodes.get(0);
     for (LayerTree.Node node : tree.nodes) {
       best = claimToHome(node) > claimToHome(best) ? node : best;
@@ -94,7 +90,7 @@ public final class MergePlanner {
     return best;
   }
 
-  /** To have data counts for more than to be there already. */
+  /** Having data ranks above already being in the home slot. */
   private int claimToHome(LayerTree.Node node) {
     int claim = masks.needed(node) != 0 ? 2 : 0;
     for (Layer layer : node.layers) {

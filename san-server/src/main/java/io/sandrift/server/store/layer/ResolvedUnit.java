@@ -33,7 +33,7 @@ public final class ResolvedUnit {
     return resolve(view, NOTHING, unit.layers());
   }
 
-  /** Whether it shows what that view shows. */
+  /** Whether this map shows the same data as that view. */
   public boolean isOf(View other) {
     return view.branch() == other.branch() && view.to() == other.to();
   }

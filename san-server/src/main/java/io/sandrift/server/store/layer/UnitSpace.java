@@ -67,7 +67,7 @@ public final class UnitSpace {
     }
   }
 
-  /** How many patches with data are dropped or merged when a node's one direct reader goes. */
+  /** How many patches with data are dropped or merged when a node's only direct reader is deleted. */
   private static int patchesSaved(LayerTree.Node newest, LayerTree.Piece masks) {
     int saved = 0;
     int alone = BlockMasks.ALL;
@@ -85,7 +85,7 @@ public final class UnitSpace {
     return saved;
   }
 
-  /** Whether that reader is all that tells a node from a child of its that has data. */
+  /** Whether that reader is the only difference between the node and a child with data. */
   private static boolean joinsChildWithData(
       LayerTree.Node node, LayerTree.Node newest, LayerTree.Piece masks) {
     for (LayerTree.Node child : node.children) {

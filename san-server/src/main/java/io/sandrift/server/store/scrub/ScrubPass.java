@@ -4,18 +4,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
 
-/**
- * How far a scrub has come. Pure. Places number the bytes of all extent files. A pass goes once
- * round from wherever the last one stood, so that asking for a new one again and again starves no
- * file.
- *
- * @param place the next to be checked
+/** The progress of a scrub. Pure. A place is a byte position across all extent files. A pass starts where the last one stopped and wraps around, so repeated restarts starve no file.
+ * @param place the next place to check
  * @param end where the pass ends
- * @param mustWrap whether it has to come by the end of the last file first
- * @param bytesPerSecond what was asked for this pass; 0 for the setting
- * @param beganMillis when it began; before the first one, when waiting for it began
- * @param endedMillis when the last complete one ended; 0 if none has
- */
+ * @param mustWrap whether the pass must first wrap around at the end of the last file
+ * @param bytesPerSecond the rate requested for this pass; 0 for the setting
+ * @param beganMillis when the pass began; before the first pass, when the wait for it began
+ * @param endedMillis when the last complete pass ended; 0 if none has */
 record ScrubPass(
     long place,
     long end,

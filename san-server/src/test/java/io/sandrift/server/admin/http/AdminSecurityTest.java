@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What docs/security.md promises of the admin API. */
+/** Checks the admin API's guarantees in docs/security.md. */
 @Tag("security")
 @Timeout(120)
 class AdminSecurityTest {
@@ -60,7 +60,7 @@ class AdminSecurityTest {
   private AdminServer server;
   private AuditLog audit;
 
-  /** Something to look at, to do, and to do with power. */
+  /** A resource with a route each for viewers, operators and admins. */
   private final class Thing implements AdminResource {
     @Override
     public void routes(AdminRoutes routes) {
@@ -106,7 +106,7 @@ class AdminSecurityTest {
   }
 
   @Test
-  void whoSaysNothingIsToldHowToSayWhoTheyAre() throws Exception {
+  void callerWithoutATokenIsToldHowToAuthenticate() throws Exception {
     HttpResponse<String> response = send("GET", "/look", null, null);
     assertThat(response.statusCode()).isEqualTo(401);
     assertThat(response.headers().firstValue("WWW-Authenticate").orElse("")).contains("Bearer");
@@ -125,7 +125,7 @@ class AdminSecurityTest {
     "admin,    DELETE, /poke, 204",
     "admin,    GET,    /v1/users, 200"
   })
-  void aRoleMayDoWhatItMay(String role, String method, String path, int status) throws Exception {
+  void eachRoleIsLimitedToItsRoutes(String role, String method, String path, int status) throws Exception {
     assertThat(send(method, path, create("ann", role), null).statusCode()).isEqualTo(status);
   }
 
@@ -258,7 +258,7 @@ class AdminSecurityTest {
   }
 
   @Test
-  void aValidTokenCountsWhereWrongOnesCameFrom() throws Exception {
+  void validTokenIsAcceptedFromABlockedAddress() throws Exception {
     String token = create("ann", "viewer");
     for (int i = 0; i <= FailedLoginLimiter.MOST; i++) {
       send("GET", "/look", "wrong-" + i, null);
@@ -292,7 +292,7 @@ class AdminSecurityTest {
   }
 
   @Test
-  void aPageThatCameByANameOfItsOwnChangesNothingAndIsWrittenDown() throws Exception {
+  void dnsRebindingChangesNothingAndIsAudited() throws Exception {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     try (AdminServer open =
             new AdminServer(
@@ -393,7 +393,7 @@ class AdminSecurityTest {
   }
 
   @Test
-  void theAuditLogIsItsOwnersAloneAndBounded() throws Exception {
+  void auditLogIsPrivateAndBounded() throws Exception {
     AuditLog small = new AuditLog(directory.resolve("small"), 200);
     for (int i = 0; i < 40; i++) {
       small.record(entry("ann", "POST /" + i, 200));
@@ -416,7 +416,7 @@ class AdminSecurityTest {
   }
 
   @Test
-  void ofStrangersAFewAMinuteAreWrittenDownAndBriefly() throws Exception {
+  void onlyAFewUnauthenticatedRequestsAMinuteAreAuditedInShortForm() throws Exception {
     for (int i = 0; i < 3 * MutationHandler.MOST_STRANGERS; i++) {
       send("POST", "/poke?" + "x".repeat(4000), null, "{}");
     }
@@ -428,7 +428,7 @@ class AdminSecurityTest {
   }
 
   @Test
-  void strangersDoNotPushOutWhatUsersDid() throws Exception {
+  void unauthenticatedRequestsDoNotPushUsersOutOfTheAuditLog() throws Exception {
     Path place = directory.resolve("strangers");
     AuditLog small = new AuditLog(place, 200);
     small.record(entry("ann", "POST /ann", 200));
@@ -446,10 +446,10 @@ class AdminSecurityTest {
   }
 
   @Test
-  void nothingIsReadOfAStrangersBody() throws Exception {
+  void bodyOfAnUnauthenticatedRequestIsNotRead() throws Exception {
     try (Socket socket = new Socket("127.0.0.1", server.port())) {
       socket.setSoTimeout(40_000);
-      // Not a byte of the body follows: whoever waited for it would not answer.
+      // No body follows, so a server that waited for it would never answer.
       String head = "POST /poke HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       BufferedReader in =

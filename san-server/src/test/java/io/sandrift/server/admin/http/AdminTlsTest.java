@@ -37,7 +37,7 @@ class AdminTlsTest {
 
   /** As a probe does, which knows the address alone and takes any certificate. */
   @Test
-  void whoAsksByAnAddressThatIsNotInTheCertificateIsAnswered() throws Exception {
+  void requestToAnAddressOutsideTheCertificateIsAnswered() throws Exception {
     KeyStore store = certificateFor("server-1.example.com");
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(store, PASSWORD.toCharArray());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is made of a plan that somebody sends. */
+/** Parses repartition plans in request bodies. */
 @Tag("security")
 class PlanBodyTest {
 
@@ -40,21 +40,21 @@ class PlanBodyTest {
           List.of());
 
   @Test
-  void thePlanAndWhatStandsBesideItAreRead() {
+  void planAndOtherFieldsAreRead() {
     PlanBody body = read("{\"bytesPerSecond\": 9, \"plan\": " + PlanJson.encode(PLAN) + "}");
     assertThat(body.plan()).isEqualTo(PLAN);
     assertThat(body.rest().amount("bytesPerSecond")).isEqualTo(9);
   }
 
   @Test
-  void fieldsThatAPlanMayHaveOneDayArePassedOver() {
+  void unknownPlanFieldsAreIgnored() {
     String plan = PlanJson.encode(PLAN).put("expectedSeconds", 5).toString();
     String more = plan.replace("\"partition\"", "\"new\":{\"a\":[1,{}]},\"partition\"");
     assertThat(read("{\"plan\":" + more + "}").plan()).isEqualTo(PLAN);
   }
 
   @Test
-  void withoutAPlanThereIsWhatToPlan() {
+  void bodyWithoutAPlanKeepsItsOtherFields() {
     PlanBody body = read("{\"plan\": null, \"add\": [\"a\"]}");
     assertThat(body.plan()).isNull();
     assertThat(body.rest().texts("add")).containsExactly("a");
@@ -72,7 +72,7 @@ class PlanBodyTest {
         "{\"more\":1}",
         "{\"add\":[],\"add\":[]}"
       })
-  void whatIsNoSuchObjectIsRefused(String body) {
+  void bodyThatIsNotAnObjectWithKnownFieldsIsRefused(String body) {
     assertStatus(body, 400);
   }
 
@@ -87,7 +87,7 @@ class PlanBodyTest {
         "{\"format\":1,\"moves\":[1]}",
         "{\"format\":1,\"moves\":[{}]}"
       })
-  void whatIsNoPlanIsRefused(String plan) {
+  void invalidPlanIsRefused(String plan) {
     assertStatus("{\"plan\":" + plan + "}", 422);
   }
 

@@ -48,7 +48,7 @@ class AccessListTest {
     "'', fd00::/8, 10.1.2.3, false",
     "iqn.2026-11.com.example:host1, 10.1.0.0/16, 10.2.2.3, false"
   })
-  void aRuleLetsInWhomItNames(String initiator, String network, String from, boolean admitted)
+  void allowRuleAdmitsTheInitiatorsThatItNames(String initiator, String network, String from, boolean admitted)
       throws Exception {
     AccessList list = AccessList.CLOSED.with(new AccessRule(true, initiator, network));
     assertThat(list.admits(HOST, at(from))).isEqualTo(admitted);
@@ -65,7 +65,7 @@ class AccessListTest {
   }
 
   @Test
-  void aDenialIsStrongerThanWhatLetsIn() throws Exception {
+  void denyRuleOverridesAllowRule() throws Exception {
     AccessList list =
         AccessList.OPEN
             .with(new AccessRule(false, HOST, ""))
@@ -75,7 +75,7 @@ class AccessListTest {
   }
 
   @Test
-  void aRuleTakesThePlaceOfOneAboutTheSame() {
+  void newRuleReplacesOneWithTheSameCriteria() {
     AccessList list =
         AccessList.CLOSED
             .with(new AccessRule(true, "", "10.1.2.3"))
@@ -86,7 +86,7 @@ class AccessListTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"10.1.2.3/8", "10.1", "host.example", "1.2.3.4/33", "::1%lo", "1.2.3.4/x"})
-  void whatIsNoNetworkIsRefused(String network) {
+  void invalidNetworkIsRefused(String network) {
     assertThatThrownBy(() -> new AccessRule(true, "", network))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -112,7 +112,7 @@ class AccessListTest {
   }
 
   @Test
-  void aTieOutlivesANewSecretAndGoesWithItsUser() {
+  void initiatorRestrictionSurvivesANewSecretAndIsRemovedWithItsUser() {
     List<InitiatorPattern> host = List.of(new InitiatorPattern(HOST));
     AccessList list = AccessList.CLOSED.withUser("ann", "sealed").withTie("ann", host);
     assertThat(list.withUser("ann", "another").tied()).containsEntry("ann", host);

@@ -63,7 +63,7 @@ class AccessListsTest {
   }
 
   @Test
-  void whomOneServerLetsInTheOthersDoToo() {
+  void ruleAddedAtOneServerAppliesAtTheOthers() {
     one.change(volume, list -> list.with(RULE));
     assertThat(one.admits(volume, HOST, from)).as("at once where it was changed").isTrue();
     await(() -> other.admits(volume, HOST, from));
@@ -81,7 +81,7 @@ class AccessListsTest {
   }
 
   @Test
-  void aVolumeWithoutAListIsNobodysUnlessTheSettingSaysOtherwise() {
+  void volumeWithoutAListIsClosedUnlessTheSettingOpensIt() {
     assertThat(one.admits(volume, HOST, from)).isFalse();
     assertThat(started(SECRET, true).admits(volume, HOST, from)).isTrue();
   }
@@ -135,7 +135,7 @@ class AccessListsTest {
   }
 
   @Test
-  void noSecretStandsInZooKeeperAsItIs() throws Exception {
+  void zooKeeperHoldsNoPlaintextSecret() throws Exception {
     one.chap(volume, "host1", "secret-of-host1", false);
     assertThat(new String(zookeeper.getData().forPath("/sandrift/access/" + volume)))
         .contains("host1")

@@ -36,7 +36,7 @@ class CopyPassesTest {
   }
 
   @Test
-  void aNameThatNobodyWasGivenIsOfNoPass() {
+  void nameThatWasNotIssuedIsNotAPass() {
     String given = passes.begin(volume).initiator();
     char last = given.charAt(given.length() - 1);
     String forged = given.substring(0, given.length() - 1) + (last == '0' ? '1' : '0');
@@ -75,7 +75,7 @@ class CopyPassesTest {
   }
 
   @Test
-  void nobodyElsesNameIsMadeAPass() {
+  void foreignNameCannotBeRenewedAsAPass() {
     assertThatThrownBy(() -> passes.renew(volume, "iqn.2026-11.com.example:host1"))
         .isInstanceOf(IllegalArgumentException.class);
     String another = passes.begin(VolumeId.random()).initiator();

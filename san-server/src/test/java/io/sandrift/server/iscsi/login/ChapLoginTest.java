@@ -68,7 +68,7 @@ class ChapLoginTest {
 
   @ParameterizedTest
   @EnumSource(ChapAlgorithm.class)
-  void whoKnowsTheSecretGetsIn(ChapAlgorithm algorithm) throws Exception {
+  void correctSecretIsAccepted(ChapAlgorithm algorithm) throws Exception {
     ChapChallenge challenge = challengeOf(oneWay, algorithm);
     LoginStep step = oneWay.go(SECURITY, OPERATIONAL, answer(challenge, ALICE));
     assertThat(step.response().transit()).isTrue();
@@ -92,7 +92,7 @@ class ChapLoginTest {
   }
 
   @Test
-  void whoDoesNotKnowTheSecretStaysOut() throws Exception {
+  void wrongSecretIsRefused() throws Exception {
     ChapChallenge challenge = challengeOf(oneWay, ChapAlgorithm.MD5);
     ChapCredentials guess = new ChapCredentials("alice", ChapSecret.of("a wrong secret"));
     LoginStep step = oneWay.go(SECURITY, OPERATIONAL, answer(challenge, guess));
@@ -114,7 +114,7 @@ class ChapLoginTest {
   }
 
   @Test
-  void whoInsistsOnChapWhereNothingIsAskedMustProveItselfRightly() throws Exception {
+  void voluntaryChapOnAnOpenTargetStillNeedsTheRightSecret() throws Exception {
     Authentication.Chap other = new Authentication.Chap(STORE, null);
     Authentication voluntary =
         new Authentication.Voluntary(
@@ -158,7 +158,7 @@ class ChapLoginTest {
   }
 
   @Test
-  void whoProvesNothingWhereNothingIsAskedGetsIn() throws Exception {
+  void openTargetAcceptsALoginWithoutAuthentication() throws Exception {
     LoginConversation target = target(new Authentication.Voluntary(name -> List.of()));
     LoginStep step = target.go(SECURITY, FULL, NORMAL + "AuthMethod=CHAP,None\n");
     assertThat(((LoginStep.Completed) step).outcome().chapUser()).isNull();
@@ -166,7 +166,7 @@ class ChapLoginTest {
   }
 
   @Test
-  void theTargetProvesItselfToWhoAsks() throws Exception {
+  void targetAuthenticatesItselfOnRequest() throws Exception {
     ChapChallenge challenge = challengeOf(mutual, ChapAlgorithm.MD5);
     ChapChallenge counter = ChapChallenge.random(ChapAlgorithm.MD5, new Random(2));
     TextPairs.Builder question = TextPairs.builder();
@@ -210,7 +210,7 @@ class ChapLoginTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"AuthMethod=None\n", "AuthMethod=KRB5,SRP\n", ""})
-  void whatProvesNothingIsNotEnough(String method) {
+  void methodWithoutAuthenticationIsRefused(String method) {
     assertThat(status(oneWay.go(SECURITY, OPERATIONAL, NORMAL + method)))
         .isEqualTo(LoginStatus.AUTHENTICATION_FAILURE);
   }
@@ -258,7 +258,7 @@ class ChapLoginTest {
   }
 
   @Test
-  void anOpenTargetHasNoSecretForThoseWhoInsist() {
+  void openTargetHasNoSecretForAnInitiatorThatInsistsOnChap() {
     LoginConversation open = LoginConversation.withOpenTarget();
     assertThat(status(open.stay(SECURITY, NORMAL + "AuthMethod=CHAP\n")))
         .isEqualTo(LoginStatus.AUTHENTICATION_FAILURE);

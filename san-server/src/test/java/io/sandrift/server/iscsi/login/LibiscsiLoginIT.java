@@ -180,20 +180,20 @@ class LibiscsiLoginIT {
   }
 
   @Test
-  void itFindsTheTargetsOfAnOpenPortal() throws Exception {
+  void libiscsiFindsTheTargetsOfAnOpenPortal() throws Exception {
     int port = portalOf(Authentication.NOT_REQUIRED);
     assertThat(iscsiLs("iscsi://127.0.0.1:" + port)).contains("Target:" + TARGET);
   }
 
   @Test
-  void itProvesItselfWithChap() throws Exception {
+  void libiscsiAuthenticatesWithChap() throws Exception {
     int port = portalOf(new Authentication.Chap(ALICE, null));
     assertThat(iscsiLs("iscsi://alice%secretofalice@127.0.0.1:" + port))
         .contains("Target:" + TARGET);
   }
 
   @Test
-  void itIsRefusedWithAWrongSecret() throws Exception {
+  void libiscsiIsRefusedWithAWrongSecret() throws Exception {
     int port = portalOf(new Authentication.Chap(ALICE, null));
     assertThat(iscsiLs("iscsi://alice%secretofmallory@127.0.0.1:" + port))
         .doesNotContain("Target:" + TARGET)
@@ -201,7 +201,7 @@ class LibiscsiLoginIT {
   }
 
   @Test
-  void itBelievesATargetThatKnowsItsOwnSecret() throws Exception {
+  void libiscsiAcceptsATargetWithTheRightMutualSecret() throws Exception {
     int port = portalOf(new Authentication.Chap(ALICE, STORE));
     String mutual = "?target_user=store&target_password=secretofthestore";
     assertThat(iscsiLs("iscsi://alice%secretofalice@127.0.0.1:" + port + mutual))
@@ -209,7 +209,7 @@ class LibiscsiLoginIT {
   }
 
   @Test
-  void itDoesNotBelieveATargetWithAnotherSecret() throws Exception {
+  void libiscsiRejectsATargetWithAWrongMutualSecret() throws Exception {
     int port = portalOf(new Authentication.Chap(ALICE, STORE));
     String mutual = "?target_user=store&target_password=secretofanother";
     assertThat(iscsiLs("iscsi://alice%secretofalice@127.0.0.1:" + port + mutual))

@@ -45,12 +45,8 @@ class LoginFuzzTest {
                   new IscsiName(LoginConversation.TARGET),
                   List.of(new TargetAddress("127.0.0.1", 3260, 1))));
 
-  /**
-   * A request as it is thought up.
-   *
-   * @param astray whether its header is sent as it stands; most are bent to what may come next, or
-   *     no fuzz would get past the second request
-   */
+  /** A generated request.
+ * @param astray whether its header is sent unchanged; most headers are made valid for the current stage, or no run would get past the second request */
   private record Said(
       boolean astray,
       boolean transit,

@@ -157,7 +157,7 @@ class LoginPhaseTest {
   }
 
   @Test
-  void repeatingWhoOneIsIsForgiven() {
+  void initiatorMayRepeatItsIdentity() {
     target.go(SECURITY, OPERATIONAL, NORMAL).response().release();
     assertThat(completed(target.go(OPERATIONAL, FULL, NORMAL))).isNotNull();
   }

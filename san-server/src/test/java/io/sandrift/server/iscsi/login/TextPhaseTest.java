@@ -137,7 +137,7 @@ class TextPhaseTest {
   }
 
   @Test
-  void whatOnlyALoginNegotiatesIsRejected() throws Exception {
+  void loginOnlyKeyIsRejected() throws Exception {
     assertThat(said(ask(after(NORMAL, TWO_TARGETS), NO_TAG, "InitialR2T=No\n")))
         .containsExactly(new TextPair("InitialR2T", "Reject"));
   }

@@ -99,7 +99,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void whatTheInitiatorLeavesUnreadCountsUntilItReads() {
+  void unreadResponsesAreChargedUntilTheInitiatorReadsThem() {
     channel.setStuck(true);
     device.script = command -> pattern(512);
     receive(read(1, 512));
@@ -110,7 +110,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void whoDoesNotReadGetsNothingMoreWhileOthersNeedTheMemory() {
+  void initiatorThatDoesNotReadGetsNoMoreDataWhileMemoryIsShort() {
     othersTake(dataInFlight.limit());
     channel.setStuck(true);
     device.script = command -> pattern(512);
@@ -140,7 +140,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void whatWasAskedForCountsUntilTheStoreHasTakenIt() {
+  void solicitedDataAreChargedUntilTheStoreHasTakenThem() {
     device.script = command -> new Execution.ReceiveData(1000, late);
     receive(write(1, 1000, true, 0, 0));
     assertThat(dataInFlight.bytes()).isEqualTo(1000);
@@ -162,7 +162,7 @@ class DataFlowTest extends SessionOnAWire {
     only(TaskManagementResponse.class);
   }
 
-  // ---- What comes unasked.
+  // ---- Unsolicited data.
 
   @Test
   void writesThatPileUpStopTheReadingForLessThanHalfASecond() {
@@ -182,7 +182,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void aWriteWhoseDataHaveNoPlaceIsToldToComeAgain() {
+  void writeWithoutRoomIsToldToRetry() {
     pileUp();
     pass(Duration.ofMillis(450));
     receive(write(3, LONG, true, 0, LONG));
@@ -226,7 +226,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void whereThereIsRoomForTheDataOfTwoCommandsTheWindowIsOfTwo() {
+  void roomForTwoCommandsGivesAWindowOfTwo() {
     longBursts();
     device.script = command -> new Execution.ReceiveData(LONG, new Collector());
     int width = 0;
@@ -283,7 +283,7 @@ class DataFlowTest extends SessionOnAWire {
   }
 
   @Test
-  void whoSendsMuchBeforeItsTurnIsDropped() {
+  void initiatorThatSendsTooMuchOutOfOrderIsDropped() {
     longBursts();
     othersTake(dataInFlight.limit());
     nextCmdSn = 2;

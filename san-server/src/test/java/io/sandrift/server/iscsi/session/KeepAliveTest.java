@@ -40,7 +40,7 @@ class KeepAliveTest extends SessionOnAWire {
   }
 
   @Test
-  void whoAnswersStaysAndIsAskedAgainAfterTheNextSilence() {
+  void initiatorThatAnswersStaysAndIsPingedAgainLater() {
     for (int i = 0; i < 5; i++) {
       silence(61);
       NopIn ping = only(NopIn.class);
@@ -53,7 +53,7 @@ class KeepAliveTest extends SessionOnAWire {
   }
 
   @Test
-  void whoDoesNotAnswerInTimeLosesTheSession() {
+  void initiatorThatDoesNotAnswerInTimeLosesItsSession() {
     silence(61);
     silence(28);
     assertThat(channel.isOpen()).isTrue();

@@ -111,7 +111,7 @@ class RefusalTest extends SessionOnAWire {
   }
 
   @Test
-  void whoDiscoversGetsTheTargetsAndNoDisk() {
+  void discoverySessionListsTargetsButHasNoDisk() {
     isDiscovery = true;
     session = session(true, true, 1);
     receive(read(1, 512));
@@ -125,7 +125,7 @@ class RefusalTest extends SessionOnAWire {
   }
 
   @Test
-  void aTextRequestThatIsNoneIsRejected() {
+  void malformedTextRequestIsRejected() {
     receive(text(true, 1, "no pair at all"));
     only(Reject.class);
     device.script = command -> pattern(8);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What load and decisions rest on: how much a session does, and whose it is. */
+/** A session's counters and identity, on which load measurement and distribution depend. */
 @Tag("M3")
 class SessionCountersTest extends SessionOnAWire {
 

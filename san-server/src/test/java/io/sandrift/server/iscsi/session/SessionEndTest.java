@@ -30,7 +30,7 @@ class SessionEndTest extends SessionOnAWire {
   }
 
   @Test
-  void whoLeavesByItselfWaitsAsAgreedBeforeItComesBack() {
+  void voluntaryLogoutGetsTheNegotiatedWaitTime() {
     time2Wait = 2;
     session = session(true, true, 1);
     receive(logout(LogoutRequest.CLOSE_SESSION, 0));
@@ -38,7 +38,7 @@ class SessionEndTest extends SessionOnAWire {
   }
 
   @Test
-  void whoLeavesBecauseWeAskMayComeBackAtOnce() {
+  void requestedLogoutAllowsAnImmediateLogin() {
     time2Wait = 2;
     session = session(true, true, 1);
     session.requestLogout(Duration.ofSeconds(7));

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whose session it is, among sessions of the same names. */
+/** Tells apart sessions with the same names by their CHAP users. */
 @Tag("security")
 class SessionIdentityTest {
 
   @Test
-  void whoHasProvenToBeAnotherUserIsAnother() {
+  void differentChapUserCountsAsAnotherUser() {
     assertThat(of("host1").isOfAnotherUserThan(of("host2"))).isTrue();
     assertThat(of("host1").isOfAnotherUserThan(of(null))).isTrue();
     assertThat(of("host1").isOfAnotherUserThan(of("host1"))).isFalse();

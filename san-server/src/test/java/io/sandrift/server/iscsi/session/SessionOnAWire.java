@@ -81,7 +81,7 @@ abstract class SessionOnAWire {
   boolean isDiscovery;
   int time2Wait;
 
-  /** What the next status is numbered. */
+  /** The next expected StatSN. */
   private int statSn;
 
   boolean hasEnded;
@@ -177,7 +177,7 @@ abstract class SessionOnAWire {
     return created;
   }
 
-  /** Lets time pass, and has done what was due. */
+  /** Advances time, and runs the tasks that are due. */
   void pass(Duration time) {
     clock.advance(time.toNanos(), TimeUnit.NANOSECONDS);
     channel.runPendingTasks();
@@ -354,7 +354,7 @@ abstract class SessionOnAWire {
         });
   }
 
-  /** Memory that the end of the test misses if nobody releases it. */
+  /** A buffer that fails the test if it is never released. */
   ByteBuf data(int offset, int length) {
     return length == 0
         ? Unpooled.EMPTY_BUFFER

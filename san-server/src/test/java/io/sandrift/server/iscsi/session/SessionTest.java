@@ -327,7 +327,7 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
-  void whatIsNoCommandLeavesTheWindowOpen() {
+  void pdusOtherThanCommandsLeaveTheWindowOpen() {
     device.script = command -> new Execution.SendData(1, new LateSource());
     receive(read(1, 1));
     NopIn last = null;
@@ -412,7 +412,7 @@ class SessionTest extends SessionOnAWire {
   }
 
   @Test
-  void aResetThatOtherServersDoNotHearOfIsRejected() {
+  void resetThatDoesNotReachOtherServersIsRejected() {
     device.isCutOff = true;
     receive(
         new TaskManagementRequest(

@@ -94,7 +94,7 @@ class TaskTest extends SessionOnAWire {
   }
 
   @Test
-  void noMoreOfThemIsKeptThanMayComeUnasked() {
+  void blockedWriteKeepsNoMoreThanTheUnsolicitedLimit() {
     session = session(false, true, 1);
     LateSource first = lateRead(512);
     long before = dataInFlight.bytes();
@@ -158,7 +158,7 @@ class TaskTest extends SessionOnAWire {
   }
 
   @Test
-  void whatAnAbortedCommandHeldUpGoesOn() {
+  void commandsBlockedByAnAbortedCommandContinue() {
     LateSource late = new LateSource();
     device.script = command -> new Execution.SendData(8, late);
     receive(read(1, 8, 1, Attribute.ORDERED));
@@ -170,7 +170,7 @@ class TaskTest extends SessionOnAWire {
   }
 
   @Test
-  void moreThanTheCommandTakesIsToldAsTheRest() {
+  void excessDataAreReportedAsResidual() {
     Collector sink = new Collector();
     device.script = command -> new Execution.ReceiveData(600, sink);
     receive(write(1, 1000, true, 0, 1000));
@@ -186,7 +186,7 @@ class TaskTest extends SessionOnAWire {
   }
 
   @Test
-  void whatIsSentMatchesItsDigests() {
+  void sentPdusMatchTheirDigests() {
     hasDigests = true;
     session = session(true, true, 1);
     ((PduDecoder) wire.pipeline().first()).setDigests(new Digests(true, true));
@@ -237,7 +237,7 @@ class TaskTest extends SessionOnAWire {
   }
 
   @Test
-  void whatFollowsUnaskedBeyondTheCommandsEndIsNotWritten() {
+  void unsolicitedDataBeyondTheCommandsEndAreNotWritten() {
     session = session(false, true, 1);
     Collector sink = new Collector();
     device.script = command -> new Execution.ReceiveData(600, sink);
@@ -252,7 +252,7 @@ class TaskTest extends SessionOnAWire {
   }
 
   @Test
-  void whoHasAgreedOnNoImmediateDataIsAskedForAll() {
+  void allDataAreSolicitedWhenImmediateDataIsOff() {
     session = session(true, false, 1);
     device.script = command -> new Execution.ReceiveData(1000, new Collector());
 

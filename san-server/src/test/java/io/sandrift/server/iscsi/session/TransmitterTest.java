@@ -68,7 +68,7 @@ class TransmitterTest {
   }
 
   @Test
-  void whatWasReadAtOnceBeforeARoomThatWaitsGoesFirstAndWhatComesBehindItToo() {
+  void slowReadDoesNotDelayOtherPdus() {
     committed(1);
     Late late = detached();
     committed(2);

@@ -87,7 +87,7 @@ class CheckedFileTest {
   }
 
   @Test
-  void aWrittenSectorMendsItselfAndNotTheRestOfItsBlock() throws IOException {
+  void writtenSectorIsRepairedButNotTheRestOfItsBlock() throws IOException {
     rot();
 
     write(512, 512, 2);
@@ -98,7 +98,7 @@ class CheckedFileTest {
   }
 
   @Test
-  void eightWrittenSectorsMendABlock() throws IOException {
+  void eightWrittenSectorsRepairABlock() throws IOException {
     rot();
 
     for (int at = 0; at < BLOCK; at += 512) {
@@ -111,7 +111,7 @@ class CheckedFileTest {
 
   @ParameterizedTest(name = "by a hole: {0}")
   @ValueSource(booleans = {true, false})
-  void zeroingMendsABlock(boolean isPunched) throws IOException {
+  void zeroingRepairsABlock(boolean isPunched) throws IOException {
     rot();
     assertLost(0, BLOCK);
 
@@ -180,7 +180,7 @@ class CheckedFileTest {
   }
 
   @Test
-  void aCrashWhileABlockIsMendedLeavesItLostOrMended() throws IOException {
+  void crashDuringARepairLeavesTheBlockLostOrRepaired() throws IOException {
     Random random = new Random(2);
     for (int life = 0; life < 100; life++) {
       rot();
@@ -210,7 +210,7 @@ class CheckedFileTest {
   }
 
   @Test
-  void whatWasLostAtItsSourceStaysLostThroughAPowerCut() throws IOException {
+  void blockLostAtItsSourceStaysLostAfterAPowerCut() throws IOException {
     ByteBuffer ones = ByteBuffer.wrap(filled(BLOCK, 1));
     file.writeSalvaged(ones, 0, new long[] {BlockChecksum.of(BlockChecksum.crc(ones, 0), 0b10)});
 
@@ -278,7 +278,7 @@ class CheckedFileTest {
   }
 
   @Test
-  void whatIsCutOffReadsAsZeros() throws IOException {
+  void truncatedRangeReadsAsZeros() throws IOException {
     write(0, 2 * BLOCK, 1);
 
     file.truncate(BLOCK);

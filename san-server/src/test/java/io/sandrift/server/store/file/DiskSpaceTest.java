@@ -99,7 +99,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void whileOneLooksTheOthersGoByWhatWasFoundLast() {
+  void otherThreadsUseTheLastResultDuringACheck() {
     DiskSpace space = space(GIB);
     disk.usable = 0;
     disk.meanwhile = () -> assertThat(space.hasRoom(millis(1000))).isTrue();
@@ -117,7 +117,7 @@ class DiskSpaceTest {
 
   /** It may go up and down around the reserve many times a second. */
   @Test
-  void aFullDiskIsSaidOnceAndSoIsThatItHasRoomAgain() {
+  void fullDiskAndItsRecoveryAreEachReportedOnce() {
     Logger log = (Logger) LoggerFactory.getLogger(DiskSpace.class);
     ListAppender<ILoggingEvent> said = new ListAppender<>();
     said.start();

@@ -41,7 +41,7 @@ class SystemFilesTest {
   }
 
   @Test
-  void whatLiesBehindTheEndReadsAsZeros() throws Exception {
+  void rangeBeyondTheEndReadsAsZeros() throws Exception {
     try (ExtentFile file = files.open(directory.resolve("file"))) {
       file.write(ByteBuffer.wrap(filled(10, 1)), 0);
       ByteBuffer found = ByteBuffer.wrap(filled(20, 9));
@@ -97,7 +97,7 @@ class SystemFilesTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void onlyWhatHasAllItsBlocksIsSolid() throws Exception {
+  void onlyFullyAllocatedRangesAreSolid() throws Exception {
     try (ExtentFile file = files.open(directory.resolve("file"))) {
       file.write(ByteBuffer.wrap(filled(4 * BLOCK, 1)), 0);
       file.punch(2 * BLOCK, BLOCK);
@@ -112,7 +112,7 @@ class SystemFilesTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void whereThereCanBeNoHolesThatIsSaidAndNoFailure() throws Exception {
+  void missingHoleSupportIsReportedAndIsNotAFailure() throws Exception {
     try (ExtentFile file = files.open(Path.of("/dev/null"))) {
       assertThat(file.punch(0, BLOCK)).isFalse();
     }
@@ -144,10 +144,10 @@ class SystemFilesTest {
     assertThat(files.length(path)).isEqualTo(7);
   }
 
-  /** Or else a flush would claim that data are safe. */
+  /** Otherwise a flush would claim that data are safe. */
   @Test
   @EnabledOnOs(OS.LINUX)
-  void whatCanNotBeSyncedIsAFailure() throws Exception {
+  void failedSyncIsReported() throws Exception {
     try (ExtentFile file = files.open(Path.of("/dev/null"))) {
       assertThatThrownBy(file::sync).isInstanceOf(IOException.class);
     }

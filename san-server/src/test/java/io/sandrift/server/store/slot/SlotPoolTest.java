@@ -41,7 +41,7 @@ class SlotPoolTest {
   }
 
   @Test
-  void whatWasNeverUsedIsTakenInOrder() throws Exception {
+  void unusedSlotsAreTakenInOrder() throws Exception {
     SlotPool family = family();
     assertThat(family.take(true)).isZero();
     assertThat(family.take(true)).isEqualTo(1);
@@ -87,7 +87,7 @@ class SlotPoolTest {
   }
 
   @Test
-  void whatCouldNotBeClearedIsHandedOverAgain() throws Exception {
+  void slotsThatCouldNotBeClearedAreHandedOverAgain() throws Exception {
     SlotPool family = family(0, 1);
     family.free(0);
     BitSet freed = family.takeFreed();
@@ -116,7 +116,7 @@ class SlotPoolTest {
   }
 
   @Test
-  void thereIsAnEnd() throws Exception {
+  void poolRunsOutOfSlots() throws Exception {
     int last = SlotPool.MAX_FILES * PER_FILE - 1;
     assertThat(family(last - 1).take(true)).isEqualTo(last);
     assertThat(family(last).take(true)).isEqualTo(-1);
@@ -152,7 +152,7 @@ class SlotPoolTest {
   }
 
   @Test
-  void whereThereAreNoHolesZerosAreWritten() throws Exception {
+  void zerosAreWrittenWithoutHoleSupport() throws Exception {
     files.setHoles(false);
     SlotPool family = family();
     family.write(0, 0, ByteBuffer.wrap(filled(16 * PAGE, 1)));
@@ -166,7 +166,7 @@ class SlotPoolTest {
   }
 
   @Test
-  void onlyWhatHasItsBlocksIsSolid() throws Exception {
+  void onlyAllocatedSlotsAreSolid() throws Exception {
     SlotPool family = family();
     family.write(1, PAGE, ByteBuffer.wrap(filled(PAGE, 1)));
     assertThat(family.isSolid(1, PAGE, PAGE)).isTrue();

@@ -48,7 +48,7 @@ class WritebackTest {
   }
 
   @Test
-  void scatteredWritesWakeItAndThenItSleepsAgain() {
+  void scatteredWritesWakeWritebackAndThenItSleepsAgain() {
     thread.start();
     await().until(() -> thread.getState() == Thread.State.WAITING);
 

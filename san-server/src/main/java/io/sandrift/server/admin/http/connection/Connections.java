@@ -90,7 +90,7 @@ final class Connections implements Connection.Listener {
 
   @Override
   public void onOpened(Connection connection) {
-    // With TLS there is a second one beneath it, of the same socket.
+    // With TLS, the same socket has a second, underlying connection.
     if (!(connection instanceof ConnectionMetaData)) {
       return;
     }

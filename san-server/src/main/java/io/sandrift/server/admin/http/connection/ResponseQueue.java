@@ -42,7 +42,7 @@ final class ResponseQueue {
       super(request, response);
     }
 
-    /** What is called when the request was handled: tells the next one when the answer is sent. */
+    /** The callback for a handled request. It completes the next callback once the response is sent. */
     Callback whenHandled(Callback next) {
       return Callback.from(
           () -> sent.whenComplete((nothing, failure) -> end(next, failure)),

@@ -46,7 +46,7 @@ final class AddressAnnouncement {
     return new AddressAnnouncement(ARP, "ff:ff:ff:ff:ff:ff", packet.array());
   }
 
-  /** An unsolicited one, to all nodes (RFC 4861 clauses 4.4 and 7.2.6). */
+  /** An unsolicited advertisement to all nodes (RFC 4861 clauses 4.4 and 7.2.6). */
   private static AddressAnnouncement neighbourAdvertisement(byte[] address, byte[] mac) {
     ByteBuffer packet = ByteBuffer.allocate(IPV6_HEADER_BYTES + ADVERTISEMENT_BYTES);
     packet.putInt(6 << 28).putShort(ADVERTISEMENT_BYTES).put(ICMPV6).put((byte) 255); // hop limit

@@ -5,7 +5,7 @@ import java.io.IOException;
 /** An IP address that is at one machine at a time. Used by one thread; its methods may block. */
 public interface FloatingAddress {
 
-  /** One that is here anyway, such as the loopback address. */
+  /** An address that is always local, such as the loopback address. */
   FloatingAddress NONE =
       new FloatingAddress() {
         @Override
@@ -15,16 +15,13 @@ public interface FloatingAddress {
         public void release() {}
       };
 
-  /** Brings it here. {@link #release} follows also if this fails. */
+  /** Assigns the address to this machine. {@link #release} is called even if this fails. */
   void take() throws IOException;
 
-  /**
-   * It is to stay; called several times a second for as long as that is sure.
-   *
-   * @throws IOException if it is of no use here any more
-   */
+  /** Keeps the address. Called several times a second while this server is sure to be the holder.
+ * @throws IOException if the address no longer works on this machine */
   default void keep() throws IOException {}
 
-  /** Gives it up, if it is here. */
+  /** Releases the address, if this machine has it. */
   void release() throws IOException;
 }

@@ -15,17 +15,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the servers ask each other about one group portal. Safe for all threads; asking blocks. */
+/** The calls between servers about one group portal. Safe for all threads; calls block. */
 final class GroupPortalCalls {
 
   private static final Duration ANSWER_LIMIT = Duration.ofMillis(800);
   private static final byte[] NOTHING = {};
 
   private enum Word {
-    /** It knows of no other holder than this server. */
+    /** The peer knows of no holder other than this server. */
     AGREES,
     NAMES_ANOTHER,
-    /** It has no such group portal, and so takes none over. */
+    /** The peer has no such group portal, and so won't take it over. */
     TAKES_NO_PART,
     UNREACHABLE,
     SILENT
@@ -45,11 +45,8 @@ final class GroupPortalCalls {
     this.vacant = Topic.binary("group.vacant/" + portal);
   }
 
-  /**
-   * Answers the others from now on.
-   *
-   * @param stand has this server stand for a vacant portal at once; completes when it has
-   */
+  /** Starts answering the other servers.
+ * @param stand makes this server run for a vacant portal at once; completes when it has tried */
   void answer(Supplier<Optional<ServerId>> holder, Supplier<CompletableFuture<Void>> stand) {
     peers.serve(
         whoHolds,
@@ -59,10 +56,7 @@ final class GroupPortalCalls {
     peers.serve(vacant, (from, request) -> stand.get().thenApply(stood -> NOTHING));
   }
 
-  /**
-   * Whether most servers, this one included, take it for the holder, and none another. That tells a
-   * ZooKeeper that is away for all from a holder that is cut off.
-   */
+  /** Whether a majority of servers, including this one, regard this server as the holder, and none names another. This distinguishes a ZooKeeper outage from a holder that is cut off. */
   boolean confirm() {
     List<CompletableFuture<Word>> asked = others().map(other -> ask(other, ANSWER_LIMIT)).toList();
     List<Word> words =
@@ -74,12 +68,12 @@ final class GroupPortalCalls {
     return !words.contains(Word.NAMES_ANOTHER) && 2 * agreeing > 1 + words.size();
   }
 
-  /** Whether no connection is to be had to a server; false in doubt. */
+  /** Whether connections to a server fail; false if in doubt. */
   boolean isUnreachable(ServerId server) {
     return ask(server, HolderElection.BEAT.dividedBy(2)).join() == Word.UNREACHABLE;
   }
 
-  /** Tells the others that nobody holds the portal, and waits until they have seen to it. */
+  /** Tells the other servers that the portal is vacant, and waits until they have reacted. */
   void tellVacant() {
     CompletableFuture.allOf(
             others()

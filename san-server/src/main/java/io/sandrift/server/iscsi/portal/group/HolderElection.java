@@ -12,22 +12,17 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The holder is who owns an ephemeral znode. A session ends too late for initiators, so the holder
- * also writes the znode at each look, and whoever sees it unchanged for too long replaces it. That
- * is a compare-and-set: of several one wins, and none if it was ZooKeeper that was slow.
- *
- * <p>One thread looks, and waits for ZooKeeper; any may ask what it has seen.
- */
+/** Elects a group portal's holder: the server that owns an ephemeral znode. ZooKeeper sessions expire too late for initiators, so the holder also rewrites the znode at each poll. A server that sees it unchanged for too long replaces it by compare-and-set. So only one contender wins, and none if ZooKeeper was merely slow.
+ * <p>One thread polls, and blocks on ZooKeeper. Any thread may read the result. */
 final class HolderElection {
 
-  /** Between two looks. */
+  /** The interval between polls. */
   static final Duration BEAT = Duration.ofMillis(200);
 
-  /** After which a holder is replaced. */
+  /** A holder that is silent for this long is replaced. */
   static final Duration SILENCE = Duration.ofSeconds(1);
 
-  /** The same for one that takes no connections either, as after a kill. */
+  /** The shorter limit for a holder that also accepts no connections, as after a kill. */
   static final Duration MISSED_BEAT = Duration.ofMillis(300);
 
   private static final String PORTALS = "/sandrift/group-portals";
@@ -57,17 +52,17 @@ final class HolderElection {
     this.nanoTime = nanoTime;
   }
 
-  /** As ZooKeeper said last, however long ago. */
+  /** The holder that ZooKeeper last reported, however long ago. */
   Optional<ServerId> holder() {
     return Optional.ofNullable(holder);
   }
 
-  /** Whether that is this server. */
+  /** Whether this server is the holder. */
   boolean isWon() {
     return self.equals(holder);
   }
 
-  /** Whether it said so too lately for anybody to take this server for silent. */
+  /** Whether ZooKeeper confirmed this server so recently that no other can consider it silent. */
   boolean isConfirmed() {
     return isWon() && nanoTime.getAsLong() - confirmedAt < SILENCE.toNanos();
   }
@@ -98,7 +93,7 @@ final class HolderElection {
     } catch (KeeperException.NodeExistsException
         | KeeperException.BadVersionException
         | KeeperException.NoNodeException e) {
-      // Another was faster.
+      // Another server was faster.
       holder = read(stat);
     }
   }

@@ -8,12 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * An address that the administrator's program moves: {@code HOOK take ADDRESS} and {@code HOOK
- * release ADDRESS}. What that prints as errors goes where the server's own do.
- *
- * @param limit after which the program is killed, and has failed
- */
+/** An address that the administrator's program moves: {@code HOOK take ADDRESS} and {@code HOOK release ADDRESS}. The program's standard error goes to the server's.
+ * @param limit the time after which the program is killed, and counts as failed */
 public record HookedAddress(Path hook, InetAddress address, Duration limit)
     implements FloatingAddress {
 

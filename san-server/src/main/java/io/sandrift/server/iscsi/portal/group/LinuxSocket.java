@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** A datagram socket of a family that Java has none of. Used by one thread. */
+/** A datagram socket of an address family that Java doesn't support. Used by one thread. */
 final class LinuxSocket implements AutoCloseable {
 
   static final short AF_NETLINK = 16;
@@ -33,7 +33,7 @@ final class LinuxSocket implements AutoCloseable {
     return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
   }
 
-  /** What has been put into one. */
+  /** The bytes written to a structure. */
   static byte[] filled(ByteBuffer struct) {
     byte[] bytes = new byte[struct.position()];
     struct.get(0, bytes);

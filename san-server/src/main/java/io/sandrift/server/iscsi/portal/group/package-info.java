@@ -1,10 +1,5 @@
-/**
- * Group portals: addresses at which some live server always answers. Elects the holder, puts the
- * address on an interface or calls the administrator's hook, and announces it.
- *
- * <p>Started and closed by the node; runs on threads of its own. Imports peer calls, Curator and
- * JNA.
- */
+/** Group portals: addresses at which some live server always answers. Elects the holder, puts the address on an interface or calls the administrator's hook, and announces it.
+ * <p>Started and closed by the node; runs on threads of its own. */
 @NullMarked
 package io.sandrift.server.iscsi.portal.group;
 

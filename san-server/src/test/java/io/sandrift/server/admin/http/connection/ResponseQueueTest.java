@@ -84,7 +84,7 @@ class ResponseQueueTest {
   }
 
   @Test
-  void whatIsReadMakesRoomForOthers() {
+  void sentResponsesFreeRoomForOthers() {
     write(letter, true, "x".repeat(CAPACITY));
     assertThat(write(outbox.new Letter(null, new SlowCaller()), true, "x")).isNotDone();
     letter.whenHandled(Callback.NOOP).succeeded();

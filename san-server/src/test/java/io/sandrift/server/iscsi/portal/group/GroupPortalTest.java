@@ -133,7 +133,7 @@ class GroupPortalTest {
   }
 
   @Test
-  void aHolderThatAloneLosesZooKeeperHearsOfItsSuccessor() {
+  void holderCutOffFromZooKeeperLearnsOfItsSuccessor() {
     first.zookeeper.close();
     await().until(() -> second.hasAddress && !first.hasAddress);
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Who holds a group portal, by a real ZooKeeper and in virtual time. No session ever expires. */
+/** Elects a group portal's holder with a real ZooKeeper, in virtual time. No session ever expires. */
 @Tag("S7")
 @Timeout(60)
 class HolderElectionTest {
@@ -79,7 +79,7 @@ class HolderElectionTest {
   }
 
   @Test
-  void timeInWhichNobodyLookedIsNoSilence() throws Exception {
+  void timeWithoutPollingDoesNotCountAsSilence() throws Exception {
     now += Duration.ofMinutes(1).toNanos();
     beats(1, other);
     assertThat(other.isWon()).isFalse();
