@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The volumes that are open at this server; also opens closed ones. Safe for all threads; doesn't block. */
+/**
+ * The volumes that are open at this server; also opens closed ones. Safe for all threads; doesn't
+ * block.
+ */
 public interface HostedLineages {
 
   Optional<HostedLineage> hosted(VolumeId id);

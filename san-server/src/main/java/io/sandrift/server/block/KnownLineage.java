@@ -7,9 +7,12 @@ import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Optional;
 
-/** The facts that this server has about a lineage without opening it.
+/**
+ * The facts that this server has about a lineage without opening it.
+ *
  * @param volume the synthetic volume that stands for the lineage
- * @param extents empty if the store has nothing of the lineage */
+ * @param extents empty if the store has nothing of the lineage
+ */
 public record KnownLineage(
     Volume volume, PackedMap map, Lineage lineage, Optional<ExtentUsage> extents) {
 

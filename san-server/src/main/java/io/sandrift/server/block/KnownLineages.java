@@ -41,7 +41,10 @@ public interface KnownLineages {
     return Set.of();
   }
 
-  /** Reports every lineage, and then each one whose volumes, map or snapshots change. The listener must not block. */
+  /**
+   * Reports every lineage, and then each one whose volumes, map or snapshots change. The listener
+   * must not block.
+   */
   default void watch(Consumer<VolumeId> listener) {}
 
   /** Blocks until this view includes all changes made before the call. */

@@ -1,6 +1,9 @@
 package io.sandrift.server.block;
 
-/** Exclusive access to a partition's extents, usually for its replica. The partition's gate stays shut meanwhile. Safe for all threads. */
+/**
+ * Exclusive access to a partition's extents, usually for its replica. The partition's gate stays
+ * shut meanwhile. Safe for all threads.
+ */
 public final class LentPartition {
   private final PartitionGate gate;
   private final Runnable giveBack;

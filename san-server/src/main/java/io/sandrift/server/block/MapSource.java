@@ -9,8 +9,12 @@ public interface MapSource {
   /** The newest map that this server knows. */
   PartitionMap current();
 
-  /** Fetches a newer map than {@code known}, after a primary has reported that one exists. Concurrent callers share one fetch.
- * @return the newest map, perhaps {@code known} again; fails when it can't be read now */
+  /**
+   * Fetches a newer map than {@code known}, after a primary has reported that one exists.
+   * Concurrent callers share one fetch.
+   *
+   * @return the newest map, perhaps {@code known} again; fails when it can't be read now
+   */
   CompletableFuture<PartitionMap> refresh(PartitionMap known);
 
   /**

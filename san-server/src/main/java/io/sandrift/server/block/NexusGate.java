@@ -3,8 +3,13 @@ package io.sandrift.server.block;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Admits the I/O of one nexus, at one epoch, to one server's partitions of a volume. The gate counts requests in flight, and is shut when the nexus logs in again.
- * <p>Shutting completes only when no request is in flight, so no older request can follow once the newer epoch is admitted. Safe for all threads. */
+/**
+ * Admits the I/O of one nexus, at one epoch, to one server's partitions of a volume. The gate
+ * counts requests in flight, and is shut when the nexus logs in again.
+ *
+ * <p>Shutting completes only when no request is in flight, so no older request can follow once the
+ * newer epoch is admitted. Safe for all threads.
+ */
 public final class NexusGate implements Stage, EndListener {
 
   private static final long SHUT = 1L << 62;
@@ -84,9 +89,12 @@ public final class NexusGate implements Stage, EndListener {
     return (state.get() & SHUT) != 0;
   }
 
-  /** Stops admitting requests.
- * @param fenced whether the nexus has logged in again; the gate's current user is then told once
- * @param quiet run when no request is in flight, perhaps at once */
+  /**
+   * Stops admitting requests.
+   *
+   * @param fenced whether the nexus has logged in again; the gate's current user is then told once
+   * @param quiet run when no request is in flight, perhaps at once
+   */
   void shut(boolean fenced, Runnable quiet) {
     Runnable listener;
     synchronized (this) {

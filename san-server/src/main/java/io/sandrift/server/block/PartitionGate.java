@@ -3,8 +3,13 @@ package io.sandrift.server.block;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Admits and counts the requests of one partition at one server.
- * <p>The gate is open while this server has the only replica, and admits requests that carry the map entry's epoch. When it is shut and idle, the partition can be lent to a replica, or for freeing leftovers. Safe for all threads; admitting a request is one atomic addition. */
+/**
+ * Admits and counts the requests of one partition at one server.
+ *
+ * <p>The gate is open while this server has the only replica, and admits requests that carry the
+ * map entry's epoch. When it is shut and idle, the partition can be lent to a replica, or for
+ * freeing leftovers. Safe for all threads; admitting a request is one atomic addition.
+ */
 final class PartitionGate {
 
   private static final long NOT_OPEN = 1L << 62;
@@ -26,8 +31,10 @@ final class PartitionGate {
   final LongAdder bytesRead = new LongAdder();
   final LongAdder bytesWritten = new LongAdder();
 
-  /** 
- * @param version the version of this server's first map, which reflects all partitions that an earlier process gave up */
+  /**
+   * @param version the version of this server's first map, which reflects all partitions that an
+   *     earlier process gave up
+   */
   PartitionGate(int version) {
     shutBy = version;
   }

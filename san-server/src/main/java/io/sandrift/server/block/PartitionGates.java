@@ -2,7 +2,10 @@ package io.sandrift.server.block;
 
 import io.sandrift.volume.stripe.StripeLayout;
 
-/** The stage at which a request enters its partition, or learns that the partition has moved. Every partition of a volume has a gate, wherever its primary is. Safe for all threads. */
+/**
+ * The stage at which a request enters its partition, or learns that the partition has moved. Every
+ * partition of a volume has a gate, wherever its primary is. Safe for all threads.
+ */
 final class PartitionGates implements Stage, EndListener {
 
   private final StripeLayout layout;
@@ -53,7 +56,10 @@ final class PartitionGates implements Stage, EndListener {
     request.end(status);
   }
 
-  /** Admits a request for all local partitions, if all that the sender's map places here are still here. {@link RangeRequestRetry} explains why. */
+  /**
+   * Admits a request for all local partitions, if all that the sender's map places here are still
+   * here. {@link RangeRequestRetry} explains why.
+   */
   private void toAll(BlockRequest request) {
     for (PartitionGate gate : gates) {
       if (!gate.passes(request.epoch())) {
@@ -64,7 +70,10 @@ final class PartitionGates implements Stage, EndListener {
     next.submit(request);
   }
 
-  /** An atomic request may extend into further units, and must pass their partitions' gates too. If those partitions aren't all here, no server can execute it. */
+  /**
+   * An atomic request may extend into further units, and must pass their partitions' gates too. If
+   * those partitions aren't all here, no server can execute it.
+   */
   private boolean enterTheRest(BlockRequest request) {
     int partitions = partitions(request);
     for (int i = 1; i < partitions; i++) {

@@ -9,12 +9,27 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A FLUSH or an ALLOCATION: asks all primaries of a range at once, and ends when all have answered. If one fails, the request fails. A FLUSH also asks the secondaries.
- * <p>Each server is told the version of the map that selected it. A server that has given up a partition in a newer map answers MOVED. All are then asked again by that map, since the partition may be at a server that was not asked. So if all answer OK, each partition of the range was, at some moment after the request began, at the primary that was asked, and had not moved on: <ul>
- * <li>Every write acknowledged before the request began was written at that primary, which has flushed it since, or at an earlier primary.
- * <li>Every write that an earlier primary acknowledged was copied to the next primary, and flushed there, before the map named the next (the end of a join). This also holds for a primary that doesn't know yet that it has the partition: there are no newer writes then.
+/**
+ * A FLUSH or an ALLOCATION: asks all primaries of a range at once, and ends when all have answered.
+ * If one fails, the request fails. A FLUSH also asks the secondaries.
+ *
+ * <p>Each server is told the version of the map that selected it. A server that has given up a
+ * partition in a newer map answers MOVED. All are then asked again by that map, since the partition
+ * may be at a server that was not asked. So if all answer OK, each partition of the range was, at
+ * some moment after the request began, at the primary that was asked, and had not moved on:
+ *
+ * <ul>
+ *   <li>Every write acknowledged before the request began was written at that primary, which has
+ *       flushed it since, or at an earlier primary.
+ *   <li>Every write that an earlier primary acknowledged was copied to the next primary, and
+ *       flushed there, before the map named the next (the end of a join). This also holds for a
+ *       primary that doesn't know yet that it has the partition: there are no newer writes then.
  * </ul>
- * <p>A primary is asked even if this nexus has written nothing there: SYNCHRONIZE CACHE (SBC-3 5.22) covers the writes of every nexus through any server, and only the primary knows those. A primary with nothing to sync answers at once, without touching its disk. */
+ *
+ * <p>A primary is asked even if this nexus has written nothing there: SYNCHRONIZE CACHE (SBC-3
+ * 5.22) covers the writes of every nexus through any server, and only the primary knows those. A
+ * primary with nothing to sync answers at once, without touching its disk.
+ */
 final class RangeRequestRetry extends RequestRetry {
 
   private final Route route;

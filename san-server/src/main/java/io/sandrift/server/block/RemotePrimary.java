@@ -2,8 +2,12 @@ package io.sandrift.server.block;
 
 import java.util.concurrent.CompletableFuture;
 
-/** One nexus's link to the partitions of one volume at another server.
- * <p>Called on the nexus's own thread. An attempt that could not reach the primary ends with UNAVAILABLE if nothing was sent, and with CUT_OFF if the request may have arrived. */
+/**
+ * One nexus's link to the partitions of one volume at another server.
+ *
+ * <p>Called on the nexus's own thread. An attempt that could not reach the primary ends with
+ * UNAVAILABLE if nothing was sent, and with CUT_OFF if the request may have arrived.
+ */
 public interface RemotePrimary extends Stage, AutoCloseable {
 
   /**

@@ -10,8 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The stage that gives each request its {@link View}, and holds writes for the cut of a snapshot. Safe for all threads.
- * <p>A pending point affects writes here from {@link #hold} on, not from when this server learns of it; otherwise each server would cut at a different moment. A server that takes over partitions can't know whether the previous primary held writes, so it counts all points. If that spoils a cut, the cut is refused and retried. */
+/**
+ * The stage that gives each request its {@link View}, and holds writes for the cut of a snapshot.
+ * Safe for all threads.
+ *
+ * <p>A pending point affects writes here from {@link #hold} on, not from when this server learns of
+ * it; otherwise each server would cut at a different moment. A server that takes over partitions
+ * can't know whether the previous primary held writes, so it counts all points. If that spoils a
+ * cut, the cut is refused and retried.
+ */
 public final class SnapshotGate implements Stage {
 
   /** Further writes are answered with UNAVAILABLE, and initiators retry them. */
@@ -68,8 +75,11 @@ public final class SnapshotGate implements Stage {
     return known.views().get(number);
   }
 
-  /** Adopts a lineage, unless a newer one is known.
- * @return completes when no write under an older lineage is in flight */
+  /**
+   * Adopts a lineage, unless a newer one is known.
+   *
+   * @return completes when no write under an older lineage is in flight
+   */
   public synchronized CompletableFuture<Void> follow(Lineage lineage) {
     if (lineage.version() > lineage().version()) {
       use(lineage);
@@ -111,8 +121,13 @@ public final class SnapshotGate implements Stage {
     }
   }
 
-  /** Holds writes until {@link #release}. Writes after that aren't part of the points up to that number.
- * @return completes when no write is in flight; with false if nothing is held, because the number is unknown or already counts */
+  /**
+   * Holds writes until {@link #release}. Writes after that aren't part of the points up to that
+   * number.
+   *
+   * @return completes when no write is in flight; with false if nothing is held, because the number
+   *     is unknown or already counts
+   */
   public synchronized CompletableFuture<Boolean> hold(long number) {
     if (period == null || number <= cutUpTo || number > lineage().number()) {
       return CompletableFuture.completedFuture(false);
@@ -205,7 +220,9 @@ public final class SnapshotGate implements Stage {
     return true;
   }
 
-  /** The request's view was deleted or rolled back, or is so new that the request must be retried. */
+  /**
+   * The request's view was deleted or rolled back, or is so new that the request must be retried.
+   */
   private void refuse(BlockRequest request) {
     Known now = known;
     boolean isNew = request.viewNumber() > now.lineage().number();

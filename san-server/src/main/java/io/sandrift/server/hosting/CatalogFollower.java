@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the catalog and the lineages: has each volume presented, changed and ended here as they
- * say, one change after the other on {@code volumes}, this class's own thread.
+ * Follows the catalog and the lineages, and presents, changes and removes volumes here accordingly.
+ * Changes are applied one at a time on the thread {@code volumes}.
  *
- * <p>A volume that isn't online is one that hosts don't find, so nothing rests on one attempt, or
- * on one notification: {@link #look} finds what is missing.
+ * <p>Hosts can't find a volume that isn't online, so nothing depends on a single attempt or
+ * notification: {@link #look} finds missed changes.
  */
 final class CatalogFollower implements VolumeListener, AutoCloseable {
 
@@ -58,7 +58,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   /** Volumes that could not be brought up to date the last time. */
   private final Set<VolumeName> failed = new HashSet<>();
 
-  /** Those that are tried again a moment later. */
+  /** Volumes whose retry is scheduled. */
   private final Set<VolumeName> retried = new HashSet<>();
 
   /** Differences from the catalog found by the last check. */
@@ -110,7 +110,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     thread.close();
   }
 
-  /** What was deleted between {@link #start}'s own listing and the watch is removed now. */
+  /** Removes the volumes that were deleted between {@link #start}'s own listing and the watch. */
   @Override
   public void listed(Set<VolumeId> volumes) {
     submit(
@@ -136,7 +136,8 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   /**
-   * Its gate is told at once, and again on the thread, which may be opening it from an older state.
+   * The lineage's gate is told at once, and again on the thread, which may be opening the lineage
+   * from an older state.
    */
   private void lineageChanged(Lineage lineage) {
     tellGate(lineage);
@@ -172,8 +173,8 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   /**
-   * Runs something on the thread, after all changes that were heard of. If it leaves the lineage
-   * unopened, that is tried again.
+   * Runs a task on the thread, after all changes received so far. If the task leaves the lineage
+   * unopened, opening is retried.
    */
   <T> CompletableFuture<T> call(VolumeId lineage, Callable<T> work) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
@@ -191,7 +192,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     return outcome;
   }
 
-  /** Goes through lineages one at a time, so that logins come between. */
+  /** Processes lineages one at a time, so that logins can run in between. */
   void inTurn(Iterator<VolumeId> lineages, Consumer<VolumeId> work) {
     if (lineages.hasNext()) {
       submit(
@@ -218,9 +219,9 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
         return;
       }
       Set<VolumeName> differing = version == agreedWith ? new HashSet<>() : compare();
-      // Such as one that could not grow.
+      // For example, a volume that could not grow.
       differing.addAll(failed);
-      // Of a change that is new, the word may be on its way.
+      // The notification of a recent change may still be on its way.
       Set<VolumeName> certain = new HashSet<>(differing);
       certain.retainAll(suspects);
       suspects = differing;
@@ -260,7 +261,10 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     }
   }
 
-  /** Null if there is none, or its record can't be read: that must not keep the others away. */
+  /**
+   * Null if there is no such volume, or its record can't be read, which must not keep other volumes
+   * offline.
+   */
   private @Nullable Volume read(VolumeName name) {
     try {
       return catalog.find(name).orElse(null);
@@ -289,7 +293,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
         .forEach(untold::add);
     if (!untold.isEmpty()) {
       log.warn(
-          "ZooKeeper didn't tell of the creation or deletion of {}; all volumes are read anew",
+          "Missed ZooKeeper's notification of the creation or deletion of {}; reading all volumes again",
           untold);
       catalog.watch(this);
     }
@@ -304,7 +308,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
               .filter(other -> !isSame(other, volume));
       if (namesake.isPresent()) {
         if (catalog.find(volume.name()).filter(now -> isSame(now, volume)).isEmpty()) {
-          // Old news.
+          // The notification is out of date.
           return;
         }
         end(namesake.get());

@@ -6,7 +6,7 @@ import io.sandrift.server.replication.LineageReplicas;
 /** An open lineage, as seen by the code that decides whether to close it. Thread-safe. */
 public interface ClosableLineage extends HostedLineage {
 
-  /** Whether a nexus is open at it, or it was asked for lately. */
+  /** Whether a nexus is open on the lineage, or it was requested recently. */
   boolean isInUse();
 
   LineageReplicas replicas();

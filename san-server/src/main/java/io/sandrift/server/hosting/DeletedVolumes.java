@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees this server's extents of lineages whose volumes were all deleted, and only on the catalog's
- * word that they were: one that doesn't list a volume may be the wrong one. On {@link
- * CatalogFollower}'s thread.
+ * Frees this server's extents of lineages whose volumes were all deleted. It requires the catalog's
+ * explicit deletion mark, since a catalog that merely lacks a volume may be the wrong catalog. Runs
+ * on {@link CatalogFollower}'s thread.
  */
 final class DeletedVolumes {
 
@@ -55,11 +55,11 @@ final class DeletedVolumes {
   }
 
   /**
-   * Frees what is marked as deleted.
+   * Frees the lineages that are marked as deleted.
    *
-   * @param online lineages that are still open: the catalog's word, on which they are withdrawn
-   *     first, is on its way, and until then their sessions may write
-   * @return false if something of one isn't free yet
+   * @param online lineages that are still open; their sessions may write until the catalog's
+   *     notification arrives and withdraws them
+   * @return false if some data aren't freed yet
    */
   boolean freeMarked(DeletionMarks marks, Set<VolumeId> online) {
     Set<VolumeId> here = new HashSet<>(store.volumes());

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's part in forgetting deleted volumes: it says what it has freed, and the first of the
- * servers removes the marks that nobody needs any more. On {@code deletions}, a thread of its own.
+ * This server's part in forgetting deleted volumes. It reports the deletions that it has freed, and
+ * the first of the servers removes the marks that no server needs any more. Runs on its own thread,
+ * {@code deletions}.
  */
 public final class DeletionSweep implements AutoCloseable {
 
@@ -36,7 +37,7 @@ public final class DeletionSweep implements AutoCloseable {
 
   /**
    * @param members the servers that run now
-   * @param hasLeft whether a server that is away was emptied for good
+   * @param hasLeft whether an absent server was permanently removed
    */
   public DeletionSweep(
       ServerId self,
@@ -75,8 +76,8 @@ public final class DeletionSweep implements AutoCloseable {
     } catch (CatalogException | ExecutionException e) {
       log.debug("Deleted volumes are looked at again later: {}", e.getMessage());
     } catch (Throwable e) {
-      // Whatever escaped would end the rounds for good, and nobody would hear of it.
-      log.warn("Deleted volumes can't be looked at", e);
+      // An escaping exception would silently stop all further rounds.
+      log.warn("Checking deleted volumes failed", e);
     }
   }
 

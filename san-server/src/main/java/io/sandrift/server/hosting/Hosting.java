@@ -38,7 +38,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final VolumeLifecycle life;
   private final CatalogFollower follower;
 
-  /** The openings that wait for their turn, by lineage id or disk. All who ask share one. */
+  /** The queued openings, by lineage id or disk. Concurrent callers share one opening. */
   private final Map<Object, CompletableFuture<OpenLineage>> openings = new ConcurrentHashMap<>();
 
   /**
@@ -174,7 +174,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return follower.call(id, () -> lineages.close(id));
   }
 
-  /** Follows the catalog no longer. What is online stays so until its sessions are ended. */
+  /** Stops following the catalog. Online volumes stay online until their sessions are ended. */
   @Override
   public void close() {
     follower.close();
@@ -218,7 +218,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online.awaitPublished(name, isPublished, timeout);
   }
 
-  /** Reads a volume and its lineage, and presents what is missing of them. */
+  /** Reads a volume and its lineage, and presents any of their disks that are missing. */
   CompletableFuture<Void> catchUp(VolumeName name) {
     return follower.catchUp(name);
   }
@@ -234,9 +234,9 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   /**
-   * Frees what is here of deleted volumes, after all changes of the catalog that came before.
+   * Frees the local data of deleted volumes, after all earlier catalog changes.
    *
-   * @return false if something of one isn't free yet
+   * @return false if some data aren't freed yet
    */
   CompletableFuture<Boolean> freeDeleted(DeletionMarks marks) {
     return follower.freeDeleted(marks);

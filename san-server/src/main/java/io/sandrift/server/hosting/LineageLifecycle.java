@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happens to a lineage at this server: it is opened and closed, and freed when the last of its
- * volumes is deleted. On {@link CatalogFollower}'s thread; blocks on ZooKeeper.
+ * Opens and closes lineages at this server, and frees a lineage when its last volume is deleted.
+ * Runs on {@link CatalogFollower}'s thread; blocks on ZooKeeper.
  */
 final class LineageLifecycle {
 
@@ -37,7 +37,7 @@ final class LineageLifecycle {
   private final int keptOpen;
   private volatile boolean keepsAllOpen = true;
 
-  /** The volumes that were heard of, online or not, by lineage and id. */
+  /** The known volumes, online or not, by lineage and id. */
   private final Map<VolumeId, Map<VolumeId, Volume>> members = new HashMap<>();
 
   /**
@@ -59,7 +59,7 @@ final class LineageLifecycle {
     this.keptOpen = keptOpen;
   }
 
-  /** All volumes that were heard of. */
+  /** All known volumes. */
   List<Volume> volumes() {
     return members.values().stream().flatMap(its -> its.values().stream()).toList();
   }
@@ -85,7 +85,7 @@ final class LineageLifecycle {
     return keepsAllOpen;
   }
 
-  /** All that may still be opened, or are open. */
+  /** The lineages that are open, or may still be opened. */
   Set<VolumeId> ids() {
     Set<VolumeId> ids = new HashSet<>(members.keySet());
     ids.addAll(deserted.keySet());
@@ -153,10 +153,7 @@ final class LineageLifecycle {
     return true;
   }
 
-  /**
-   * Marks the logins as lost that an earlier process had, unless the lineage was opened, which does
-   * that too.
-   */
+  /** Marks an earlier process's logins as lost, unless opening the lineage has already done so. */
   void forgetEarlierLogins(VolumeId id) {
     if (online.lineage(id).isEmpty()) {
       opener.forgetEarlierLogins(id);

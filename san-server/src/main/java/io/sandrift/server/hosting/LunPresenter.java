@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * How volumes and snapshots become something that initiators can mount. Changed on {@link
- * CatalogFollower}'s thread, asked on any.
+ * Makes volumes and snapshots mountable for initiators. Changed on {@link CatalogFollower}'s
+ * thread, queried on any.
  */
 interface LunPresenter {
 
@@ -17,16 +17,16 @@ interface LunPresenter {
    */
   void present(PublishedLun disk, Function<PublishedLun, CompletableFuture<?>> opener);
 
-  /** Makes its logical unit; may come before {@link #present}. */
+  /** Creates the disk's logical unit. May be called before {@link #present}. */
   void opened(OpenLun disk);
 
-  /** It has no sessions, and stays presented. */
+  /** The disk was closed. It has no sessions, and stays presented. */
   void closed(LunSpec disk);
 
-  /** Tells initiators what concerns them of a change. */
+  /** Notifies initiators of the parts of a change that affect them. */
   void changed(LunSpec before, LunSpec now);
 
-  /** This server's own way to the disk is a new one. */
+  /** The disk was rolled back, and this server has a new route to it. */
   void rolledBack(OpenLun disk);
 
   /** Presents it no longer and ends its sessions; completes when none of their I/O is under way. */

@@ -15,13 +15,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one target shows: a volume, or one of its snapshots.
+ * The disk that one target presents: a volume, or one of its snapshots.
  *
  * @param snapshot null for the volume itself
  */
 record LunSpec(Volume volume, @Nullable Point snapshot) {
 
-  /** What hosts know it by: the same at all servers, and never another disk's. */
+  /** The id by which hosts know the disk. It is unique, and the same at all servers. */
   VolumeId id() {
     if (snapshot == null) {
       return volume.id();
@@ -29,7 +29,7 @@ record LunSpec(Volume volume, @Nullable Point snapshot) {
     UUID hash =
         UUID.nameUUIDFromBytes(
             (volume.lineage() + ":" + snapshot.number()).getBytes(StandardCharsets.US_ASCII));
-    // Of version 8, for the identifier that every host takes; see DiskIdentity.
+    // UUID version 8 selects the identifier that every host accepts; see DiskIdentity.
     return new VolumeId(
         new UUID(
             (hash.getMostSignificantBits() & ~0xf000L) | 0x8000L, hash.getLeastSignificantBits()));

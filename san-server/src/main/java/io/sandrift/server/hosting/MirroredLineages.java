@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The lineages as the copy of the catalog and the store have them. Keeps nothing itself. */
+/** A stateless view of the lineages in the catalog's mirror and in the store. */
 record MirroredLineages(CatalogMirror mirror, ExtentStore store) implements KnownLineages {
 
   @Override

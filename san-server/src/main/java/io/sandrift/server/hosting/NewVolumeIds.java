@@ -6,9 +6,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.util.Collection;
 
 /**
- * Chooses the ids of new volumes. Those of the second kind give a disk the identifier that every
- * host takes; a server of an older version would present such a disk under another one, and hosts
- * with a path to each would see two disks.
+ * Chooses the ids of new volumes. The newer kind of id gives a disk the identifier that every host
+ * accepts. An older server would present such a disk under a different identifier, so a host with a
+ * path to each server would see two disks.
  */
 public final class NewVolumeIds {
 

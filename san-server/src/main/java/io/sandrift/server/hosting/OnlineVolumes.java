@@ -65,7 +65,7 @@ public final class OnlineVolumes implements HostedLineages {
     return opener.apply(id);
   }
 
-  /** Says what {@link #open} does. */
+  /** Sets the function that {@link #open} calls. */
   public void openBy(Function<VolumeId, CompletableFuture<HostedLineage>> byId) {
     opener = byId;
   }
@@ -88,7 +88,7 @@ public final class OnlineVolumes implements HostedLineages {
     return List.copyOf(lineages.values());
   }
 
-  /** Whether none of them has partitions at that server. */
+  /** Whether none of the lineages has partitions at that server. */
   public boolean areAllAwayFrom(ServerId server) {
     return !known.holders().contains(server)
         && allHosted().stream().noneMatch(volume -> volume.map().servers().contains(server));
@@ -102,7 +102,10 @@ public final class OnlineVolumes implements HostedLineages {
         .collect(Collectors.toSet());
   }
 
-  /** Makes a lineage durable at all its servers, by this one's own way to an open volume of it. */
+  /**
+   * Makes a lineage durable at all its servers, through this server's route to one of its open
+   * volumes.
+   */
   public CompletableFuture<IoStatus> flush(VolumeId lineage) {
     CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
     openDisks().stream()
@@ -203,7 +206,7 @@ public final class OnlineVolumes implements HostedLineages {
     unopened.remove(lineage.volume().id());
   }
 
-  /** It is online from now on, or has changed. */
+  /** Records that a volume is online, or has changed. */
   synchronized void put(PublishedLun disk) {
     Volume volume = disk.volume();
     if (!disk.disk().isSnapshot()) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class PublishedLun {
 
   /**
-   * For how long logins are told of a rollback. Those that it has ended come back at any server,
-   * and some under another ISID, so they can't be told from new ones.
+   * How long new logins are told of a rollback. Sessions that the rollback ended may return at any
+   * server, some under another ISID, so they can't be distinguished from new ones.
    */
   private static final Duration ROLLBACK_TOLD = Duration.ofMinutes(10);
 
@@ -54,8 +54,8 @@ final class PublishedLun {
   }
 
   /**
-   * Takes up a rollback, and returns the newest view. A deleted volume keeps its last one, which
-   * owners refuse.
+   * Applies a rollback, and returns the newest view. A deleted volume keeps its last view, which
+   * primaries refuse.
    */
   synchronized long follow(Lineage lineage) {
     long now = disk.viewNumber(lineage).orElse(viewNumber);

@@ -6,18 +6,18 @@ import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
 import java.util.List;
 
-/** What this server does with the catalog's volumes. Safe to call from any thread. */
+/** How this server serves the catalog's volumes. Safe to call from any thread. */
 public interface ServedVolumes {
 
   /** How this server serves the volume now. */
   Served served(VolumeId id);
 
-  /** That one figure of {@link #served}, cheap enough to ask of every volume. */
+  /** The session count of {@link #served}, cheap enough to query for every volume. */
   default int sessions(Volume volume) {
     return served(volume.id()).sessions();
   }
 
-  /** Likewise. */
+  /** The allocated bytes of {@link #served}, also cheap to query. */
   default long allocatedBytes(Volume volume) {
     return served(volume.id()).allocatedBytes();
   }

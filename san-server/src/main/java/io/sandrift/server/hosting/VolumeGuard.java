@@ -20,8 +20,8 @@ public final class VolumeGuard implements TargetGuard {
   private final Authentication usual;
 
   /**
-   * @param volumes which volume a target's name stands for, if it is presented
-   * @param usual what initiators of volumes without CHAP users of their own must prove
+   * @param volumes maps a presented target's name to its volume
+   * @param usual the authentication required for volumes without CHAP users of their own
    */
   public VolumeGuard(
       AccessLists lists, Function<String, Optional<VolumeId>> volumes, Authentication usual) {

@@ -55,8 +55,8 @@ public final class VolumeOpener {
   private final Consumer<Lineage> guard;
 
   /**
-   * Kept when the opening of a volume fails and is tried again: its gates know who has been let in
-   * and who fenced.
+   * Kept across a failed and retried opening, since the gates know which logins were admitted and
+   * fenced.
    */
   private final Map<VolumeId, LineageGates> owned = new HashMap<>();
 
@@ -118,7 +118,7 @@ public final class VolumeOpener {
         new OpenLineage(
             volume, self, layout, share, replicas, replica, follower, links, epochs, patience);
     forgetEarlierLogins(volume.id());
-    // The gates of an earlier opening knew whom they had fenced.
+    // The gates of an earlier opening knew which logins they had fenced.
     share.admitOnly(opened.await(epochs.logins(volume)));
     peers.publish(volume.id(), share);
     opened.start();
@@ -139,7 +139,7 @@ public final class VolumeOpener {
     replication.closeVolume(id);
   }
 
-  /** Has lineages opened that other servers ask for. */
+  /** Sets how lineages are opened when other servers request them. */
   void serveBy(Function<VolumeId, CompletableFuture<?>> opener) {
     peers.openBy(opener);
     replication.openBy(opener);

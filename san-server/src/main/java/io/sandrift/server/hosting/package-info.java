@@ -7,16 +7,15 @@
  *                        (thread "volumes")                     ▲ one for many
  *                              └──────────▶ VolumeLifecycle ───▶ OpenLun ──▶ VolumeTargets
  *
- *  OnlineVolumes has both, for all others to ask
+ *  OnlineVolumes has both, for other code to query
  * </pre>
  *
- * <p>Every volume is online: it has a target, and an PublishedLun of a few hundred bytes. In a
- * large catalog its lineage and its disk are open only while they are needed. Logins and other
- * servers' requests open them; {@code idle} opens them for background work, and closes them.
+ * <p>Every volume is online: it has a target, and a PublishedLun of a few hundred bytes. In a large
+ * catalog its lineage and its disk are open only while they are needed. Logins and other servers'
+ * requests open them; {@code idle} opens them for background work, and closes them.
  *
  * <p>Wired by the node, asked by admin, repartition and client distribution on any thread. To all
- * of them a lineage at this server is a {@link io.sandrift.server.block.HostedLineage}. Imports
- * what a volume is made of: its store, its partitions' owners, the logical unit, the target.
+ * of them a lineage at this server is a {@link io.sandrift.server.block.HostedLineage}.
  */
 @NullMarked
 package io.sandrift.server.hosting;

@@ -35,12 +35,20 @@ public interface ClientDistribution {
         public void ended(Session session) {}
       };
 
-  /** Decides which server serves a login to a target presented here. The initiator is not authenticated yet.
- * @param reached this server's portal as the client addressed it; a redirect stays in that network if possible
- * @return completes within a few seconds on any thread, never with a failure */
+  /**
+   * Decides which server serves a login to a target presented here. The initiator is not
+   * authenticated yet.
+   *
+   * @param reached this server's portal as the client addressed it; a redirect stays in that
+   *     network if possible
+   * @return completes within a few seconds on any thread, never with a failure
+   */
   CompletableFuture<LoginRoute> route(LoginQuery query, Target target, TargetAddress reached);
 
-  /** As {@link #route}, for a login at a group portal. The login is neither served nor relayed there, as the address may move at any time. */
+  /**
+   * As {@link #route}, for a login at a group portal. The login is neither served nor relayed
+   * there, as the address may move at any time.
+   */
   default CompletableFuture<LoginRoute> redirect(
       LoginQuery query, Target target, TargetAddress reached) {
     return CompletableFuture.completedFuture(
@@ -52,24 +60,35 @@ public interface ClientDistribution {
     return List.of();
   }
 
-  /** Tells another server that this one is about to relay a client's connection to it.
- * @param to the other server's portal
- * @param connection the relay's source address, as the other server sees it
- * @param client the client's address
- * @return completes within about a second, never with a failure. If the other server can't be told, it judges the client by this server's address */
+  /**
+   * Tells another server that this one is about to relay a client's connection to it.
+   *
+   * @param to the other server's portal
+   * @param connection the relay's source address, as the other server sees it
+   * @param client the client's address
+   * @return completes within about a second, never with a failure. If the other server can't be
+   *     told, it judges the client by this server's address
+   */
   default CompletableFuture<Void> carries(
       TargetAddress to, InetSocketAddress connection, InetAddress client) {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Returns the real client address of a connection. Called once for each connection.
- * @return a different address only for a connection that another server announced as a relay */
+  /**
+   * Returns the real client address of a connection. Called once for each connection.
+   *
+   * @return a different address only for a connection that another server announced as a relay
+   */
   default InetAddress client(InetSocketAddress connection) {
     return connection.getAddress();
   }
 
-  /** Whether another server has a session with these names for a different CHAP user. Called after the initiator has authenticated.
- * @return completes within about a second, never with a failure */
+  /**
+   * Whether another server has a session with these names for a different CHAP user. Called after
+   * the initiator has authenticated.
+   *
+   * @return completes within about a second, never with a failure
+   */
   default CompletableFuture<Boolean> isAnotherUsers(SessionIdentity identity) {
     return CompletableFuture.completedFuture(false);
   }

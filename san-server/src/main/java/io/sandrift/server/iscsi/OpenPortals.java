@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** This server's listening portals, with their advertised addresses. Safe for all threads. */
 final class OpenPortals {
 
-  /** One listening portal.
- * @param known the address by which other servers know the portal
- * @param isForwarded whether initiators reach it only at that address, not at the listening address */
+  /**
+   * One listening portal.
+   *
+   * @param known the address by which other servers know the portal
+   * @param isForwarded whether initiators reach it only at that address, not at the listening
+   *     address
+   */
   private record Portal(TargetAddress known, boolean isForwarded) {}
 
   private final Map<SocketAddress, Portal> portals = new ConcurrentHashMap<>();
@@ -25,10 +29,14 @@ final class OpenPortals {
   /** Every group portal that this server has held, by local address. */
   private final Map<SocketAddress, Portal> groups = new ConcurrentHashMap<>();
 
-  /** Registers a portal.
- * @param listening its socket's address
- * @param configured the configured address, which may be a host name
- * @param advertised the address that initiators use behind port forwarding or a load balancer; null if they connect directly */
+  /**
+   * Registers a portal.
+   *
+   * @param listening its socket's address
+   * @param configured the configured address, which may be a host name
+   * @param advertised the address that initiators use behind port forwarding or a load balancer;
+   *     null if they connect directly
+   */
   void opened(
       InetSocketAddress listening,
       InetSocketAddress configured,
@@ -87,9 +95,14 @@ final class OpenPortals {
             local.getAddress().getHostAddress(), local.getPort(), PortalGroup.COMMON);
   }
 
-  /** Lists each path to a multipath target once. The portal that the initiator reached comes first, under the name that it used, since a host takes two names of one portal for two paths. Group portals are left out.
- * @param group this server's own portal group
- * @param everywhere the portals of all servers */
+  /**
+   * Lists each path to a multipath target once. The portal that the initiator reached comes first,
+   * under the name that it used, since a host takes two names of one portal for two paths. Group
+   * portals are left out.
+   *
+   * @param group this server's own portal group
+   * @param everywhere the portals of all servers
+   */
   List<TargetAddress> paths(
       SocketAddress listening, InetSocketAddress local, int group, List<TargetAddress> everywhere) {
     TargetAddress reached = reached(listening, local);

@@ -21,8 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One end of a connection that this server relays to another server. Both ends share one event loop. Each reads only while the other is writable, so a relay buffers little more than the water marks of two channels.
- * <p>Where the system can {@linkplain Splice splice}, the read buffer is small. If a read fills it, the kernel moves the rest. So small requests cost nothing extra, and large data aren't copied. */
+/**
+ * One end of a connection that this server relays to another server. Both ends share one event
+ * loop. Each reads only while the other is writable, so a relay buffers little more than the water
+ * marks of two channels.
+ *
+ * <p>Where the system can {@linkplain Splice splice}, the read buffer is small. If a read fills it,
+ * the kernel moves the rest. So small requests cost nothing extra, and large data aren't copied.
+ */
 final class Relay extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -51,12 +57,18 @@ final class Relay extends ChannelInboundHandlerAdapter {
     this.other = other;
   }
 
-  /** Connects to {@code address}, tells that server who the client is, forwards the bytes received so far, and links the two connections.
- * @param distribution tells the other server
- * @param from the client's address
- * @param client the initiator's channel; its handlers have been removed, or will be before its next read
- * @param said the bytes received so far; ownership passes to the relay
- * @return completes on the channel's event loop when the relay is established; fails if the connection can't be made, leaving the client's channel unchanged */
+  /**
+   * Connects to {@code address}, tells that server who the client is, forwards the bytes received
+   * so far, and links the two connections.
+   *
+   * @param distribution tells the other server
+   * @param from the client's address
+   * @param client the initiator's channel; its handlers have been removed, or will be before its
+   *     next read
+   * @param said the bytes received so far; ownership passes to the relay
+   * @return completes on the channel's event loop when the relay is established; fails if the
+   *     connection can't be made, leaving the client's channel unchanged
+   */
   static CompletableFuture<Void> begin(
       ClientDistribution distribution,
       InetAddress from,

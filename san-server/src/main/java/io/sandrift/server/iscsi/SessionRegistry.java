@@ -49,8 +49,12 @@ final class SessionRegistry {
     return places.hasPlace(client);
   }
 
-  /** Registers a session. Fails if the session that it reinstates still exists, the limit is reached, or its TSIH is taken.
- * @param client the initiator's address */
+  /**
+   * Registers a session. Fails if the session that it reinstates still exists, the limit is
+   * reached, or its TSIH is taken.
+   *
+   * @param client the initiator's address
+   */
   synchronized boolean enter(Session session, InetAddress client) {
     int tsih = session.identity().tsih();
     if (sessions.containsKey(tsih) || reinstatedBy(session.identity()) != null) {

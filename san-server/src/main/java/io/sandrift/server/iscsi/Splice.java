@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves bytes from one socket to another inside the kernel, through a pipe: splice(2). The pipe is empty between calls, so it doesn't affect the order of bytes. Bytes that the destination doesn't accept are returned in a buffer, for the channel to send normally.
- * <p>Confined to the event loop of both channels. */
+/**
+ * Moves bytes from one socket to another inside the kernel, through a pipe: splice(2). The pipe is
+ * empty between calls, so it doesn't affect the order of bytes. Bytes that the destination doesn't
+ * accept are returned in a buffer, for the channel to send normally.
+ *
+ * <p>Confined to the event loop of both channels.
+ */
 final class Splice implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Splice.class);
@@ -44,16 +49,20 @@ final class Splice implements AutoCloseable {
     return from instanceof EpollSocketChannel && to instanceof EpollSocketChannel;
   }
 
-  /** 
- * @param from a channel for which splicing {@linkplain #isPossible is possible}, like {@code to}
- * @throws IOException if no pipe can be created */
+  /**
+   * @param from a channel for which splicing {@linkplain #isPossible is possible}, like {@code to}
+   * @throws IOException if no pipe can be created
+   */
   static Splice between(Channel from, Channel to) throws IOException {
     return new Splice((EpollSocketChannel) from, (EpollSocketChannel) to, FileDescriptor.pipe());
   }
 
-  /** Moves the received bytes, if all earlier writes have been sent.
- * @return the bytes that were read from the source but not accepted by the destination, or null
- * @throws IOException if the source can't be spliced */
+  /**
+   * Moves the received bytes, if all earlier writes have been sent.
+   *
+   * @return the bytes that were read from the source but not accepted by the destination, or null
+   * @throws IOException if the source can't be spliced
+   */
   @Nullable ByteBuf move() throws IOException {
     ChannelOutboundBuffer unsent = to.unsafe().outboundBuffer();
     if (unsent == null || !unsent.isEmpty()) {

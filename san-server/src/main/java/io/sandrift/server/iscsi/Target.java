@@ -3,13 +3,17 @@ package io.sandrift.server.iscsi;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 
-/** An iSCSI target.
+/**
+ * An iSCSI target.
+ *
  * @param name its iSCSI name, in lower case, such as {@code iqn.2026-11.io.sandrift:demo}
  * @param alias a name for people
  * @param service the volume's service class, which selects the policy for distributing clients
  * @param authentication the authentication required of initiators
  * @param opening opens a nexus
- * @param multipath whether hosts connect to several servers at once, and choose among these paths themselves */
+ * @param multipath whether hosts connect to several servers at once, and choose among these paths
+ *     themselves
+ */
 public record Target(
     String name,
     String alias,
@@ -28,8 +32,11 @@ public record Target(
     this(name, alias, service, authentication, opening, false);
   }
 
-  /** The target's portal group tag at a server.
- * @param own that server's own tag */
+  /**
+   * The target's portal group tag at a server.
+   *
+   * @param own that server's own tag
+   */
   public int portalGroup(int own) {
     return multipath ? own : PortalGroup.COMMON;
   }

@@ -4,7 +4,10 @@ import io.sandrift.server.iscsi.login.Authentication;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which initiators may see and use a target. Called for each login and each SendTargets, on the connection's event loop: must not block. */
+/**
+ * Decides which initiators may see and use a target. Called for each login and each SendTargets, on
+ * the connection's event loop: must not block.
+ */
 public interface TargetGuard {
 
   /** Admits every initiator that passes the target's own authentication. */
@@ -26,11 +29,17 @@ public interface TargetGuard {
         }
       };
 
-  /** Whether this initiator may see the target, and log in after authenticating.
- * @param from the connection's source address */
+  /**
+   * Whether this initiator may see the target, and log in after authenticating.
+   *
+   * @param from the connection's source address
+   */
   boolean admits(Target target, String initiator, InetAddress from);
 
-  /** The authentication required of this initiator; null if that is unknown now, which refuses the login. */
+  /**
+   * The authentication required of this initiator; null if that is unknown now, which refuses the
+   * login.
+   */
   @Nullable Authentication authentication(Target target, String initiator);
 
   /** The authentication required for discovery. */

@@ -49,7 +49,10 @@ public record TargetLimits(
         most, sessions, discoveries, discoveryTime, unfinishedLogins, loginTimeout, bytesInFlight);
   }
 
-  /** The limit on unfinished logins. They never use up the last connections, or a new connection couldn't evict a silent one. */
+  /**
+   * The limit on unfinished logins. They never use up the last connections, or a new connection
+   * couldn't evict a silent one.
+   */
   int unfinishedLoginsBeside(int presentSessions) {
     return Math.max(1, Math.min(unfinishedLogins, (connections - presentSessions) / 4 * 3));
   }

@@ -63,7 +63,7 @@ final class AdminSetup {
   }
 
   /**
-   * The log of what is changed through the API.
+   * The audit log of changes made through the API.
    *
    * @throws SetupException if the directory can't be used
    */

@@ -29,15 +29,15 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The group portals as the settings want them. Started by the node's thread, asked on any. */
+/** The configured group portals. Started by the node's thread, queried on any. */
 final class GroupPortals {
 
   private static final Duration HOOK_LIMIT = Duration.ofSeconds(30);
 
   /**
-   * One of them, checked.
+   * One validated group portal.
    *
-   * @param forwardedTo where its connections arrive at this server, if not at the portal itself
+   * @param forwardedTo the local address at which its connections arrive, if not the portal itself
    */
   private record Wanted(HostPort portal, FloatingAddress address, @Nullable HostPort forwardedTo) {}
 
@@ -72,7 +72,7 @@ final class GroupPortals {
     }
   }
 
-  /** Takes part in holding them; this server can redirect logins by now. */
+  /** Joins the elections for the portals. This server must be able to redirect logins by now. */
   void start(StorageStage ground, ClusterStage cluster, BooleanSupplier isCutOff, OpenParts parts)
       throws SetupException {
     for (Wanted one : wanted) {
@@ -84,7 +84,7 @@ final class GroupPortals {
     }
   }
 
-  /** Those that a server holds, {@code host:port}. */
+  /** The group portals that a server holds, as {@code host:port}. */
   List<String> heldBy(ServerId server) {
     return elected.stream()
         .filter(portal -> portal.holder().equals(Optional.of(server)))
@@ -106,7 +106,7 @@ final class GroupPortals {
           new TargetAddress(one.portal().host(), one.portal().port(), PortalGroup.COMMON);
       parts.add(server.listenForGroup(forwardedTo.resolve(), told));
       if (one.address().equals(FloatingAddress.NONE)) {
-        // Whoever forwards chooses among the servers: there is nothing to hold.
+        // The forwarder chooses among the servers, so there is no address to hold.
         return;
       }
     }

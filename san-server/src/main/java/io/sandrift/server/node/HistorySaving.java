@@ -48,7 +48,7 @@ final class HistorySaving implements AutoCloseable {
       try {
         step.run();
       } catch (RuntimeException e) {
-        log.warn("Trends and events are saved later: {}", e.toString());
+        log.warn("Saving trends and events failed, and will be retried: {}", e.toString());
       }
     };
   }

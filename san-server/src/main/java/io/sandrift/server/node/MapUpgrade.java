@@ -85,7 +85,7 @@ final class MapUpgrade implements AutoCloseable {
     }
   }
 
-  /** A server that is away counts with the version that it ran last. */
+  /** An absent server counts with the version that it ran last. */
   private boolean isReady(ServerId server) {
     return membership
         .find(server)

@@ -43,11 +43,11 @@ import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's measuring and its load monitor, wired together.
+ * Wires this server's measurements to its load monitor.
  *
- * <p>Counting begins with the object, before the portals open; the monitor is made by {@link
- * #open}, when there is a membership to follow, and runs from {@link #start} on. Used by the node's
- * thread; {@link #get} by any.
+ * <p>Counting begins at construction, before the portals open. {@link #open} creates the monitor
+ * once there is a membership to follow, and {@link #start} runs it. Used by the node's thread;
+ * {@link #get} by any.
  */
 final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
 
@@ -198,7 +198,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
         new ServiceMessage(self, status, availability.services(self), last, intakes.get(), null));
   }
 
-  /** Has an intake entered in this node's list; empty when no control process keeps one. */
+  /** Registers an intake in this node's list; empty if no control process keeps such a list. */
   CompletableFuture<Optional<NodeIntake>> enter(IntakeClaim claim) {
     ServiceReporter toNode = reporter;
     return toNode == null
@@ -213,7 +213,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return Objects.requireNonNull(monitor, "the load monitor is made with the membership");
   }
 
-  /** Whether a server takes nothing new. */
+  /** Whether a server is being drained. */
   boolean isDraining(ServerId id) {
     return availability.isDraining(id);
   }
@@ -248,7 +248,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     return measurements;
   }
 
-  /** The load of the system as it is known here; nobody's before there is a monitor. */
+  /** The system's load as known here; empty until the monitor exists. */
   @Override
   public SystemLoad get() {
     LoadMonitor made = monitor;

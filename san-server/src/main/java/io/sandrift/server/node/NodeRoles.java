@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Who is master, intake, holder of a group portal, or being emptied, as known here. */
+/** The servers' roles as known here: master, intake, holder of a group portal, or draining. */
 final class NodeRoles implements ClusterRoles {
 
   private static final long INTAKE_MILLIS = 1000;

@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the stages of a start have opened, to be closed in the reverse order. */
+/** The parts that startup has opened, to be closed in reverse order. */
 final class OpenParts implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(OpenParts.class);
@@ -27,7 +27,7 @@ final class OpenParts implements AutoCloseable {
       try {
         last.close();
       } catch (Exception e) {
-        log.warn("{} did not close well", last.getClass().getSimpleName(), e);
+        log.warn("{} failed to close", last.getClass().getSimpleName(), e);
       }
     }
   }

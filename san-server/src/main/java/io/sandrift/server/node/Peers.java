@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * This server among the others: what it serves them, and its ways to them. Opened and closed by the
+ * This server's peer listener, and its connections to the other servers. Opened and closed by the
  * node.
  */
 final class Peers implements AutoCloseable {
@@ -75,7 +75,7 @@ final class Peers implements AutoCloseable {
   /**
    * Begins to listen.
    *
-   * @param target whose event loops block requests share, so that none changes threads
+   * @param target block requests share its event loops, so that no request changes threads
    * @throws SetupException if the secret, the certificates or the address can't be used
    */
   static Peers open(
@@ -190,12 +190,12 @@ final class Peers implements AutoCloseable {
     return calls;
   }
 
-  /** The same for background work, on connections and a thread that nobody else waits for. */
+  /** Calls for background work, on separate connections and a separate thread. */
   PeerCalls bulk() {
     return bulk;
   }
 
-  /** What replicas say to each other, and their thread. */
+  /** The messages between replicas, and their thread. */
   PeerMessages replicas() {
     return replicas;
   }
@@ -205,7 +205,7 @@ final class Peers implements AutoCloseable {
     return address;
   }
 
-  /** Where the others are told to reach it. */
+  /** The address advertised to the other servers. */
   HostPort advertised() {
     return advertised;
   }

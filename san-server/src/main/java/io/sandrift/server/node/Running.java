@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What a started node runs.
+ * The parts of a started node.
  *
- * @param self the server as the others see it, with the ports that it really has
- * @param peers where it listens for other servers; they may be told another address
+ * @param self the server as the others see it, with its actual ports
+ * @param peers where it listens for other servers; the advertised address may differ
  * @param members all servers that are registered now
- * @param zookeeper the ZooKeeper that it uses, and whether that runs inside
+ * @param zookeeper the ZooKeeper that it uses, and whether that is embedded
  * @param clients for programs inside the server that hand clients over to other servers
  */
 public record Running(

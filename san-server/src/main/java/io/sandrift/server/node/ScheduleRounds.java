@@ -64,7 +64,10 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
     snapshots.delete(name);
   }
 
-  /** Interrupts nothing: that might close the store's files. The next server does what is left. */
+  /**
+   * Doesn't interrupt, since that might close the store's files. The next server finishes the
+   * remaining work.
+   */
   @Override
   public void close() {
     threads.close();

@@ -116,7 +116,7 @@ public final class ServerCommand implements Runnable {
       if (untilEof) {
         stopAtEof();
       }
-      // Nothing has been logged so far: the logging is set up by the first class that does.
+      // Nothing has been logged so far. The first class that logs sets up logging.
       System.setProperty("sandrift.log.format", settings.get(ServerSettings.LOG_FORMAT));
       new ServerProcess(settings, version, spec.commandLine().getOut()).run(running -> {});
     } catch (SettingsException e) {
@@ -130,10 +130,10 @@ public final class ServerCommand implements Runnable {
             () -> {
               try {
                 while (System.in.read() >= 0) {
-                  // Whatever is said, only the end counts.
+                  // The input is ignored; only its end matters.
                 }
               } catch (IOException e) {
-                // Nobody is there any more, either.
+                // A read error counts as the end of input.
               }
               System.exit(ExitCode.OK);
             },

@@ -36,7 +36,7 @@ public final class ServerProcess {
   /** Those in the banner that may come online only after it. Guarded by this. */
   private final Set<VolumeId> inBanner = new HashSet<>();
 
-  /** Volumes are told once the portals are open; null before. Guarded by this. */
+  /** Volumes are announced once the portals are open; null before. Guarded by this. */
   private @Nullable Running running;
 
   /**
@@ -54,7 +54,7 @@ public final class ServerProcess {
     this.greeting = greeting;
   }
 
-  /** What people are told of a server that runs, and what goes with it. */
+  /** The startup banner of a server, and related hooks. */
   public interface Greeting {
 
     /** The lines of the banner. */
@@ -96,7 +96,7 @@ public final class ServerProcess {
     }
   }
 
-  /** What is done between the start and the banner. */
+  /** The work between startup and the banner. */
   @FunctionalInterface
   public interface Preparation {
     void prepare(Running running);

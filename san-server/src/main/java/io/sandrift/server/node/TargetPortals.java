@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The target server as the settings want it, and the portals at which it listens. */
+/** The configured target server, and the portals at which it listens. */
 final class TargetPortals implements AutoCloseable {
 
   /** Immediate commands are outside the command window; initiators send them one by one. */
@@ -59,12 +59,12 @@ final class TargetPortals implements AutoCloseable {
     return group;
   }
 
-  /** What it presents now. */
+  /** The targets presented now. */
   PresentedTargets targets() {
     return targets;
   }
 
-  /** Its portals as other servers are told them, each with the port that it really has. */
+  /** The portals as advertised to other servers, with their actual ports. */
   List<HostPort> told() {
     return List.copyOf(portals);
   }

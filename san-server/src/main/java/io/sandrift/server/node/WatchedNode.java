@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Shows a diagnosis this server's sessions, store and volumes. */
+/** Gives diagnosis access to this server's sessions, store and volumes. */
 record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volumes)
     implements WatchedServer {
 

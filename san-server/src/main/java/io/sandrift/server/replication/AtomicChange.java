@@ -8,7 +8,7 @@ import io.sandrift.volume.lineage.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What a COMPARE AND WRITE or an OR puts in place of what is there. */
+/** The data that a COMPARE AND WRITE or an OR writes over the existing data. */
 record AtomicChange(BlockRequest request) implements PrimaryRole.Change {
 
   @Override

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Does something once for all that ask in the same batch of requests, or while it is being done.
- * Each gets the result of a run that began after it asked. On the loop.
+ * Runs a task once for all callers in the same batch of requests, or that call while it is running.
+ * Each caller gets the result of a run that began after its call. On the loop.
  */
 final class BatchedTask {
   private final ReplicaLoop loop;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whose piece is copied next, of all joins that this server feeds: the partition with the
- * fewest copies, then the one that began first. On the loop; the figures are for any thread.
+ * Picks the next piece to copy among all joins that this server feeds: first from the partition
+ * with the fewest replicas, then from the oldest join. On the loop; the figures are for any thread.
  */
 final class JoinScheduler {
   /** Pieces under way: those of two joins. */
@@ -63,7 +63,7 @@ final class JoinScheduler {
     pace = newPace;
   }
 
-  /** See {@link Surroundings#inTurn}. */
+  /** See {@code ReplicaEnvironment.inTurn}. */
   void add(
       PartitionId partition, ServerId to, int inSync, Consumer<Consumer<@Nullable Content>> copy) {
     Join join =

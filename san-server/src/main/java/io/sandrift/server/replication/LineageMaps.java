@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Where a volume's map comes from: from ZooKeeper, or from other servers while that doesn't answer
- * here. Sets change without this server's doing, so it couldn't go on with an old map. Safe for all
+ * Fetches a volume's map from ZooKeeper, or from other servers while ZooKeeper doesn't answer here.
+ * Other servers change the sets, so this server couldn't continue with an old map. Safe for all
  * threads.
  */
 final class LineageMaps implements MapSource {
@@ -46,7 +46,7 @@ final class LineageMaps implements MapSource {
     this.follower = follower;
   }
 
-  /** Answers other servers from now on; a question that {@code volumes} fails for fails, too. */
+  /** Starts answering other servers. A query fails if {@code volumes} fails for it. */
   static void serve(PeerRpc calls, Function<VolumeId, LineageMaps> volumes) {
     Function<byte[], LineageMaps> find =
         id -> volumes.apply(VolumeId.parse(new String(id, StandardCharsets.UTF_8)));

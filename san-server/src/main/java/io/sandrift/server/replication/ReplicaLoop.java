@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives all replicas, in <em>turns</em> that never overlap. What is handed to its thread after the
+ * Drives all replicas, in <em>turns</em> that never overlap. Work submitted to its thread after the
  * server has stopped is dropped.
  *
- * <p>Its own thread takes most kinds of turns. A session's event loop takes those of its requests
- * itself, since handing a write over and back costs as much as the write. It never waits for a
- * turn: while another lasts long, the work goes to the loop's thread after all.
+ * <p>The loop's own thread takes most turns. A session's event loop takes the turns for its own
+ * requests, since handing a write over and back costs as much as the write. It never waits for a
+ * turn: if another turn lasts long, the work goes to the loop's thread instead.
  *
- * <p>Turns only decide. What takes time, such as sending and storing, is done {@link #afterTurn},
- * by all threads in parallel. A thread first takes the turns of all that it has received, and then
- * does that work in a row. This keeps code and data in the processor's caches.
+ * <p>Turns only make decisions. Slow work, such as sending and storing, runs {@link #afterTurn}, on
+ * all threads in parallel. A thread first takes the turns for everything that it has received, and
+ * then does that work in one go. This keeps code and data in the processor's caches.
  */
 final class ReplicaLoop {
 
@@ -34,7 +34,7 @@ final class ReplicaLoop {
   /** Some microseconds: longer than a request's turn, shorter than a switch of threads. */
   private static final int SPINS = 256;
 
-  /** So much work is put off at most: each piece may hold a write's data. */
+  /** The limit on deferred tasks, since each may hold a write's data. */
   static final int MOST_DUE = 64;
 
   private final EventExecutor loop;
@@ -75,9 +75,9 @@ final class ReplicaLoop {
   }
 
   /**
-   * Leads back to the thread that calls this, so that a request which waits for the disk wakes no
-   * other. Work runs in a later turn, after what that thread has received so far; or on the loop's
-   * thread, if it gets no turn. No order is kept.
+   * An executor that returns work to the calling thread, so that a request that waits for the disk
+   * wakes no other thread. Work runs in a later turn, after the input that this thread has received
+   * so far; or on the loop's thread, if this one gets no turn. No order is kept.
    */
   Executor here() {
     return drivers.get();
@@ -106,7 +106,7 @@ final class ReplicaLoop {
   private final class Driver implements Executor {
     private final boolean isLoop;
 
-    /** Null unless the thread is a guest. */
+    /** Null unless the thread is a guest: a session's event loop. */
     private final @Nullable Executor guest;
 
     /** A queue, as each may take another turn, thousands deep. */
@@ -129,7 +129,8 @@ final class ReplicaLoop {
           return;
         }
       } catch (RejectedExecutionException e) {
-        // Its sessions have ended; those of others may wait for the same work.
+        // This thread's sessions have ended, but sessions of other threads may wait for the
+        // same work.
       }
       soon(work);
     }
@@ -188,7 +189,7 @@ final class ReplicaLoop {
         try {
           work.run();
         } catch (RuntimeException | Error e) {
-          LOG.error("a replica's I/O failed for a reason that should not be", e);
+          LOG.error("a replica's I/O failed unexpectedly", e);
         }
       }
       isDoingDue = false;

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * What a store can read of a range, in the view of that number. On the wire: the number, then bytes
- * and lost sectors, each behind its length.
+ * The sectors that a store can read of a range, in the view with that number. On the wire: the
+ * number, then the bytes and the lost sectors, each preceded by its length.
  */
 record SalvagedSectors(long view, ReadableSectors sectors) implements SalvagedRange {
 

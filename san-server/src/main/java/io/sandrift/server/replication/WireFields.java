@@ -32,9 +32,9 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that messages and answers consist of, on the wire: big-endian, lists and texts behind
- * their length. Reading throws {@link IllegalArgumentException} or {@link
- * IndexOutOfBoundsException} at what can't be.
+ * Encodes the fields of messages and answers: big-endian, with lists and texts preceded by their
+ * length. Reading invalid input throws {@link IllegalArgumentException} or {@link
+ * IndexOutOfBoundsException}.
  */
 final class WireFields {
   /** One bit for each piece of 64 TiB. */

@@ -1,6 +1,9 @@
 package io.sandrift.server.store;
 
-/** Distinguishes a failed disk from a bad spot: on a failed disk, reads and writes fail in one unit after another, and none succeeds. Safe for all threads. */
+/**
+ * Distinguishes a failed disk from a bad spot: on a failed disk, reads and writes fail in one unit
+ * after another, and none succeeds. Safe for all threads.
+ */
 final class DiskFailureDetector {
 
   private static final int TOO_MANY = 3;

@@ -27,7 +27,12 @@ final class IoDispatcher {
    */
   private static final long SLOW_READ_NANOS = 40_000;
 
-  /** A write goes to the page cache, and may wait for two things. One is other writers of the same file or, for a new extent, of the index. That usually takes tens of microseconds, and more threads would only slow it down, since each write would be handed over twice. The other is a disk that doesn't keep up, which takes milliseconds. */
+  /**
+   * A write goes to the page cache, and may wait for two things. One is other writers of the same
+   * file or, for a new extent, of the index. That usually takes tens of microseconds, and more
+   * threads would only slow it down, since each write would be handed over twice. The other is a
+   * disk that doesn't keep up, which takes milliseconds.
+   */
   private static final long SLOW_WRITE_NANOS = 1_000_000;
 
   /** What a copy may take for each byte on top of that: 1 GB/s, far below what memory does. */
@@ -48,7 +53,10 @@ final class IoDispatcher {
   private final Kind reads = new Kind();
   private final Kind writes = new Kind();
 
-  /** Whether the next I/O runs on the calling thread. Reads and writes switch together, as both wait for the same disk. */
+  /**
+   * Whether the next I/O runs on the calling thread. Reads and writes switch together, as both wait
+   * for the same disk.
+   */
   boolean isInline() {
     return !reads.areSlow && !writes.areSlow;
   }
@@ -83,7 +91,10 @@ final class IoDispatcher {
     reads.passed();
   }
 
-  /** Statistics for reads or for writes. They are separate, since one kind may be rare among many of the other. */
+  /**
+   * Statistics for reads or for writes. They are separate, since one kind may be rare among many of
+   * the other.
+   */
   private static final class Kind {
     private volatile boolean areSlow;
 

@@ -58,7 +58,7 @@ final class LayeredIo {
     ResolvedUnit map = records.resolve(unit, view, true);
     int end = offset + length;
     // Write the edge blocks first: they may need the slot that the other blocks would
-// leave empty.
+    // leave empty.
     int first = Math.min(end, BlockMasks.next(offset + BlockMasks.BYTES - 1) - BlockMasks.BYTES);
     int last = Math.max(first, end - end % BlockMasks.BYTES);
     try (UnitEdit edit = new UnitEdit(records, unit, map.open())) {

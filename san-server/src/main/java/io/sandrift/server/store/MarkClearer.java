@@ -16,7 +16,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that limits the loss from a power cut. It clears the {@link StaleChecksumMap} for regions not written for a minute, and makes records of damage durable. It also flushes pending layers, for hosts that never flush, and drops unused maps. It sleeps when there is no such work. */
+/**
+ * The thread that limits the loss from a power cut. It clears the {@link StaleChecksumMap} for
+ * regions not written for a minute, and makes records of damage durable. It also flushes pending
+ * layers, for hosts that never flush, and drops unused maps. It sleeps when there is no such work.
+ */
 final class MarkClearer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MarkClearer.class);

@@ -12,13 +12,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A size-limited cache of the resolved maps of layered units. Entries unused since the last eviction round go first (CLOCK). Safe for all threads; the user of an entry holds its unit's lock. */
+/**
+ * A size-limited cache of the resolved maps of layered units. Entries unused since the last
+ * eviction round go first (CLOCK). Safe for all threads; the user of an entry holds its unit's
+ * lock.
+ */
 final class ResolvedCache {
 
   private static final int MAX_VIEWS_OF_UNIT = 256;
   private static final int ENTRY_BYTES = 120;
 
-  /** Volumes are compared by identity, so a recreated volume inherits no entries from a deleted one. */
+  /**
+   * Volumes are compared by identity, so a recreated volume inherits no entries from a deleted one.
+   */
   private record Key(Object volume, long unit) {}
 
   private static final class Entry {

@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Pure. Safe for all threads; a lost update costs only time.
  */
 final class SingleWriterDetector {
-  /** The number of consecutive fast flushes, with no other work between them, that shows a single writer. */
+  /**
+   * The number of consecutive fast flushes, with no other work between them, that shows a single
+   * writer.
+   */
   static final int PROOF = 8;
 
-  /** One flush in this many is still handed over, since only that reveals requests waiting behind it. */
+  /**
+   * One flush in this many is still handed over, since only that reveals requests waiting behind
+   * it.
+   */
   static final int PROBE_EVERY = 256;
 
   static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(2);

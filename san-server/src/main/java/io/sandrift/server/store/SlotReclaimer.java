@@ -16,8 +16,15 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that prepares freed slots for reuse by another volume. It first makes the deletion of the old map entry durable, then clears the slot, then makes that durable. In any other order, a power cut could expose one volume's bytes in another.
- * <p>Clearing punches a hole, which returns the space to the file system. Without hole support, it overwrites nonzero data with zeros. The backlog is one bit for each slot in its {@link SlotPool}, however much is deleted. */
+/**
+ * The thread that prepares freed slots for reuse by another volume. It first makes the deletion of
+ * the old map entry durable, then clears the slot, then makes that durable. In any other order, a
+ * power cut could expose one volume's bytes in another.
+ *
+ * <p>Clearing punches a hole, which returns the space to the file system. Without hole support, it
+ * overwrites nonzero data with zeros. The backlog is one bit for each slot in its {@link SlotPool},
+ * however much is deleted.
+ */
 final class SlotReclaimer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SlotReclaimer.class);
@@ -88,7 +95,10 @@ final class SlotReclaimer implements AutoCloseable {
     }
   }
 
-  /** Clears freed slots file by file, until none are left. After a failed sync the disk's contents are unknown, so no slot is reused until the next start. */
+  /**
+   * Clears freed slots file by file, until none are left. After a failed sync the disk's contents
+   * are unknown, so no slot is reused until the next start.
+   */
   private void reclaim(SlotPool slots) throws InterruptedException {
     while (!isClosed && !syncer.isFailed()) {
       BitSet freed = slots.takeFreed();

@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.rocksdb.RocksDBException;
 
-/** The damage that reads and scrubs have found in a store, and the lineages that it affects. Safe for all threads. */
+/**
+ * The damage that reads and scrubs have found in a store, and the lineages that it affects. Safe
+ * for all threads.
+ */
 public final class StoreDamage {
 
   private final ExtentStore store;

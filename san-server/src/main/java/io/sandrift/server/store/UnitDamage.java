@@ -17,7 +17,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Finds and repairs the damaged blocks of one unit. It works by views, not layers: each store merges layers at its own pace, but a view reads the same in all stores. Used by one thread, which holds the unit's lock. */
+/**
+ * Finds and repairs the damaged blocks of one unit. It works by views, not layers: each store
+ * merges layers at its own pace, but a view reads the same in all stores. Used by one thread, which
+ * holds the unit's lock.
+ */
 final class UnitDamage {
 
   private record Place(int slot, int offset) {}

@@ -18,7 +18,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** One change of a unit's layers. Data are written at once and records at {@link #commit}, so no record refers to data that didn't fit on the disk. Closing without a commit returns the slots taken. For one thread, which holds the unit's lock exclusively. */
+/**
+ * One change of a unit's layers. Data are written at once and records at {@link #commit}, so no
+ * record refers to data that didn't fit on the disk. Closing without a commit returns the slots
+ * taken. For one thread, which holds the unit's lock exclusively.
+ */
 final class UnitEdit implements AutoCloseable {
 
   private record Hole(int slot, BlockMasks.Run run) {}
@@ -89,7 +93,10 @@ final class UnitEdit implements AutoCloseable {
         .forEach(run -> holes.add(new Hole(patch.slot(), run)));
   }
 
-  /** Adds zeros for blocks that the layer doesn't cover. They survive or are lost together with this edit's writes. */
+  /**
+   * Adds zeros for blocks that the layer doesn't cover. They survive or are lost together with this
+   * edit's writes.
+   */
   void addZeros(LayerKey key, int piece, int blocks) {
     if (blocks != 0) {
       zero(key, piece, blocks);

@@ -22,8 +22,13 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does I/O on one unit of a volume, on the calling thread: takes the unit's lock, chooses the plain or the layered path, and turns failures into statuses. Safe for all threads.
- * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a concurrent read of the same block could otherwise see a partial write. */
+/**
+ * Does I/O on one unit of a volume, on the calling thread: takes the unit's lock, chooses the plain
+ * or the layered path, and turns failures into statuses. Safe for all threads.
+ *
+ * <p>Writers hold the lock exclusively. The kernel copies cached pages without locking, so a
+ * concurrent read of the same block could otherwise see a partial write.
+ */
 final class UnitIo {
 
   private static final Logger LOG = LoggerFactory.getLogger(UnitIo.class);
@@ -142,8 +147,9 @@ final class UnitIo {
     }
   }
 
-  /** 
- * @param gate is told how long an event loop would have been blocked */
+  /**
+   * @param gate is told how long an event loop would have been blocked
+   */
   IoStatus readLocked(IoDispatcher gate, View view, long unit, int offset, ByteBuffer destination) {
     int start = destination.position();
     IoStatus cached = attempt(gate, view, unit, offset, destination, true);
@@ -255,8 +261,11 @@ final class UnitIo {
     return writer.from() == 0 && !records.isLayered(unit);
   }
 
-  /** Runs work under the unit's exclusive lock.
- * @param done the participle for the log message "unit can't be ..." */
+  /**
+   * Runs work under the unit's exclusive lock.
+   *
+   * @param done the participle for the log message "unit can't be ..."
+   */
   IoStatus alone(long unit, String done, Work work) {
     return holding(locks.of(unit).writeLock(), unit, done, work);
   }

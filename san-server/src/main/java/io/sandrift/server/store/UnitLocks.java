@@ -3,7 +3,10 @@ package io.sandrift.server.store;
 import java.util.Arrays;
 import java.util.concurrent.locks.StampedLock;
 
-/** A few hundred striped locks for all units of a volume. Volumes may share a set. Readers share a unit's lock; writers hold it exclusively. */
+/**
+ * A few hundred striped locks for all units of a volume. Volumes may share a set. Readers share a
+ * unit's lock; writers hold it exclusively.
+ */
 final class UnitLocks {
 
   private static final int COUNT = 256;
@@ -20,7 +23,10 @@ final class UnitLocks {
     return locks[(int) (unit % COUNT)];
   }
 
-  /** Locks the units from {@code first} to {@code last} exclusively, in an order that can't deadlock. */
+  /**
+   * Locks the units from {@code first} to {@code last} exclusively, in an order that can't
+   * deadlock.
+   */
   Held lock(long first, long last) {
     int count = (int) Math.min(COUNT, last - first + 1);
     int[] indexes = new int[count];

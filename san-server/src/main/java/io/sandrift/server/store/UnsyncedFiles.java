@@ -7,8 +7,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Tracks a volume's changes that are not durable yet: the files written, and whether its extent map changed. Safe for all threads.
- * <p>A writer sets a mark after writing; the syncer takes the marks and then syncs. So the sync covers the writes of every mark taken, and a later write sets a new mark. */
+/**
+ * Tracks a volume's changes that are not durable yet: the files written, and whether its extent map
+ * changed. Safe for all threads.
+ *
+ * <p>A writer sets a mark after writing; the syncer takes the marks and then syncs. So the sync
+ * covers the writes of every mark taken, and a later write sets a new mark.
+ */
 final class UnsyncedFiles {
 
   private final FileMarks files = new FileMarks();
@@ -71,7 +76,10 @@ final class UnsyncedFiles {
     flushesEnded.incrementAndGet();
   }
 
-  /** Whether all writes so far are durable: nothing is marked, and no flush held marks during the check. */
+  /**
+   * Whether all writes so far are durable: nothing is marked, and no flush held marks during the
+   * check.
+   */
   boolean isDurable() {
     long ended = flushesEnded.get();
     return isClean() && flushesBegun.get() == ended;

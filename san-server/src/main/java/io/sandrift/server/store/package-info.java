@@ -18,8 +18,7 @@
  * <p>Opened by the node; the last {@link io.sandrift.server.block.Stage} of requests, on event
  * loops. Threads of its own: one that syncs, one that writes back, one that clears freed slots, one
  * that clears marks, one that scrubs, a few for copies between stores, and a few for I/O that a
- * slow disk would make an event loop wait for. Imports block, RocksDB and Netty's buffers; knows
- * neither SCSI nor ZooKeeper.
+ * slow disk would make an event loop wait for. The store knows neither SCSI nor ZooKeeper.
  */
 @NullMarked
 package io.sandrift.server.store;

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Races a request against the shutting of a gate, in every order. A gate that checked first and counted afterwards could admit a request after reporting that none is in flight. That request's write could land after a newer login's write, or in a partition that has moved. */
+/**
+ * Races a request against the shutting of a gate, in every order. A gate that checked first and
+ * counted afterwards could admit a request after reporting that none is in flight. That request's
+ * write could land after a newer login's write, or in a partition that has moved.
+ */
 @Tag("S8")
 @Timeout(120)
 class GateInterleavingsTest {

@@ -14,11 +14,20 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
-/** Runs threads against each other in every possible order of their steps. A step is one use of an {@code AtomicLong} by a class of this package; before each step, the thread waits for its turn. So a race between two uses that should have been one atomic operation is found every time.
- * <p>To do that, the package's classes are loaded again, with a call of {@link #step} before each such use. The JVM then sees them as another package, which is why some members here are public. */
+/**
+ * Runs threads against each other in every possible order of their steps. A step is one use of an
+ * {@code AtomicLong} by a class of this package; before each step, the thread waits for its turn.
+ * So a race between two uses that should have been one atomic operation is found every time.
+ *
+ * <p>To do that, the package's classes are loaded again, with a call of {@link #step} before each
+ * such use. The JVM then sees them as another package, which is why some members here are public.
+ */
 public final class Interleavings {
 
-  /** The code that runs concurrently. Each order gets a new instance, from the constructor without parameters. */
+  /**
+   * The code that runs concurrently. Each order gets a new instance, from the constructor without
+   * parameters.
+   */
   public interface Race {
 
     /** One for each thread. */

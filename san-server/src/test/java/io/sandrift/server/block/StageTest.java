@@ -77,7 +77,10 @@ class StageTest {
     assertThat(heard).containsExactly("asker OK");
   }
 
-  /** The remote replica gets each change first, so it has all data that can be read here. The nexus's next login waits for both. */
+  /**
+   * The remote replica gets each change first, so it has all data that can be read here. The
+   * nexus's next login waits for both.
+   */
   @Test
   void aStageBehindTheGatesMayBringChangesElsewhereFirst() {
     HoldingReplica elsewhere = new HoldingReplica(new MemoryReplica(UNIT));

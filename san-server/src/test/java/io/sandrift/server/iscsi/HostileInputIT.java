@@ -39,7 +39,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends malformed and abusive input over real sockets. After each case, the server must still serve a normal initiator. */
+/**
+ * Sends malformed and abusive input over real sockets. After each case, the server must still serve
+ * a normal initiator.
+ */
 @Tag("S11")
 @Timeout(120)
 @Tag("long")

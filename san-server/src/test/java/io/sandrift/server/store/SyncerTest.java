@@ -57,7 +57,10 @@ class SyncerTest {
     }
   }
 
-  /** The kernel reports a write failure only once. Here the reclaimer gets the report, and a concurrent sync of the same file for a flush succeeds. */
+  /**
+   * The kernel reports a write failure only once. Here the reclaimer gets the report, and a
+   * concurrent sync of the same file for a flush succeeds.
+   */
   @Test
   void aFlushFailsWhenAnotherSyncWasToldOfItsFailure() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {

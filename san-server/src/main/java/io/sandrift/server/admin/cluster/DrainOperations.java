@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Lists the servers that are draining or drained. The flag is in ZooKeeper, and each server counts its own sessions, so any server can list all drains. */
+/**
+ * Lists the servers that are draining or drained. The flag is in ZooKeeper, and each server counts
+ * its own sessions, so any server can list all drains.
+ */
 final class DrainOperations implements OperationSource {
 
   private static final String KIND = "drain";

@@ -80,8 +80,12 @@ public final class GoneServers {
     return redundancies.replicasAt(server);
   }
 
-  /** Waits while a server is registered but doesn't answer, since ZooKeeper lists a dead server for a while.
- * @return false if the server is still registered and silent */
+  /**
+   * Waits while a server is registered but doesn't answer, since ZooKeeper lists a dead server for
+   * a while.
+   *
+   * @return false if the server is still registered and silent
+   */
   boolean awaitGoneOrAnswering(ServerId server) {
     long end = System.nanoTime() + REGISTERED_LIMIT.toNanos();
     while (!isGone(server) && !redundancies.survey(List.of()).answering().contains(server)) {

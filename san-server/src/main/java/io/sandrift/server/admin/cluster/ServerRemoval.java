@@ -25,8 +25,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Removes servers: keeps new sessions and partitions off a server, moves the existing ones, and reports progress.
- * <p>This class has no state. A server is being removed if it is drained and has a removal plan. Both facts are in ZooKeeper, so every server sees them, and the removal continues if the server that was asked stops. A dead server needs no plan: its drain is marked as a removal, and the primaries of its partitions replace its replicas. Safe for all threads that may wait. */
+/**
+ * Removes servers: keeps new sessions and partitions off a server, moves the existing ones, and
+ * reports progress.
+ *
+ * <p>This class has no state. A server is being removed if it is drained and has a removal plan.
+ * Both facts are in ZooKeeper, so every server sees them, and the removal continues if the server
+ * that was asked stops. A dead server needs no plan: its drain is marked as a removal, and the
+ * primaries of its partitions replace its replicas. Safe for all threads that may wait.
+ */
 public final class ServerRemoval implements OperationSource {
 
   private static final String KIND = "remove";
@@ -44,10 +51,14 @@ public final class ServerRemoval implements OperationSource {
     this.distribution = Objects.requireNonNull(distribution);
   }
 
-  /** Starts or resumes emptying a server.
- * @param bytesPerSecond the copy rate limit; 0 for none
- * @return the operation's id; the drain's id if the server holds no partitions
- * @throws Problem 409 if the other servers have no room, or another plan runs; nothing is changed then */
+  /**
+   * Starts or resumes emptying a server.
+   *
+   * @param bytesPerSecond the copy rate limit; 0 for none
+   * @return the operation's id; the drain's id if the server holds no partitions
+   * @throws Problem 409 if the other servers have no room, or another plan runs; nothing is changed
+   *     then
+   */
   String begin(ServerId server, long bytesPerSecond, String by) {
     if (!gone.awaitGoneOrAnswering(server)) {
       throw new Problem(

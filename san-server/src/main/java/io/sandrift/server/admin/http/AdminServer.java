@@ -28,8 +28,13 @@ import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The admin API's HTTP server: listens, authenticates callers, and passes each request to the {@link AdminResource} that owns its route.
- * <p>{@link #start} and {@link #close} are called by the node; everything else runs on Jetty's threads. */
+/**
+ * The admin API's HTTP server: listens, authenticates callers, and passes each request to the
+ * {@link AdminResource} that owns its route.
+ *
+ * <p>{@link #start} and {@link #close} are called by the node; everything else runs on Jetty's
+ * threads.
+ */
 public final class AdminServer implements AutoCloseable {
 
   private static final Duration IDLE_LIMIT = Duration.ofSeconds(30);
@@ -221,7 +226,7 @@ public final class AdminServer implements AutoCloseable {
       return new ServerConnector(server, 1, 1, plain);
     }
     // One certificate serves every name and address. Checking it is up to the client, and
-// probes don't check.
+    // probes don't check.
     configuration.addCustomizer(new SecureRequestCustomizer(false));
     SslContextFactory.Server factory = new SslContextFactory.Server();
     factory.setSslContext(tls);

@@ -22,7 +22,10 @@ final class ApiResource implements AdminResource {
             exchange -> exchange.answer(JsonNodeFactory.instance.objectNode().put("status", "up")));
   }
 
-  /** Sets the data that are known only after all routes are declared. Called before the server listens. */
+  /**
+   * Sets the data that are known only after all routes are declared. Called before the server
+   * listens.
+   */
   void complete(AdminRoutes routes, ObjectNode description) {
     ObjectNode all = JsonNodeFactory.instance.objectNode();
     routes.links().forEach(all::put);

@@ -8,7 +8,9 @@ import io.sandrift.volume.text.Visible;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** One requested change and its outcome.
+/**
+ * One requested change and its outcome.
+ *
  * @param server the server that received the request
  * @param caller the sender of the request
  * @param trace the id in the request's log lines, on all servers
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param body the body's JSON, without secrets; empty if there was none
  * @param status the answer's HTTP status
  * @param detail why it was refused; empty if it wasn't
- * @param changes see {@link Differences}; null if the route doesn't report them */
+ * @param changes see {@link Differences}; null if the route doesn't report them
+ */
 record AuditEntry(
     Instant at,
     String server,

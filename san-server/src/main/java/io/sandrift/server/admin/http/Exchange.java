@@ -23,7 +23,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its answer, as an endpoint sees them. Requests are read strictly, so that a mistyped name is never ignored. Answers are JSON, or YAML on request. Used by the thread that serves the request. */
+/**
+ * One request and its answer, as an endpoint sees them. Requests are read strictly, so that a
+ * mistyped name is never ignored. Answers are JSON, or YAML on request. Used by the thread that
+ * serves the request.
+ */
 public final class Exchange {
 
   private static final Pattern SECRET_IN_QUERY =
@@ -36,8 +40,11 @@ public final class Exchange {
           .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
           .build();
 
-  /** A response that was sent.
- * @param location the path of the created resource; null if none was created */
+  /**
+   * A response that was sent.
+   *
+   * @param location the path of the created resource; null if none was created
+   */
   record Answer(int status, String contentType, byte[] body, @Nullable String location) {}
 
   private final Context context;

@@ -6,7 +6,11 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Counts wrong tokens by source address. After {@link #MOST} within {@link #WINDOW}, the address is blocked until the window ends. If there are too many addresses, the oldest is forgotten. Safe for all threads. */
+/**
+ * Counts wrong tokens by source address. After {@link #MOST} within {@link #WINDOW}, the address is
+ * blocked until the window ends. If there are too many addresses, the oldest is forgotten. Safe for
+ * all threads.
+ */
 final class FailedLoginLimiter {
 
   static final int MOST = 10;

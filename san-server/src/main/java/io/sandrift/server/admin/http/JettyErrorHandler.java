@@ -9,7 +9,10 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** Formats errors that Jetty raises before routing, such as an oversized header, as problems like all other errors. Used by Jetty's threads. */
+/**
+ * Formats errors that Jetty raises before routing, such as an oversized header, as problems like
+ * all other errors. Used by Jetty's threads.
+ */
 final class JettyErrorHandler extends ErrorHandler {
 
   @Override

@@ -26,8 +26,11 @@ public record ListRequest(String search, String sort, String after, int offset, 
     return exchange.number("names", 0, Page.MOST, Integer.MAX_VALUE);
   }
 
-  /** Runs code that parses parameters.
- * @throws Problem 400 if that code refuses them */
+  /**
+   * Runs code that parses parameters.
+   *
+   * @throws Problem 400 if that code refuses them
+   */
   public static <T> T checked(Supplier<T> interpretation) {
     try {
       return interpretation.get();

@@ -16,7 +16,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs mutating requests, and audits the caller, the request and the outcome. A request repeated with its {@code Idempotency-Key} gets the first response, and doesn't run again. Keys are local to this server, and kept in memory for an hour. Safe for all threads. */
+/**
+ * Runs mutating requests, and audits the caller, the request and the outcome. A request repeated
+ * with its {@code Idempotency-Key} gets the first response, and doesn't run again. Keys are local
+ * to this server, and kept in memory for an hour. Safe for all threads.
+ */
 final class MutationHandler {
 
   private static final int MOST_KEYS = 1000;

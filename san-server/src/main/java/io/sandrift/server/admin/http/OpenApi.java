@@ -14,7 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Assembles the API's description from the shared part ({@code openapi.json}: the head, the component {@code Problem}, the parameters {@code after} and {@code limit}) and the resources' parts. Adds each operation's role from its route, and the errors that every operation may return. */
+/**
+ * Assembles the API's description from the shared part ({@code openapi.json}: the head, the
+ * component {@code Problem}, the parameters {@code after} and {@code limit}) and the resources'
+ * parts. Adds each operation's role from its route, and the errors that every operation may return.
+ */
 final class OpenApi {
 
   private static final String PROBLEM = "#/components/responses/Problem";

@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Work that continues after its request was answered, as {@code /v1/operations} shows it.
+/**
+ * Work that continues after its request was answered, as {@code /v1/operations} shows it.
+ *
  * @param id the kind, a hyphen, and a part that is unique within the kind
  * @param target the object of the work
  * @param progress the fraction done, 0 to 1
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param by the requesting user; empty if not recorded
  * @param started null if unknown
  * @param ended null while the work continues, or if unknown
- * @param links paths of related resources, by name */
+ * @param links paths of related resources, by name
+ */
 public record Operation(
     String id,
     String target,

@@ -8,9 +8,13 @@ import java.util.List;
 /** Operations of one kind, wherever in the cluster they go on. Safe for all threads that wait. */
 public interface OperationSource {
 
-  /** The operations found.
- * @param operations each as {@link Operation#view}
- * @param missing servers that might know of more, and didn't answer; as {@link io.sandrift.server.admin.query.Gathered#missing} */
+  /**
+   * The operations found.
+   *
+   * @param operations each as {@link Operation#view}
+   * @param missing servers that might know of more, and didn't answer; as {@link
+   *     io.sandrift.server.admin.query.Gathered#missing}
+   */
   record Known(List<? extends JsonNode> operations, ArrayNode missing) {
 
     public static Known all(List<Operation> operations) {

@@ -17,9 +17,14 @@ import java.io.InputStream;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The only request body that may be long: a repartition plan, and a few other fields. It is parsed as a stream. Neither its bytes nor a JSON tree are ever wholly in memory, since a tree takes dozens of times the size of its text.
+/**
+ * The only request body that may be long: a repartition plan, and a few other fields. It is parsed
+ * as a stream. Neither its bytes nor a JSON tree are ever wholly in memory, since a tree takes
+ * dozens of times the size of its text.
+ *
  * @param plan null if there is none
- * @param rest the other fields */
+ * @param rest the other fields
+ */
 public record PlanBody(@Nullable Plan plan, RequestBody rest) {
 
   /** The most that all fields besides the plan may take: as much as any other request's body. */
@@ -42,9 +47,11 @@ public record PlanBody(@Nullable Plan plan, RequestBody rest) {
                       .build())
               .build());
 
-  /** 
- * @param most the limit on bytes read
- * @throws Problem 400 if the body is not a JSON object with known fields, 413 if it is too long, 422 if the plan is invalid */
+  /**
+   * @param most the limit on bytes read
+   * @throws Problem 400 if the body is not a JSON object with known fields, 413 if it is too long,
+   *     422 if the plan is invalid
+   */
   static PlanBody read(InputStream body, int most, Set<String> fields) {
     Metered metered = new Metered(body, most);
     try (JsonParser parser = JSON.createParser(metered)) {

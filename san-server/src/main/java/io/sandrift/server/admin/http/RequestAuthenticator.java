@@ -11,8 +11,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates callers and determines their role: the one place where requests are admitted or refused.
- * <p>Users authenticate with a token, {@code Authorization: Bearer}. There are no cookies, so a browser never authenticates implicitly for a page. Without authentication (on a loopback address, unless a setting says otherwise), requests must name a loopback host, and changes sent by another site's page are refused. This prevents DNS rebinding and CSRF. */
+/**
+ * Authenticates callers and determines their role: the one place where requests are admitted or
+ * refused.
+ *
+ * <p>Users authenticate with a token, {@code Authorization: Bearer}. There are no cookies, so a
+ * browser never authenticates implicitly for a page. Without authentication (on a loopback address,
+ * unless a setting says otherwise), requests must name a loopback host, and changes sent by another
+ * site's page are refused. This prevents DNS rebinding and CSRF.
+ */
 public final class RequestAuthenticator {
 
   /** Streams of events that are open at a time; each costs memory and some work. */
@@ -21,8 +28,11 @@ public final class RequestAuthenticator {
   /** The limit for one user: about as many pages as a person keeps open. */
   static final int MOST_STREAMS_OF_USER = 16;
 
-  /** The user of an open stream.
- * @param token the token that opened the stream; empty if there was none */
+  /**
+   * The user of an open stream.
+   *
+   * @param token the token that opened the stream; empty if there was none
+   */
   private record Listener(String user, String token) {}
 
   private final InetAddress listening;
@@ -57,8 +67,11 @@ public final class RequestAuthenticator {
     return new RequestAuthenticator(listening, false, Users.NONE, null, InstantSource.system());
   }
 
-  /** Called before every request, also for paths that don't exist.
- * @throws Problem if the request is refused */
+  /**
+   * Called before every request, also for paths that don't exist.
+   *
+   * @throws Problem if the request is refused
+   */
   void admit(Context context) {
     context.header("X-Content-Type-Options", "nosniff");
     context.header("Cache-Control", "no-store");
@@ -68,8 +81,11 @@ public final class RequestAuthenticator {
     }
   }
 
-  /** Identifies the sender: a program, or one of the server's own pages.
- * @throws Problem 401, 403, 421 or 429 if the sender may not act in this role */
+  /**
+   * Identifies the sender: a program, or one of the server's own pages.
+   *
+   * @throws Problem 401, 403, 421 or 429 if the sender may not act in this role
+   */
   Caller caller(Context context, Role needed) {
     if (!asksForToken) {
       requireOurHost(context);
@@ -93,7 +109,7 @@ public final class RequestAuthenticator {
       return new Caller("local", Role.ADMIN, address);
     }
     // A valid token is accepted even from a blocked address: many hosts may share an
-// address, and a token is too long to guess.
+    // address, and a token is too long to guess.
     Caller caller = known(token.get(), address);
     if (caller == null) {
       long blocked = failures.blockedFor(address).toSeconds();

@@ -74,7 +74,10 @@ public final class RequestBody {
     return new Problem(400, "the body is no JSON object; expected one with " + sorted(fields));
   }
 
-  /** Names the unknown field, unless the request takes a secret, which may have been sent as a field name. */
+  /**
+   * Names the unknown field, unless the request takes a secret, which may have been sent as a field
+   * name.
+   */
   public static void requireKnown(String name, Set<String> fields) {
     if (!fields.contains(name)) {
       boolean takesSecret =

@@ -7,7 +7,10 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** User tokens: 256 random bits. Because they are random, a plain hash protects them; a slow password hash would only cost time. */
+/**
+ * User tokens: 256 random bits. Because they are random, a plain hash protects them; a slow
+ * password hash would only cost time.
+ */
 public final class Tokens {
 
   /** Marks a token as ours, so that scanners of leaked secrets can find it. */

@@ -42,8 +42,11 @@ public interface ZooKeeperStatus {
                     + " deleted or moved until it is back: start it, or mend the network");
   }
 
-  /** Fails at once if ZooKeeper is unreachable, so that the request doesn't wait.
- * @throws Problem 503 */
+  /**
+   * Fails at once if ZooKeeper is unreachable, so that the request doesn't wait.
+   *
+   * @throws Problem 503
+   */
   default void require() {
     trouble()
         .ifPresent(

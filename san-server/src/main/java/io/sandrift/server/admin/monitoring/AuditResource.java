@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
-/** {@code /v1/audit}: the cluster's audit log. Each server keeps its own log. The queried server gathers them, and names the servers whose logs are missing. */
+/**
+ * {@code /v1/audit}: the cluster's audit log. Each server keeps its own log. The queried server
+ * gathers them, and names the servers whose logs are missing.
+ */
 public final class AuditResource implements AdminResource {
 
   private static final String TOPIC = "admin.audit";

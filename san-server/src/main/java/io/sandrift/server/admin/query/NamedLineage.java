@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A lineage with its volumes, which supply the names of its branches and snapshots.
- * @param volumes at least one, by name */
+/**
+ * A lineage with its volumes, which supply the names of its branches and snapshots.
+ *
+ * @param volumes at least one, by name
+ */
 public record NamedLineage(Lineage lineage, List<Volume> volumes) {
 
   /** The oldest first. */

@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch data that only another server has, so that any server can answer for the cluster. Safe for all threads that may wait; never to be used on an event loop. */
+/**
+ * JSON queries between the admin APIs of servers, over {@link PeerRpc}. They fetch data that only
+ * another server has, so that any server can answer for the cluster. Safe for all threads that may
+ * wait; never to be used on an event loop.
+ */
 public final class PeerQuestions implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PeerQuestions.class);
@@ -37,9 +41,10 @@ public final class PeerQuestions implements AutoCloseable {
   /** Answers one topic; on a thread of its own, so it may wait a bounded time. */
   @FunctionalInterface
   public interface Answer {
-    /** 
- * @param from the calling server
- * @throws Problem passed on to the caller, which treats it as its own */
+    /**
+     * @param from the calling server
+     * @throws Problem passed on to the caller, which treats it as its own
+     */
     JsonNode answer(ServerId from, JsonNode question) throws Exception;
   }
 

@@ -11,7 +11,9 @@ public record Snapshot(NamedLineage family, Volume volume, Point point) {
     return new SnapshotName(volume.name(), point.name());
   }
 
-  /** The sort key in lists: by volume, then by age. A comma sorts before every character of a name. */
+  /**
+   * The sort key in lists: by volume, then by age. A comma sorts before every character of a name.
+   */
   public String key() {
     return "%s,%016x".formatted(volume.name(), point.number());
   }

@@ -27,9 +27,10 @@ public final class Views {
 
   private Views() {}
 
-  /** 
- * @param served the volume's state at the answering server
- * @param total the volume's usage summed over all servers */
+  /**
+   * @param served the volume's state at the answering server
+   * @param total the volume's usage summed over all servers
+   */
   public static ObjectNode volume(Volume volume, Served served, UsageQuery.Share total) {
     ObjectNode view =
         JSON.objectNode().put("name", volume.name().value()).put("id", volume.id().toString());

@@ -139,8 +139,9 @@ public final class PoliciesResource implements AdminResource {
     return service;
   }
 
-  /** 
- * @param notes stored values that are invalid; the policy has the values used instead */
+  /**
+   * @param notes stored values that are invalid; the policy has the values used instead
+   */
   private ObjectNode view(
       String service, ServicePolicy policy, List<IntakeInfo> intakes, List<String> notes) {
     ObjectNode view =

@@ -32,7 +32,9 @@ public final class SchedulesResource implements AdminResource {
 
   private static final String OF_VOLUME = "/v1/volumes/{name}/schedules";
 
-  /** Fields that only responses have are ignored, so that a response can be edited and sent back. */
+  /**
+   * Fields that only responses have are ignored, so that a response can be edited and sent back.
+   */
   private static final Set<String> FIELDS =
       Set.of("every", "keep", "volume", "everySeconds", "next", "lastError");
 

@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Computes snapshot sizes within a time limit, since all primaries must scan their indexes, and one may be unreachable. Safe for all threads that may wait. */
+/**
+ * Computes snapshot sizes within a time limit, since all primaries must scan their indexes, and one
+ * may be unreachable. Safe for all threads that may wait.
+ */
 public final class SnapshotSizes implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);

@@ -67,9 +67,12 @@ public final class ReplicaAdmission {
     this.setting = setting;
   }
 
-  /** Completes and checks a new volume's specification.
- * @param saysReplicas whether the request named a number
- * @throws Problem 422 */
+  /**
+   * Completes and checks a new volume's specification.
+   *
+   * @param saysReplicas whether the request named a number
+   * @throws Problem 422
+   */
   VolumeSpec admit(VolumeSpec asked, boolean saysReplicas) {
     ReplicaLimits limits = limits();
     int replicas = saysReplicas ? asked.live().replicas() : limits.byDefault(setting);
@@ -85,8 +88,11 @@ public final class ReplicaAdmission {
     return spec;
   }
 
-  /** Lowering the number of replicas is always allowed.
- * @throws Problem 422 */
+  /**
+   * Lowering the number of replicas is always allowed.
+   *
+   * @throws Problem 422
+   */
   void admitChange(Volume before, Volume after) {
     if (after.live().replicas() > before.live().replicas()) {
       require(limits(), after.live().replicas(), "");

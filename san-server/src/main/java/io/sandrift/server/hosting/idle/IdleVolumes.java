@@ -48,15 +48,16 @@ public final class IdleVolumes implements AutoCloseable {
   private static final Duration AFTER_CHANGE = Duration.ofMillis(50);
   private static final Duration WHILE_WORKING = Duration.ofMillis(300);
 
-  /** Work that changes no map and copies nothing for so long makes way for other volumes. */
+  /** Work that changes no map and copies nothing for this long yields to other volumes. */
   private static final Duration STUCK = Duration.ofMinutes(2);
 
   /**
-   * The first holder closes a volume. The others try after so long, since it may be closed there.
+   * The first holder closes a volume. The other holders try after this delay, since the volume may
+   * already be closed at the first.
    */
   private static final Duration HEAD_START = Duration.ofSeconds(10);
 
-  /** What is remembered of an open volume; times are nanoseconds. */
+  /** The tracked state of an open volume; times are nanoseconds. */
   private static final class Watch {
     int mapVersion = -1;
     long changedAt;
@@ -131,9 +132,7 @@ public final class IdleVolumes implements AutoCloseable {
             });
   }
 
-  /**
-   * To be told every few seconds; each time is followed by a round, if one may have anything to do.
-   */
+  /** Must be called every few seconds. Each call triggers a round, if there may be work. */
   public void follow(ReconcileInputs current) {
     boolean isNews = !current.equals(outlook);
     outlook = current;
@@ -220,7 +219,7 @@ public final class IdleVolumes implements AutoCloseable {
             CompletableFuture.allOf(asked).exceptionally(silent -> null), (opened, told) -> opened);
   }
 
-  /** Completes when its replicas are there, and tell their standings. */
+  /** Completes when the lineage's replicas exist and report their status. */
   private CompletableFuture<HostedLineage> openHere(VolumeId id, Duration time) {
     return hosting
         .open(id, time)

@@ -12,9 +12,7 @@ import io.sandrift.volume.partition.PartitionMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/**
- * What this server's disk has of a closed volume, held against its map. Never waits for the disk.
- */
+/** Compares this server's stored data of a closed volume with its map. Never waits for the disk. */
 final class LocalCopies {
 
   /**

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether anything would happen to a volume's replicas if it were open. A server that is away stays
- * in the sets of closed volumes until they can be rebuilt: it misses no write. Pure; for one
- * outlook and one thread.
+ * Decides whether a volume's replicas would change if it were open. An absent server stays in the
+ * sets of closed volumes until they can be rebuilt, since it misses no write. Pure; for one set of
+ * inputs and one thread.
  */
 final class PlacementNeeds {
 
-  /** Most partitions of most volumes ask the same. */
+  /** A cache key: most partitions of most volumes have the same inputs. */
   private record Question(List<ServerId> replicas, List<ServerId> inSync, int wanted) {}
 
   private static final int MOST_ANSWERS = 20_000;
@@ -64,13 +64,13 @@ final class PlacementNeeds {
   private boolean hasStep(VolumeId volume, PartitionEntry entry, int wanted) {
     List<ServerId> members = entry.inSync().stream().filter(servers::isPresent).toList();
     if (members.isEmpty()) {
-      return false; // nobody could lead
+      return false; // no replica could be primary
     }
     if (entry.replicas().stream().filter(servers::isPresent).count() > members.size()) {
       return true; // a join
     }
-    // Who leads a closed volume doesn't matter, so a drain opens none. A hand-over must not hide
-    // the next step either.
+    // It doesn't matter which replica is a closed volume's primary, so a drain opens no
+    // volume. A hand-over must not hide the next step either.
     PartitionEntry led =
         entry.next(
             entry.replicas().stream()

@@ -61,8 +61,8 @@ final class WorkBacklog {
   }
 
   /**
-   * So many closed volumes whose turn it is. They go to the end of the line, until their work is
-   * done.
+   * Returns up to this many closed volumes whose turn it is. They move to the end of the queue
+   * until their work is done.
    */
   List<VolumeId> next(int most) {
     List<VolumeId> next =

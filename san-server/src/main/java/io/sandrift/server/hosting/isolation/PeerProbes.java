@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether anybody answers. It asks the server that answered last; only if there is none,
- * all of them and ZooKeeper. Leases wouldn't tell: they also end when the disk hangs, or when the
- * few servers die that share partitions with this one. Safe for all threads; never blocks.
+ * Checks whether any other server or ZooKeeper answers. It asks the server that answered last; only
+ * if there is none, all servers and ZooKeeper. Leases can't show this: they also end when the disk
+ * hangs, or when the few servers that share partitions with this one die. Safe for all threads;
+ * never blocks.
  */
 final class PeerProbes {
 
@@ -40,12 +41,12 @@ final class PeerProbes {
     this.zookeeper = zookeeper;
   }
 
-  /** Answers the others from now on. */
+  /** Starts answering other servers' probes. */
   void answer() {
     peers.serve(PING, (from, request) -> CompletableFuture.completedFuture(NOTHING));
   }
 
-  /** Asks again; returns who has answered since the last time. */
+  /** Probes again, and returns the answers since the last call. */
   Heard nextRound(Set<ServerId> servers) {
     ServerId last = answered.getAndSet(null);
     boolean hasZooKeeper = hasZooKeeperAnswered.getAndSet(false);
@@ -62,7 +63,7 @@ final class PeerProbes {
     peers.ask(server, PING, NOTHING, ANSWER_LIMIT).thenRun(() -> answered.set(server));
   }
 
-  /** Past Curator, which would queue the questions and repeat them. */
+  /** Bypasses Curator, which would queue and retry the requests. */
   private void askZooKeeper() {
     try {
       zookeeper

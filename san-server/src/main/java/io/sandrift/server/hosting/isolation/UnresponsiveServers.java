@@ -40,8 +40,8 @@ public final class UnresponsiveServers {
   }
 
   /**
-   * Those of the servers that don't answer; waits for 2 s at most. If several are asked and none
-   * answers, it names none: more likely this server is cut off, or has stood still.
+   * Returns the servers that don't answer; waits for 2 s at most. If several are asked and none
+   * answers, it returns none: more likely this server is cut off, or was paused.
    */
   public synchronized Set<ServerId> silent(Set<ServerId> servers) {
     long now = nanoTime.getAsLong();
@@ -53,7 +53,7 @@ public final class UnresponsiveServers {
     return silent.size() > 1 && silent.size() == others.size() ? Set.of() : silent;
   }
 
-  /** A silence holds the longer, the longer it was waited for. */
+  /** The longer the wait for a silent server was, the longer that result is cached. */
   private void ask(List<ServerId> servers, long began) {
     Map<ServerId, CompletableFuture<Boolean>> answers = new HashMap<>();
     servers.forEach(server -> answers.put(server, answers(server)));

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Who is in the cluster, asked of ZooKeeper itself. Nothing here blocks. */
+/** Reads the cluster's members directly from ZooKeeper. Nothing here blocks. */
 interface ClusterMembers {
 
   /**

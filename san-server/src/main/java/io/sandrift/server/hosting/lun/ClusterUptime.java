@@ -32,7 +32,7 @@ final class ClusterUptime {
     this.members = members;
   }
 
-  /** Answers the others from now on; to be called before this server is a member. */
+  /** Starts answering other servers. Call this before this server becomes a member. */
   void serve() {
     peers.serve(
         TOPIC,

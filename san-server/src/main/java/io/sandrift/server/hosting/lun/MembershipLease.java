@@ -25,7 +25,7 @@ final class MembershipLease {
   private volatile Term term;
 
   /**
-   * @param sessionTimeout after which ZooKeeper ends a membership that it doesn't hear of
+   * @param sessionTimeout the silence after which ZooKeeper ends a membership
    */
   MembershipLease(Duration sessionTimeout, LongSupplier nanoClock) {
     this.lengthNanos = sessionTimeout.toNanos() * 2 / 3;
@@ -33,7 +33,7 @@ final class MembershipLease {
     this.term = new Term(0, nanoClock.getAsLong());
   }
 
-  /** The number of the membership that surely stands now; 0 if that isn't sure. Any thread. */
+  /** The number of the membership that is certainly valid now; 0 if in doubt. Any thread. */
   long current() {
     Term now = term;
     return now.membership() != 0 && nanoClock.getAsLong() - now.untilNanos() < 0

@@ -74,7 +74,7 @@ final class UnitAgreement {
   private boolean needsRefresh;
   private long pendingSinceNanos;
 
-  /** A change, and who awaits it. */
+  /** A queued change, and the future for its result. */
   private record Waiting<R>(UnitChange<R> change, Listener<R> listener) {}
 
   /**
@@ -232,9 +232,9 @@ final class UnitAgreement {
   }
 
   /**
-   * Writes the state that follows {@code now}, and settles what is there then.
+   * Writes the state that follows {@code now}, and settles the stored state.
    *
-   * @return whether that is what was to be written; false when another server was first
+   * @return whether the intended state was written; false if another server wrote first
    */
   private CompletableFuture<Boolean> write(UnitState now, UnitState next, long until) {
     UnitState stamped = next.stamped(ThreadLocalRandom.current().nextLong());
@@ -263,7 +263,7 @@ final class UnitAgreement {
                     .thenApply(done -> true);
               }
               if (found.revision() < written.revision()) {
-                // Not written, and nobody else's either: once more.
+                // Neither this write nor another server's took effect: try again.
                 return CompletableFuture.completedFuture(false);
               }
               return settle(found, entry.get().content(), entry.get().changedAt(), until)
@@ -308,7 +308,8 @@ final class UnitAgreement {
     boolean isWitness = unit.wasSettled();
     CompletableFuture<Void> quiet =
         unit.takeOver(state).copy().orTimeout(limitNanos, TimeUnit.NANOSECONDS);
-    // A primary that has lost ZooKeeper alone goes on with what it has admitted, unless it is told.
+    // A primary that has lost only ZooKeeper continues the requests that it has admitted,
+    // unless it is told.
     Set<ServerId> alsoTo = state.abortsTasks() ? fence.primaries() : Set.of();
     return spreading
         .takeOver(volume, state.revision(), content, alsoTo, changedAt, until)
@@ -355,7 +356,7 @@ final class UnitAgreement {
   /** All servers were down since the state was written, so its volatile parts are dropped. */
   private CompletableFuture<Void> losePower(UnitState state, long until) {
     Optional<UnitState> left = UnitRules.loseEverythingVolatile().from(state).next();
-    log.info("Volume '{}': no server was left; what did not have to persist is forgotten", name);
+    log.info("Volume '{}': all servers were down; its non-persistent SCSI state is dropped", name);
     return write(state, left.orElseThrow(), until).thenApply(isWritten -> null);
   }
 

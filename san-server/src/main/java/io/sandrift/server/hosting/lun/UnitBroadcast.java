@@ -37,7 +37,7 @@ final class UnitBroadcast {
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
   /**
-   * What came of a message.
+   * The result of a broadcast.
    *
    * @param servers the servers that applied the message, and this one
    * @param isWitnessed whether another server has already used an earlier state
@@ -166,7 +166,9 @@ final class UnitBroadcast {
                 if (failure == null) {
                   outcome.complete(answer);
                 } else if (kind == Kind.FENCE && isUnknownTopic(failure)) {
-                  // An earlier version: to wait for it would hold up all resets during an upgrade.
+                  // The peer runs an earlier version. Waiting for it would block all resets during
+                  // an
+                  // upgrade.
                   outcome.complete(Answer.NOT_SERVED);
                 } else {
                   askWhetherItMatters(failure);

@@ -22,7 +22,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
 
   private static final int HEADER_BYTES = 25;
 
-  /** What is to be done. */
+  /** The requested action. */
   enum Kind {
     /** Adopt the state; answered once all commands that it aborts have ended. */
     TAKE_OVER(1),
@@ -42,13 +42,13 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
     }
   }
 
-  /** What was done. */
+  /** The action's result. */
   enum Answer {
     /** The volume isn't served here. */
     NOT_SERVED(0),
     /** Done. */
     DONE(1),
-    /** Done, by a process that has gone by an earlier state of this unit already. */
+    /** Done, by a process that has already used an earlier state of this unit. */
     DONE_BY_WITNESS(2);
 
     private final int wireValue;
@@ -69,7 +69,7 @@ record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
   }
 
   /**
-   * @throws IllegalArgumentException if the bytes are none
+   * @throws IllegalArgumentException if the bytes are not a valid message
    */
   static UnitMessage decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.lun;
 import io.sandrift.volume.catalog.VolumeName;
 
 /**
- * Whose logical unit it is.
+ * Identifies a logical unit.
  *
  * @param point the number of the volume's snapshot; 0 for the volume itself
  */

@@ -3,13 +3,13 @@ package io.sandrift.server.hosting.lun;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Where the states of logical units are kept for all servers. Nothing here blocks. */
+/** Stores the states of logical units for all servers. Nothing here blocks. */
 interface UnitRegister {
 
   /**
-   * What is kept for a volume.
+   * A volume's stored state.
    *
-   * @param changedAt when it became that, on the clock by which memberships begin ({@link
+   * @param changedAt when it was written, on the clock by which memberships begin ({@link
    *     ClusterMembers})
    */
   record Entry(byte[] content, long changedAt) {}

@@ -1,11 +1,10 @@
 /**
- * How the servers agree on the state of a logical unit: it lies in ZooKeeper, is changed there by
- * compare-and-set, and holds when all servers have taken it over.
+ * How the servers agree on the state of a logical unit. The state is in ZooKeeper, is changed there
+ * by compare-and-set, and takes effect when all servers have adopted it.
  *
- * <p>{@link io.sandrift.server.hosting.lun.ClusterUnits} is made by the node's wiring and gives
- * each presented volume its {@link io.sandrift.server.scsi.unit.SharedUnit}. Everything here runs
- * on {@code units}, a thread of its own, and never waits there. Imports scsi, peer calls,
- * membership and Curator; knows neither sessions nor the store.
+ * <p>The node creates {@link io.sandrift.server.hosting.lun.ClusterUnits}, which gives each
+ * presented volume its {@link io.sandrift.server.scsi.unit.SharedUnit}. Everything here runs on the
+ * thread {@code units}, and never blocks it. This package knows neither sessions nor the store.
  */
 @NullMarked
 package io.sandrift.server.hosting.lun;

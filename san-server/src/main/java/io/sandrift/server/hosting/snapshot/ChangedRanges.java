@@ -26,7 +26,10 @@ public record ChangedRanges(List<Range> ranges, long next) {
     ranges = List.copyOf(ranges);
   }
 
-  /** Joins what several servers have found from {@code offset} on, as far as all have looked. */
+  /**
+   * Merges the ranges that several servers found from {@code offset} on, up to where all have
+   * searched.
+   */
   static ChangedRanges merge(Collection<ChangedRanges> pages, long offset, long sizeBytes) {
     long end =
         pages.stream()

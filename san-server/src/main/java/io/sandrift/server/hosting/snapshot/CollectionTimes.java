@@ -5,15 +5,18 @@ import io.sandrift.volume.lineage.Point;
 import java.time.Duration;
 
 /**
- * When one lineage's store is due for a pass that frees what nobody sees. Pure; times are
- * nanoseconds.
+ * Decides when a lineage's store is due for a pass that frees data that no view reads. Pure; times
+ * are nanoseconds.
  */
 final class CollectionTimes {
 
   /** Other servers may still send writes and copies that are older than a change. */
   static final Duration FOLLOW_UP = Duration.ofSeconds(30);
 
-  /** Clones write over what only they have kept, and no change tells of that. */
+  /**
+   * Clones overwrite data that only they still referred to, and no change notification reports
+   * that.
+   */
   static final Duration ROUTINE = Duration.ofMinutes(5);
 
   private long ended = -1;

@@ -44,7 +44,8 @@ final class Cut {
   private final Map<ServerId, Map<UUID, Long>> numbers = new HashMap<>();
 
   /**
-   * To be made before the lineages are changed in ZooKeeper: whoever leads later reads the change.
+   * Must be created before the lineages are changed in ZooKeeper, so that any later primary reads
+   * the change.
    */
   Cut(Set<VolumeId> ids, OpenLineages lineages, PeerRpc rpc) {
     this.lineages = lineages;
@@ -52,7 +53,7 @@ final class Cut {
     all(ids, lineages::freshMap).forEach((id, map) -> primaries.put(id, new Primaries(map)));
   }
 
-  /** Has all primaries know the lineages as they were written. */
+  /** Makes all primaries load the lineages as they were written. */
   void announce(List<Lineage> written) {
     for (Lineage lineage : written) {
       Primaries its = primaries.get(lineage.id());
@@ -115,7 +116,7 @@ final class Cut {
         });
   }
 
-  /** Side by side. */
+  /** Runs the calls in parallel. */
   private static <T> Map<VolumeId, T> all(
       Set<VolumeId> ids, Function<VolumeId, CompletableFuture<T>> work) {
     Map<VolumeId, CompletableFuture<T>> begun =

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The lineages among what this server hosts. */
+/** The hosted lineages, as cuts need them. */
 record CutLineages(
     HostedLineages volumes,
     ExtentStore store,

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what this server's index says of the partitions that it leads. Blocks on the disk. */
+/**
+ * Answers queries from this server's index, for the partitions of which it is primary. Blocks on
+ * the disk.
+ */
 final class IndexSurvey {
 
   static final Topic<AskChanges, ChangedRanges> CHANGES =
@@ -77,7 +80,7 @@ final class IndexSurvey {
             ask,
             ask.since() == null ? null : views.get(ask.since()),
             Objects.requireNonNull(views.get(ask.to())));
-    // What was deleted meanwhile may have lost layers.
+    // A view that was deleted meanwhile may have lost layers.
     requireBoth(ask, views(ask.share()));
     return page;
   }

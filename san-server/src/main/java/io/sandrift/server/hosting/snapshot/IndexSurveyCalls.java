@@ -44,7 +44,8 @@ final class IndexSurveyCalls {
             primaries,
             IndexSurvey.CHANGES,
             share -> new IndexSurvey.AskChanges(share, sinceNumber, to, offset, enough));
-    // A backup relies on the answer, and who has lost a partition may have freed it.
+    // A backup relies on the answer, and a server that has lost a partition may have freed
+    // its data.
     if (!primaries.stayedUntil(primaries(lineage).map())) {
       throw new RetryableSnapshotException("partitions are changing their servers");
     }

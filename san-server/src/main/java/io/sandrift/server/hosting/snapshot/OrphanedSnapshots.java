@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes points that nobody is taking any more; each would keep its lineage from further
- * snapshots. One round at a time.
+ * Removes pending points that no server is taking any more, since each would block further
+ * snapshots of its lineage. One round at a time.
  */
 final class OrphanedSnapshots {
 
@@ -80,7 +80,7 @@ final class OrphanedSnapshots {
     }
     long own = zookeeper.getZookeeperClient().getZooKeeper().getSessionId();
     if (coordinators.contains(own)) {
-      live.remove(own); // it gave a cut up while ZooKeeper was away
+      live.remove(own); // the server abandoned a cut while ZooKeeper was unreachable
     }
     if (!live.containsAll(coordinators)) {
       lineages.removeOrphans(live);

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Who leads the partitions of a lineage, by one map. Pure. */
+/** The primaries of a lineage's partitions, by one map. Pure. */
 record Primaries(PartitionMap map) {
 
   /** The partitions that each server leads. */
@@ -24,8 +24,8 @@ record Primaries(PartitionMap map) {
   }
 
   /**
-   * Whether no other server can have led any of them until that map. To lose the lead and get it
-   * back takes two changes of an entry.
+   * Whether no other server can have been primary of any partition until that map. Losing the role
+   * and regaining it takes two changes of an entry.
    */
   boolean stayedUntil(PartitionMap later) {
     return IntStream.range(0, map.size())

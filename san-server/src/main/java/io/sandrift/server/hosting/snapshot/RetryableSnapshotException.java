@@ -8,7 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * What another attempt may not meet: a server that doesn't answer, a partition that changes hands.
+ * A failure that a retry may avoid, such as a server that doesn't answer or a partition that
+ * changes its primary.
  */
 final class RetryableSnapshotException extends RuntimeException {
 
@@ -23,7 +24,7 @@ final class RetryableSnapshotException extends RuntimeException {
     super(what, cause);
   }
 
-  /** Waits for something that has a deadline of its own; its failure is a setback. */
+  /** Waits for a future that has its own deadline. Its failure is retryable. */
   static <T> T await(CompletableFuture<T> future) {
     try {
       return future.get();
@@ -36,9 +37,9 @@ final class RetryableSnapshotException extends RuntimeException {
   }
 
   /**
-   * Tries something until it meets no setback.
+   * Repeats an action until it ends without a retryable failure.
    *
-   * @param failure begins the message if the time is over first
+   * @param failure the start of the error message on timeout
    */
   static <T> T overcome(Duration limit, String failure, Supplier<T> attempt) {
     long deadline = System.nanoTime() + limit.toNanos();

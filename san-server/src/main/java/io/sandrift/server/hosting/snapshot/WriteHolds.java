@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 /** A primary's part in cuts; see {@link Cut}. Never blocks. */
 final class WriteHolds {
 
-  /** Has a server know lineages, at least up to those numbers. */
+  /** Makes a server load lineages, at least up to those numbers. */
   static final Topic<Numbers, Boolean> LEARN =
       Topic.json("lineage.learn", Numbers.class, Boolean.class).since(Snapshots.PROTOCOL);
 
@@ -47,7 +47,7 @@ final class WriteHolds {
     this.timer = timer;
   }
 
-  /** Answers from now on, each time with whether it was done. */
+  /** Starts answering. Each answer says whether the step was done. */
   void serve(PeerRpc rpc) {
     rpc.serve(LEARN, (from, asked) -> each(asked.numbers(), WriteHolds::learn));
     rpc.serve(

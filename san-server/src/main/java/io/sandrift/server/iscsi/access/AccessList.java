@@ -9,12 +9,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The initiators that may use one volume. Immutable.
- * @param isOpen whether initiators are allowed unless a rule denies them; if false, a rule must allow them
+/**
+ * The initiators that may use one volume. Immutable.
+ *
+ * @param isOpen whether initiators are allowed unless a rule denies them; if false, a rule must
+ *     allow them
  * @param rules at most {@link #MOST_RULES}
- * @param chapUsers the encrypted secrets by user name; if there is any, every initiator must authenticate
+ * @param chapUsers the encrypted secrets by user name; if there is any, every initiator must
+ *     authenticate
  * @param mutual the target's credentials for mutual CHAP, or null
- * @param tied the initiator patterns that each CHAP user is restricted to; a user without an entry is unrestricted */
+ * @param tied the initiator patterns that each CHAP user is restricted to; a user without an entry
+ *     is unrestricted
+ */
 public record AccessList(
     boolean isOpen,
     List<AccessRule> rules,
@@ -124,8 +130,11 @@ public record AccessList(
     return new AccessList(isOpen, rules, changed, mutual, tied);
   }
 
-  /** Restricts this user to these initiators. An empty list lifts the restriction.
- * @throws IllegalArgumentException if there is no such user */
+  /**
+   * Restricts this user to these initiators. An empty list lifts the restriction.
+   *
+   * @throws IllegalArgumentException if there is no such user
+   */
   AccessList withTie(String name, List<InitiatorPattern> initiators) {
     if (!chapUsers.containsKey(name)) {
       throw new IllegalArgumentException(

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record AccessRule(boolean isAllowed, String initiator, String network) {
 
-  /** 
- * @throws IllegalArgumentException if both criteria are empty, or one is invalid */
+  /**
+   * @throws IllegalArgumentException if both criteria are empty, or one is invalid
+   */
   public AccessRule {
     if (!initiator.isEmpty()) {
       initiator = new InitiatorPattern(initiator).value();

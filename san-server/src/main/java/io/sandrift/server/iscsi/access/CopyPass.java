@@ -2,11 +2,14 @@ package io.sandrift.server.iscsi.access;
 
 import java.time.Instant;
 
-/** Credentials with which a command copies a volume, regardless of the volume's access list.
+/**
+ * Credentials with which a command copies a volume, regardless of the volume's access list.
+ *
  * @param initiator the name to log in under
  * @param user the CHAP name
  * @param secret the CHAP secret
- * @param expires when the pass stops working for logins; existing sessions stay */
+ * @param expires when the pass stops working for logins; existing sessions stay
+ */
 public record CopyPass(String initiator, String user, String secret, Instant expires) {
 
   @Override

@@ -19,8 +19,14 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Issues passes with which an administrator's command copies a volume that its access list would deny. The list doesn't change, and no other initiator gains access.
- * <p>A pass is an initiator name and a CHAP user with its secret. Both are derived from the cluster's secret, the volume and the hour. So every server can verify a pass without storing it, and each pass expires by itself, even if the command was killed. Safe for all threads. */
+/**
+ * Issues passes with which an administrator's command copies a volume that its access list would
+ * deny. The list doesn't change, and no other initiator gains access.
+ *
+ * <p>A pass is an initiator name and a CHAP user with its secret. Both are derived from the
+ * cluster's secret, the volume and the hour. So every server can verify a pass without storing it,
+ * and each pass expires by itself, even if the command was killed. Safe for all threads.
+ */
 final class CopyPasses {
 
   private static final String PURPOSE = "sandrift: passes for copying volumes, 1";
@@ -31,7 +37,10 @@ final class CopyPasses {
   /** A pass is good for the rest of the hour in which it is given, and the next one. */
   private static final Duration PERIOD = Duration.ofHours(1);
 
-  /** All passes use this user, so a command that logs in with a renewed secret reinstates its own session. */
+  /**
+   * All passes use this user, so a command that logs in with a renewed secret reinstates its own
+   * session.
+   */
   private static final String USER = "copy";
 
   private static final int NONCE_BYTES = 8;
@@ -41,8 +50,9 @@ final class CopyPasses {
   private final SecretKeySpec key;
   private final InstantSource clock;
 
-  /** 
- * @param clusterSecret the secret that all servers share */
+  /**
+   * @param clusterSecret the secret that all servers share
+   */
   CopyPasses(byte[] clusterSecret, InstantSource clock) {
     this.key =
         new SecretKeySpec(
@@ -58,8 +68,11 @@ final class CopyPasses {
     return pass(volume, PREFIX + drawn + "." + mark(volume, drawn));
   }
 
-  /** Renews a pass for a command that is still copying: the same name with a new secret.
- * @throws IllegalArgumentException if the name doesn't belong to a pass for this volume */
+  /**
+   * Renews a pass for a command that is still copying: the same name with a new secret.
+   *
+   * @throws IllegalArgumentException if the name doesn't belong to a pass for this volume
+   */
   CopyPass renew(VolumeId volume, String initiator) {
     if (!isFor(volume, initiator)) {
       throw new IllegalArgumentException(

@@ -5,7 +5,10 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** An address range in CIDR notation (RFC 4632), such as {@code 10.1.0.0/16}, or a single address. Two networks are equal if they cover the same addresses. */
+/**
+ * An address range in CIDR notation (RFC 4632), such as {@code 10.1.0.0/16}, or a single address.
+ * Two networks are equal if they cover the same addresses.
+ */
 public final class Network {
 
   private static final Pattern ADDRESS = Pattern.compile("[0-9]+(\\.[0-9]+){3}|[0-9a-fA-F:.]*:.*");

@@ -10,7 +10,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Encrypts secrets for ZooKeeper, with AES-256-GCM and a key derived from the cluster's secret. Each secret's purpose is authenticated with it, so one secret can't be substituted for another. */
+/**
+ * Encrypts secrets for ZooKeeper, with AES-256-GCM and a key derived from the cluster's secret.
+ * Each secret's purpose is authenticated with it, so one secret can't be substituted for another.
+ */
 final class SecretCipher {
 
   private static final int NONCE_BYTES = 12;
@@ -20,8 +23,9 @@ final class SecretCipher {
   private final SecureRandom random = new SecureRandom();
   private final SecretKeySpec key;
 
-  /** 
- * @param clusterSecret the secret that all servers share */
+  /**
+   * @param clusterSecret the secret that all servers share
+   */
   SecretCipher(byte[] clusterSecret) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");

@@ -309,7 +309,7 @@ public final class LoginPhase {
       case SEND_TARGETS -> error("SendTargets in the login phase; it belongs after it");
       case AUTH_METHOD, CHAP_A, CHAP_I, CHAP_C, CHAP_N, CHAP_R -> {
         // jSCSI sends AuthMethod=None in the operational stage. That is harmless: an initiator
-// that must authenticate can't reach this stage without doing so.
+        // that must authenticate can't reach this stage without doing so.
         boolean isHarmless = key == TextKey.AUTH_METHOD && pair.value().equals("None");
         yield state == State.SECURITY || isHarmless
             ? null

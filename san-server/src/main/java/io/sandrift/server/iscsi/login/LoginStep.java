@@ -27,9 +27,13 @@ public sealed interface LoginStep {
    */
   record Failed(LoginResponse response, String reason) implements LoginStep {}
 
-  /** Send nothing yet: the login is being routed. Pass the decision to {@link LoginPhase#decided}, or, for a relay, forward the request to the chosen server.
- * @param request with a reference to its data, owned by the caller
- * @param isWhole whether the request is all that the initiator has sent */
+  /**
+   * Send nothing yet: the login is being routed. Pass the decision to {@link LoginPhase#decided},
+   * or, for a relay, forward the request to the chosen server.
+   *
+   * @param request with a reference to its data, owned by the caller
+   * @param isWhole whether the request is all that the initiator has sent
+   */
   record Waiting(LoginRequest request, boolean isWhole, CompletableFuture<TargetLookup> decision)
       implements LoginStep {
     @Override
@@ -41,8 +45,12 @@ public sealed interface LoginStep {
   /** Send the response, which names the address, then close the connection. */
   record Redirected(LoginResponse response, TargetAddress address) implements LoginStep {}
 
-  /** The login has succeeded. Set up the session, give the response its TSIH and command window, and send it; or send a refusal instead.
- * @param response still has the request's TSIH, and a window of one command */
+  /**
+   * The login has succeeded. Set up the session, give the response its TSIH and command window, and
+   * send it; or send a refusal instead.
+   *
+   * @param response still has the request's TSIH, and a window of one command
+   */
   record Completed(LoginOutcome outcome, LoginResponse response) implements LoginStep {
 
     /**

@@ -7,10 +7,14 @@ import java.util.concurrent.CompletableFuture;
 /** The result of looking up a login's target. */
 public sealed interface TargetLookup {
 
-  /** This server serves the login.
- * @param portalGroupTag of the portal that the connection came in through, 0 to 65535; not used for discovery
- * @param targetAlias a name for people, or empty
- * @param authentication the authentication required of the initiator */
+  /**
+   * This server serves the login.
+   *
+   * @param portalGroupTag of the portal that the connection came in through, 0 to 65535; not used
+   *     for discovery
+   * @param targetAlias a name for people, or empty
+   * @param authentication the authentication required of the initiator
+   */
   record Found(int portalGroupTag, String targetAlias, Authentication authentication)
       implements TargetLookup {
 
@@ -22,20 +26,36 @@ public sealed interface TargetLookup {
     }
   }
 
-  /** The login is redirected to another portal. This happens before authentication, as initiators expect, and reveals only an address.
- * @param permanently whether the initiator should forget this address; a move for load balancing is temporary */
+  /**
+   * The login is redirected to another portal. This happens before authentication, as initiators
+   * expect, and reveals only an address.
+   *
+   * @param permanently whether the initiator should forget this address; a move for load balancing
+   *     is temporary
+   */
   record Moved(TargetAddress address, boolean permanently) implements TargetLookup {}
 
-  /** This server relays the connection to another portal, for initiators or networks that can't follow a redirect. Occurs only as the answer of an {@link Undecided}, as it ends the login at this server.
- * @param ended run once the initiator's connection has ended */
+  /**
+   * This server relays the connection to another portal, for initiators or networks that can't
+   * follow a redirect. Occurs only as the answer of an {@link Undecided}, as it ends the login at
+   * this server.
+   *
+   * @param ended run once the initiator's connection has ended
+   */
   record Relayed(TargetAddress address, Runnable ended) implements TargetLookup {}
 
-  /** Other servers are being asked. The answer comes within a bounded time, and is neither a failure nor another {@code Undecided}. */
+  /**
+   * Other servers are being asked. The answer comes within a bounded time, and is neither a failure
+   * nor another {@code Undecided}.
+   */
   record Undecided(CompletableFuture<TargetLookup> decision) implements TargetLookup {}
 
-  /** The login is refused, permanently or for now.
- * @param status a failure
- * @param reason for the log */
+  /**
+   * The login is refused, permanently or for now.
+   *
+   * @param status a failure
+   * @param reason for the log
+   */
   record Refused(LoginStatus status, String reason) implements TargetLookup {
 
     public Refused {

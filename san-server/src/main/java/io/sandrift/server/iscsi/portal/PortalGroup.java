@@ -2,7 +2,11 @@ package io.sandrift.server.iscsi.portal;
 
 import io.sandrift.load.membership.ServerId;
 
-/** Portal group tags (RFC 7143 clause 4.4.4). A single-path target has the same tag at all servers, so initiators see one disk at one address. A multipath target has a different tag at each server, so a host may log in to all of them, even with the same ISID. */
+/**
+ * Portal group tags (RFC 7143 clause 4.4.4). A single-path target has the same tag at all servers,
+ * so initiators see one disk at one address. A multipath target has a different tag at each server,
+ * so a host may log in to all of them, even with the same ISID.
+ */
 public final class PortalGroup {
 
   /** The tag of every single-path target. */

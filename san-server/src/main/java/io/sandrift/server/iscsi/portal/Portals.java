@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Picks the portal of a server that is in the client's network. Netmasks are unknown, so it picks the portal whose address shares the longest prefix with the portal that the client reached. */
+/**
+ * Picks the portal of a server that is in the client's network. Netmasks are unknown, so it picks
+ * the portal whose address shares the longest prefix with the portal that the client reached.
+ */
 public final class Portals {
 
   /** Ranks below a host name or an address of another family. */
@@ -17,9 +20,11 @@ public final class Portals {
 
   private Portals() {}
 
-  /** 
- * @param portals one server's portals; the first wins a tie, or if no address is known or of the same family
- * @param reached the portal as the client addressed it */
+  /**
+   * @param portals one server's portals; the first wins a tie, or if no address is known or of the
+   *     same family
+   * @param reached the portal as the client addressed it
+   */
   public static Optional<TargetAddress> nearest(
       List<TargetAddress> portals, TargetAddress reached) {
     TargetAddress nearest = null;
@@ -37,7 +42,10 @@ public final class Portals {
     return Optional.ofNullable(nearest);
   }
 
-  /** The redirect address for a client of a group portal. Such clients aren't relayed, so a local server's loopback address is replaced by the address at which the client reached this machine. */
+  /**
+   * The redirect address for a client of a group portal. Such clients aren't relayed, so a local
+   * server's loopback address is replaced by the address at which the client reached this machine.
+   */
   public static Optional<TargetAddress> fromGroup(
       List<TargetAddress> portals, TargetAddress reached) {
     return nearest(portals, reached)

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The limits of service classes: {@code /sandrift/limits/<class>} in ZooKeeper, and a copy in memory that applies while ZooKeeper is unreachable. Safe for all threads. */
+/**
+ * The limits of service classes: {@code /sandrift/limits/<class>} in ZooKeeper, and a copy in
+ * memory that applies while ZooKeeper is unreachable. Safe for all threads.
+ */
 public final class ClassLimits implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClassLimits.class);
   private static final int FORMAT = 1;

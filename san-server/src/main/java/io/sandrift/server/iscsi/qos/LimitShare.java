@@ -55,7 +55,9 @@ final class LimitShare {
     return demand;
   }
 
-  /** Adopts the excess count of a newly seen server, so that moving a session earns no new burst. */
+  /**
+   * Adopts the excess count of a newly seen server, so that moving a session earns no new burst.
+   */
   void meet(Demand other) {
     excess = Math.max(excess, other.excessSeconds());
   }

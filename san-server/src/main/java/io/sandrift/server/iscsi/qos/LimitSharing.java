@@ -15,7 +15,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Runs the rounds of active limiters, and exchanges their claims with the other servers: at most one call to each in a round. No round waits for an answer, so a server that hangs or doesn't know the topic is merely left out. Confined to its thread, except for {@link #wake}. */
+/**
+ * Runs the rounds of active limiters, and exchanges their claims with the other servers: at most
+ * one call to each in a round. No round waits for an answer, so a server that hangs or doesn't know
+ * the topic is merely left out. Confined to its thread, except for {@link #wake}.
+ */
 final class LimitSharing {
 
   private static final Topic<Claims, Claims> TOPIC =
@@ -23,7 +27,10 @@ final class LimitSharing {
   private static final Duration ROUND = Duration.ofMillis(250);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
-  /** Claims go to all servers at this interval of rounds, so that servers that lost contact find each other. */
+  /**
+   * Claims go to all servers at this interval of rounds, so that servers that lost contact find
+   * each other.
+   */
   private static final int TELL_ALL_EVERY = 12;
 
   private record Claims(Map<String, Claim> byVolume) {}

@@ -55,7 +55,10 @@ final class MountedVolume {
     }
   }
 
-  /** A session may still use a limiter that was just replaced. Takes no lock, because the caller holds the limiter's. */
+  /**
+   * A session may still use a limiter that was just replaced. Takes no lock, because the caller
+   * holds the limiter's.
+   */
   private void woke(Limiter which) {
     if (which.equals(limiter)) {
       onWake.accept(which);

@@ -191,7 +191,7 @@ final class DataFlow {
       return most;
     }
     // Always allow one command when idle: its response tells the initiator that the window
-// has reopened.
+    // has reopened.
     return (int) Math.max(spare / usualUnasked, underWay == 0 ? 1 : 0);
   }
 

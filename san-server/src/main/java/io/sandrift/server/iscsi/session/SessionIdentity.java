@@ -9,12 +9,16 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The identity of a session (RFC 7143 clause 4.4.3).
+/**
+ * The identity of a session (RFC 7143 clause 4.4.3).
+ *
  * @param targetName the target's iSCSI name; null in a discovery session
  * @param tsih the target's part of the session identifier, 1 to 65535
  * @param connectionId the CID of its one connection
- * @param id twelve hexadecimal digits that name the session for people and between servers; the same at every server
- * @param user the authenticated CHAP name; null without authentication */
+ * @param id twelve hexadecimal digits that name the session for people and between servers; the
+ *     same at every server
+ * @param user the authenticated CHAP name; null without authentication
+ */
 public record SessionIdentity(
     String initiatorName,
     Isid isid,

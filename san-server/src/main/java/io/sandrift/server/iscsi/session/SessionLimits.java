@@ -27,7 +27,10 @@ public record SessionLimits(
     }
   }
 
-  /** The limits for a new session. With thousands of sessions its window is smaller, so that full queues fit the heap. */
+  /**
+   * The limits for a new session. With thousands of sessions its window is smaller, so that full
+   * queues fit the heap.
+   */
   public SessionLimits beside(int sessions, long heapBytes) {
     long share = Math.max(1, heapBytes / HEAP_BYTES_PER_COMMAND / (sessions + 1));
     return share >= commands

@@ -24,7 +24,7 @@ final class TaskManagement {
       case TaskManagementRequest.ABORT_TASK -> abortTask(pdu);
       case TaskManagementRequest.ABORT_TASK_SET, TaskManagementRequest.CLEAR_TASK_SET -> {
         // The task set belongs to this nexus alone (TST 001b), so clearing it equals aborting
-// it.
+        // it.
         if (pdu.lun() == 0) {
           session.abortAndWaitForAll(() -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
         } else {
@@ -51,7 +51,7 @@ final class TaskManagement {
     Task before = session.aborted(pdu.referencedTaskTag());
     if (task == null && before != null && before.command.lun() == pdu.lun()) {
       // The task was ended already, perhaps by another nexus's reset, but still has I/O in
-// flight. Linux takes "no such task" for a failure, and resets in turn.
+      // flight. Linux takes "no such task" for a failure, and resets in turn.
       before.whenQuiet(() -> answer(pdu, TaskManagementResponse.FUNCTION_COMPLETE));
     } else if (task == null || task.command.lun() != pdu.lun()) {
       answer(pdu, TaskManagementResponse.TASK_DOES_NOT_EXIST);
@@ -63,7 +63,7 @@ final class TaskManagement {
   private void reset(TaskManagementRequest pdu, boolean isTarget) {
     CompletableFuture<Boolean> others = session.device().reset(session.nexus());
     // Abort this session's tasks at once, so that the reset doesn't catch commands sent
-// after it.
+    // after it.
     session.abortAndWaitForAll(
         () ->
             others.whenComplete(

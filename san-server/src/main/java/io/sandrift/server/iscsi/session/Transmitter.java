@@ -161,7 +161,11 @@ final class Transmitter {
     flushSoon();
   }
 
-  /** Hands the caller the room that {@link #room} gave for {@code dataLength} bytes. The batch keeps the rest of the buffer, because reads that wait for other servers are mostly short and numerous. */
+  /**
+   * Hands the caller the room that {@link #room} gave for {@code dataLength} bytes. The batch keeps
+   * the rest of the buffer, because reads that wait for other servers are mostly short and
+   * numerous.
+   */
   Room detach(int dataLength) {
     ByteBuf current = Objects.requireNonNull(batch);
     if (slab == null) {
@@ -235,7 +239,7 @@ final class Transmitter {
     ship();
     if (batch != null && !isRoomTaken && (slab == null || slab.rooms == 0)) {
       // An idle session would hold the buffer indefinitely. Detached rooms keep their own
-// references.
+      // references.
       batch.release();
       batch = null;
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What initiators have to prove, from the settings and the files that hold the secrets. */
+/** Builds the initiators' CHAP requirements from the settings and the secret files. */
 public final class ChapFiles {
 
   private static final Logger log = LoggerFactory.getLogger(ChapFiles.class);

@@ -38,7 +38,7 @@ public final class ClusterSecret {
   private static byte[] ofFile(Path file) throws SetupException {
     PrivateFile.requirePrivate(ServerSettings.CLUSTER_SECRET_FILE.key(), file);
     try {
-      // All of it: what has been part of the secret from the first start on stays that.
+      // Use all bytes: any that were part of the secret at the first start must remain so.
       byte[] secret = TextFile.exact(file).strip().getBytes(StandardCharsets.UTF_8);
       if (secret.length < MIN_BYTES) {
         throw new SetupException(

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 
-/** What the volumes lose with one server's data directory. */
+/** Describes the data that volumes lose with one server's data directory. */
 final class DirectoryLoss {
 
   private final ServerId server;

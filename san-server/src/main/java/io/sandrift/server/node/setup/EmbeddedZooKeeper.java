@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ZooKeeper of one member inside this process, for the server that has no ensemble: on the
- * loopback interface only, without its admin server and four-letter words, its transactions synced
- * to disk. Started and closed by the node's thread.
+ * A single-member ZooKeeper inside this process, for a server without an ensemble. It listens on
+ * loopback only, has no admin server or four-letter words, and syncs its transactions to disk.
+ * Started and closed by the node's thread.
  *
- * <p>ZooKeeper ends when it can't write, such as on a disk that somebody has filled. {@code
- * zookeeper-inside}, a thread of its own, starts it again where it was, once there is room.
+ * <p>ZooKeeper stops when it can't write, as on a full disk. The thread {@code zookeeper-inside}
+ * restarts it in place once there is room.
  */
 public final class EmbeddedZooKeeper implements AutoCloseable {
 
@@ -152,7 +152,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
       DataDirectory.requireFree(directory, directory.toFile().getUsableSpace());
       server.close();
       server = run(directory, port);
-      log.info("The ZooKeeper inside had ended, and runs again");
+      log.info("The embedded ZooKeeper had stopped, and was restarted");
     } catch (SetupException | RuntimeException e) {
       log.debug("The ZooKeeper inside can't run yet", e);
     }

@@ -18,9 +18,9 @@ public final class LocalZooKeeper implements AutoCloseable {
   }
 
   /**
-   * Starts it, on any free port of the loopback address.
+   * Starts ZooKeeper on any free loopback port.
    *
-   * @param dataDir exists; the caller sees to it that nobody else runs its ZooKeeper
+   * @param dataDir must exist; the caller ensures that no other process runs its ZooKeeper
    */
   public static LocalZooKeeper start(Path dataDir) throws SetupException {
     EmbeddedZooKeeper server =
@@ -36,7 +36,7 @@ public final class LocalZooKeeper implements AutoCloseable {
     }
   }
 
-  /** How this process speaks to it. */
+  /** The connection settings for this process. */
   public Ensemble ensemble() {
     return ensemble;
   }

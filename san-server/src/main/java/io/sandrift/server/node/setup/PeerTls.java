@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS between servers, by files in PEM: this server's certificate and key, and the authority that
- * both sides' certificates must come from. The cluster's secret is asked for all the same.
+ * TLS between servers, from PEM files: this server's certificate and key, and the authority that
+ * must have signed both sides' certificates. The cluster's secret is still required.
  */
 public final class PeerTls {
 

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** Certificates and keys as PEM, which is what authorities give. */
+/** Reads certificates and keys in PEM, the format that authorities issue. */
 public final class PemFiles {
 
   private static final Pattern CERTIFICATE =
@@ -95,7 +95,8 @@ public final class PemFiles {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
       } catch (InvalidKeySpecException e) {
-        // Of another algorithm; the encoding names it, but Java asks for it beforehand.
+        // The key uses another algorithm. The encoding names it, but Java needs to be told
+        // beforehand.
       }
     }
     throw new IOException("the key is none of RSA, EC, EdDSA");

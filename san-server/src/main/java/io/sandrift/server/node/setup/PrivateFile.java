@@ -32,8 +32,8 @@ public final class PrivateFile {
   }
 
   /**
-   * As {@link #firstLine}, with the byte-order mark that an editor may have put before it: where
-   * only our own processes compare it, it has been part of the password from the first start on.
+   * As {@link #firstLine}, but keeps a leading byte-order mark. Where only our own processes
+   * compare the password, the mark has been part of it since the first start.
    */
   static String exactFirstLine(String setting, Path path) throws SetupException {
     requirePrivate(setting, path);

@@ -19,8 +19,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a process of the cluster speaks to ZooKeeper: to an ensemble by its settings, to the one
- * inside a server by the password in that server's data directory.
+ * The connection settings for ZooKeeper: for an ensemble, from the settings; for an embedded
+ * ZooKeeper, from the password in its server's data directory.
  */
 public final class ZooKeeperAccess {
 
@@ -32,7 +32,7 @@ public final class ZooKeeperAccess {
   private ZooKeeperAccess() {}
 
   /**
-   * To the ensemble of {@code zookeeper.connect}.
+   * Access to the ensemble of {@code zookeeper.connect}.
    *
    * @throws SetupException if a file can't be used, or others can read it
    */
@@ -45,11 +45,11 @@ public final class ZooKeeperAccess {
   }
 
   /**
-   * To the one inside this server. Other users of the machine reach its port too, so it isn't open
-   * to them.
+   * Access to this server's embedded ZooKeeper. It needs a password, since other users of the
+   * machine can reach its port.
    *
-   * @param passwordFile made if missing
-   * @throws SetupException if it can't be used, or others can read it
+   * @param passwordFile created if missing
+   * @throws SetupException if the file can't be used, or others can read it
    */
   public static Ensemble inside(String connectString, Path passwordFile) throws SetupException {
     if (!Files.exists(passwordFile)) {
@@ -69,10 +69,10 @@ public final class ZooKeeperAccess {
   }
 
   /**
-   * The flags, but for its address, by which another server of this machine reaches the ZooKeeper
-   * inside one.
+   * The flags, except the address, with which another server on this machine reaches an embedded
+   * ZooKeeper.
    *
-   * @param dataDir that one's data directory
+   * @param dataDir the data directory of the server that embeds it
    */
   public static List<String> flagsForInside(Path dataDir) {
     return List.of(

@@ -28,8 +28,8 @@ final class GroupCommit {
   }
 
   /**
-   * For the ledger's thread. What fails waits for the next run. A change that finds no room for a
-   * new row doesn't hold up the others.
+   * Runs on the ledger's thread. Failed changes wait for the next run. A change that finds no room
+   * for a new row doesn't hold up the others.
    */
   void run() throws IOException {
     IOException failure = null;

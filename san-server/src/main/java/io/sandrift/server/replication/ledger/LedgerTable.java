@@ -74,7 +74,7 @@ final class LedgerTable {
   }
 
   /**
-   * To be called first. Writes nothing: the next commit mends what is torn or damaged.
+   * Must be called first. Writes nothing: the next commit repairs torn or damaged rows.
    *
    * @return false if rows may be lost, or the table is new
    */
@@ -177,7 +177,10 @@ final class LedgerTable {
     changed.put(0, header(rows));
   }
 
-  /** A row's content, or null if neither file has it. Notes what it takes to make them agree. */
+  /**
+   * A row's content, or null if neither file has it. Records the writes needed to make the files
+   * agree.
+   */
   private byte @Nullable [] reconcile(int row, byte[] firstFile, byte[] secondFile) {
     byte[] a = contentOf(row, firstFile);
     byte[] b = contentOf(row, secondFile);

@@ -4,7 +4,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Whose a row is: the volume's id (16 bytes), the partition's number plus one (4). */
+/** A row's partition: the volume's id (16 bytes), and the partition's number plus one (4). */
 record PartitionKey(VolumeId volume, int partition) {
 
   static PartitionKey read(ByteBuffer row) {

@@ -5,13 +5,12 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * What this server's disk says of one replica: its record, and which of its pieces have changed.
- * Called by one thread at a time, an event loop, and never waits for the disk; what is handed in is
- * run on any thread.
+ * The persistent state of one replica: its record, and which of its pieces have changed. Called by
+ * one event loop at a time, and never waits for the disk. Callbacks run on any thread.
  */
 public interface PartitionLedger {
 
-  /** What one mark stands for. */
+  /** The size of the piece that one mark covers. */
   int PIECE_BYTES = 64 * 1024;
 
   /** As last saved; {@link ReplicaRecord#NONE} if it never was. */

@@ -65,7 +65,7 @@ final class PartitionRecord implements TableChange {
 
   @Override
   public void failed() {
-    // They wait on, for a commit that succeeds.
+    // The waiters keep waiting for a successful commit.
   }
 
   /** Saves nothing from now on, and gives up its row. */

@@ -76,7 +76,7 @@ final class ResyncBitmap implements TableChange {
       if (!changed.isEmpty() || !staged.isEmpty()) {
         waiters.add(then);
         if (changed.isEmpty()) {
-          waiters.stage(); // the commit that is under way has all
+          waiters.stage(); // the running commit already includes all changes
         }
         return;
       }

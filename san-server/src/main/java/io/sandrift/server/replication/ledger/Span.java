@@ -34,7 +34,7 @@ final class Span {
   /** {@link #regionsWithPieces} at each of the last clearings, the latest first. */
   private final long[] recentRegions = new long[STICKY_CLEARINGS];
 
-  /** What the row should say. */
+  /** The regions that the row should have. */
   private long regions;
 
   /** Marked on the disk, and in every commit that is under way. */
@@ -50,7 +50,8 @@ final class Span {
     Span span = new Span(saved.span(), page);
     for (int word = 0; word < PiecePage.WORDS; word++) {
       int marks = 0;
-      // A piece outside of the saved regions was still waiting, and has not been written.
+      // A piece outside the saved regions was still waiting for its mark, so it was never
+      // written.
       if ((saved.regions() & regionOf(word)) != 0) {
         marks = isPageTrusted ? page.get(word) : -1;
       }

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.ledger;
 
 import java.io.IOException;
 
-/** What a partition wants from a group commit. Called on the ledger's thread, one at a time. */
+/** One partition's contribution to a group commit. Called on the ledger's thread, one at a time. */
 interface TableChange {
 
   /** Puts the changed rows. This commit serves all current waiters. */

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** What a secondary remembers of the primary that it follows. */
+/** A secondary's state about the primary that it follows. */
 final class FollowedPrimary {
 
   final ServerRun primary;
@@ -13,12 +13,14 @@ final class FollowedPrimary {
   /** The epoch that the primary's marks reached back to when the link was opened. */
   final long cleared;
 
-  /** Whether the primary has said that this copy equals its own, but for what is unfinished. */
+  /**
+   * Whether the primary has said that this replica equals its own, except for unfinished writes.
+   */
   boolean isWhole;
 
   private record Sent(long number, Range range) {}
 
-  /** What the primary has sent and not yet said to be finished, in the order of arrival. */
+  /** The writes that the primary has sent and not yet reported as finished, in order of arrival. */
   private final Queue<Sent> unfinished = new ArrayDeque<>(2);
 
   FollowedPrimary(ServerRun primary, LinkId link, long cleared) {
@@ -28,7 +30,8 @@ final class FollowedPrimary {
   }
 
   void received(Message.Write write) {
-    // One that was overtaken stays a little longer. That costs a takeover a needless copy at most.
+    // A write that finished out of order stays listed a little longer. At worst, a
+    // takeover copies it needlessly.
     while (!unfinished.isEmpty() && unfinished.element().number() < write.finished()) {
       unfinished.remove();
     }
@@ -37,7 +40,7 @@ final class FollowedPrimary {
     }
   }
 
-  /** What may be at this replica and not at another one, or the other way round. */
+  /** The ranges in which this replica may differ from another. */
   List<Range> unfinished() {
     return unfinished.stream().map(Sent::range).toList();
   }

@@ -6,9 +6,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an answer go once it is certain that no other server has taken over since the request came:
- * by the leases of all members, or, where clocks can't be relied on, by {@link LeaseRenewals} that
- * were asked for later.
+ * Releases an answer once it is certain that no other server has taken over since the request
+ * arrived. The proof is the leases of all members or, where clocks can't be relied on, {@link
+ * LeaseRenewals} that were requested after the request.
  */
 final class LeaseCheck {
 
@@ -45,9 +45,9 @@ final class LeaseCheck {
   }
 
   /**
-   * Has the members asked for a request that has come, where there are no leases.
+   * Without leases, requests a renewal from the members for a request that has just arrived.
    *
-   * @return the renewal that it needs
+   * @return the renewal that the request needs
    */
   long askFromNow() {
     long renewal = needNextRenewal();

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Asks other servers for {@link Leases}, and tells the primaries here of the answers.
+ * Requests {@link Leases} from other servers, and passes the answers to the local primaries.
  *
- * <p>An answer also shows that its sender still follows all links that this run of it has accepted,
- * but for those that it names. That holds without any clock. So where clocks can't be relied on,
- * one renewal confirms all reads and flushes that came before it was asked for.
+ * <p>An answer also shows that its sender still follows all links that its current process has
+ * accepted, except those that the answer names. This needs no clock. So where clocks can't be
+ * relied on, one renewal confirms all reads and flushes that arrived before it was requested.
  */
 final class LeaseRenewals {
 
@@ -25,10 +25,10 @@ final class LeaseRenewals {
   private final Leases leases;
   private final Map<PartitionId, Replica> replicas;
 
-  /** Those that the last periodic renewal has asked, or that were met since. */
+  /** The servers that the last periodic renewal asked, and those added since. */
   private final Set<ServerId> asked = new HashSet<>();
 
-  /** Those that are asked at the end of this batch, and who waits for each. */
+  /** The servers to ask at the end of this batch, each with the replicas that wait for it. */
   private final Map<ServerId, Set<Replica>> due = new HashMap<>();
 
   private long next = 1;

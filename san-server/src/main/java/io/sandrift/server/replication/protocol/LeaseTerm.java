@@ -1,9 +1,8 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * Until when something holds that one server has granted another: on the side that was granted it a
- * lease, on the other a promise. Shared by all partitions that it counts for, so that one answer
- * renews them all.
+ * The expiry of a grant between two servers: a lease for the receiver, a promise for the granter.
+ * All partitions that it covers share it, so one answer renews them all.
  */
 final class LeaseTerm {
 

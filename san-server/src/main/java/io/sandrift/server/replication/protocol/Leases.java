@@ -29,10 +29,10 @@ final class Leases {
   private final Map<ServerRun, LeaseTerm> granted = new HashMap<>();
   private final Map<ServerRun, LeaseTerm> promised = new HashMap<>();
 
-  /** Links of the primary's that this server has left, until the primary has heard of it. */
+  /** The links that this server has left, kept until their primary knows that. */
   private final Map<ServerId, Map<PartitionId, LinkId>> left = new HashMap<>();
 
-  /** What the other server has left, by its last answer. */
+  /** The links that each other server has left, by its last answer. */
   private final Map<ServerId, Map<PartitionId, LinkId>> heard = new HashMap<>();
 
   /**
@@ -52,7 +52,7 @@ final class Leases {
   Answer.Granted answer(ServerId primary, Message.AskLease ask, long now) {
     Map<PartitionId, LinkId> toTell = left.computeIfAbsent(primary, by -> new HashMap<>());
     ask.heard().forEach(toTell::remove);
-    // Kept beyond its end, for those who let others take over first.
+    // Kept after it expires, for replicas that let others take over first.
     promised.values().removeIf(term -> !term.holds(now - PROMISE));
     promised
         .computeIfAbsent(new ServerRun(primary, ask.process()), by -> new LeaseTerm(now))
@@ -93,8 +93,8 @@ final class Leases {
   }
 
   /**
-   * This server follows no longer; from now on answers say so. The newest link counts: a replica
-   * that was opened again may have accepted an older one that came late.
+   * Records that this server has left a link; later answers report that. The newest link counts,
+   * since a reopened replica may have accepted an older one that arrived late.
    */
   void left(ServerId primary, PartitionId partition, LinkId link) {
     left.computeIfAbsent(primary, by -> new HashMap<>())

@@ -3,10 +3,10 @@ package io.sandrift.server.replication.protocol;
 import java.util.Comparator;
 
 /**
- * What numbers the connection from a primary to a secondary. A secondary accepts one, and refuses
- * what an older one still brings.
+ * Identifies a link from a primary to a secondary. A secondary accepts one link, and refuses
+ * messages from older ones.
  *
- * @param since the epoch at which the primary began to lead
+ * @param since the epoch at which the primary took over
  * @param number counts the links that it has opened since
  */
 public record LinkId(long since, long number) implements Comparable<LinkId> {

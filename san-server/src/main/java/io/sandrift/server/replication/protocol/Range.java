@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-/** Bytes of a partition, one after the other. */
+/** A contiguous range of a partition's bytes. */
 public record Range(long offset, long length) {
 
   public Range {

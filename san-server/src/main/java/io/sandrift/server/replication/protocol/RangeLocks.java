@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /** Range locks for changes. A request that overlaps a held or queued range waits in order. */
 final class RangeLocks {
 
-  /** One that has taken a range, or waits for it. */
+  /** A lock on a range, held or awaited. */
   static final class Hold {
     final Range range;
     private final Consumer<Hold> then;
@@ -23,7 +23,10 @@ final class RangeLocks {
   private final List<Hold> taken = new ArrayList<>();
   private final List<Hold> waiting = new ArrayList<>();
 
-  /** Taken and not yet told. A queue, as each may release in turn, thousands deep. */
+  /**
+   * Locks that are granted, but whose callbacks haven't run. A queue, since each callback may
+   * release another lock, thousands deep.
+   */
   private final Queue<Hold> next = new ArrayDeque<>();
 
   private boolean isTelling;
@@ -43,7 +46,7 @@ final class RangeLocks {
     }
   }
 
-  /** Gives back what was taken; those that waited for it go on. */
+  /** Releases a lock, and lets its waiters continue. */
   void release(Hold hold) {
     if (!taken.remove(hold)) {
       return;
@@ -69,14 +72,14 @@ final class RangeLocks {
     }
   }
 
-  /** Nothing is protected any more: all that wait go on. */
+  /** Drops all locks, and lets all waiters continue. */
   void releaseAll() {
     while (!taken.isEmpty()) {
       release(taken.get(0));
     }
   }
 
-  /** What is taken now. */
+  /** The ranges locked now. */
   List<Range> taken() {
     return taken.stream().map(hold -> hold.range).toList();
   }

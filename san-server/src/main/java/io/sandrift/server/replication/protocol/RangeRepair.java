@@ -4,9 +4,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Mends a range in all copies, while the primary holds it: piece by piece it puts together what
- * they can still read, and hands that to each. Nobody leaves the set, so two copies that have
- * rotted in different places lose nothing. Used once.
+ * Repairs a range in all replicas while the primary holds its lock. Piece by piece, it combines the
+ * sectors that the replicas can still read, and sends the result to each. No replica leaves the
+ * set, so two replicas that are damaged in different places lose nothing. Used once.
  */
 final class RangeRepair {
 
@@ -58,7 +58,9 @@ final class RangeRepair {
             own -> {
               if (own == null) {
                 reply.end(
-                    RequestOutcome.DONE); // no rot, but a store that fails: the next read tells
+                    RequestOutcome
+                        .DONE); // not damaged data but a failing store: the next read will report
+                                // it
               } else {
                 gather(part, own, List.copyOf(leading.membership().members()).iterator(), true);
               }
@@ -75,7 +77,7 @@ final class RangeRepair {
       if (!soFar.isWhole() && outcome != RequestOutcome.FAILED) {
         outcome = haveAllTold ? RequestOutcome.FAILED : RequestOutcome.BUSY;
       }
-      // If this fails here, the copies still differ in nothing that can be read.
+      // If this fails locally, the replicas still agree on all readable data.
       writes.write(part, soFar, null, written -> step(part.end()));
       return;
     }

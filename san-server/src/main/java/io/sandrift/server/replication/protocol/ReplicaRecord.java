@@ -1,13 +1,13 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * What a replica's disk says of it.
+ * A replica's persistent state.
  *
  * @param member the last epoch at which it is known to have been in sync; 0 if it never was, as on
  *     a new disk
  * @param cleared the epoch at which its marks were last cleared
- * @param isUnsure whether writes that it has answered may be missing, after a power cut or a failed
- *     sync; until it has joined again
+ * @param isUnsure whether acknowledged writes may be missing, after a power cut or a failed sync;
+ *     true until the replica has joined again
  */
 public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
 

@@ -1,9 +1,9 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * What identifies a request that may be carried out only once, however often it is sent.
+ * Identifies a request that must be executed only once, however often it is sent.
  *
- * @param nexus who sent it
+ * @param nexus the sender
  * @param epoch of the nexus
  * @param number counts the nexus's requests
  */

@@ -14,13 +14,13 @@ import java.util.Set;
 public final class RequestIds {
 
   /**
-   * What one replica tells another.
+   * The request ids that one replica sends to another.
    *
-   * @param since the epoch from which on none is missing
+   * @param since the epoch from which the list is complete
    */
   public record Known(long since, List<RequestId> ids) {}
 
-  /** More of one nexus aren't under way at a time. */
+  /** A nexus has no more requests than this in flight. */
   static final int EACH = 64;
 
   /** Beyond these, the nexus that has been silent longest is forgotten. */
@@ -53,7 +53,7 @@ public final class RequestIds {
     return since <= epoch;
   }
 
-  /** This server begins to lead, and knows nothing of what was before. */
+  /** This server becomes primary, and knows no earlier requests. */
   void beginAt(long epoch) {
     byNexus.clear();
     since = epoch;
@@ -66,7 +66,7 @@ public final class RequestIds {
     return new Known(since, all);
   }
 
-  /** What the primary knows, besides what it has sent since. */
+  /** Adds the ids that the primary knows to those that it has sent since. */
   void add(Known known) {
     since = known.since();
     known.ids().forEach(this::add);

@@ -1,13 +1,13 @@
 package io.sandrift.server.replication.protocol;
 
 /**
- * What a copy can read of a range in one view. Written to a copy, it replaces only what is lost
- * there.
+ * The sectors that one replica can read of a range in one view. Writing them to a replica replaces
+ * only the sectors lost there.
  */
 public interface SalvagedRange extends Content {
 
   boolean isWhole();
 
-  /** All that either has. */
+  /** Combines the readable sectors of both. */
   SalvagedRange with(SalvagedRange other);
 }

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * For how long servers have been away, or have failed to catch up. Counted by server, so that a
- * volume that is opened late doesn't wait all over again. Pure; times are nanoseconds.
+ * Tracks how long servers have been absent, or have failed to catch up. Counted by server, so that
+ * a volume that is opened late doesn't wait all over again. Pure; times are nanoseconds.
  */
 final class AbsenceTracker {
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** What a primary and the server of a new replica say to each other before it is made. */
+/** The messages between a primary and a server that is to get a new replica. */
 final class AdmissionMessages {
 
   static final Topic<byte[], byte[]> TOPIC =
@@ -17,7 +17,10 @@ final class AdmissionMessages {
 
   private AdmissionMessages() {}
 
-  /** All that one primary sends, and would like to send, to one server. Replaces its last one. */
+  /**
+   * All current and desired transfers from one primary to one server. Replaces the primary's
+   * previous request.
+   */
   record Request(List<Transfer> underWay, List<Transfer> wished) {
 
     byte[] encode() {
@@ -50,9 +53,9 @@ final class AdmissionMessages {
   }
 
   /**
-   * Which wishes may begin.
+   * The desired transfers that may begin.
    *
-   * @param roomBytes what the server has free beyond its reserve
+   * @param roomBytes the server's free space beyond its reserve
    * @param admitted by their index in the request
    */
   record Answer(long roomBytes, BitSet admitted) {

@@ -7,7 +7,7 @@ import java.util.List;
 /** What the reconciler knows of the servers. Asked on its thread. */
 public interface ClusterView {
 
-  /** Those that are registered now. */
+  /** The servers that are registered now. */
   List<Member> members();
 
   /** Whether a server is being emptied, or was; it needn't be registered. */

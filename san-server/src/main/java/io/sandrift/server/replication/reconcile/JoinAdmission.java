@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which new replicas this server takes now: a few at a time, and only what it has room for.
- * Primaries repeat what they have under way, so what a dead one held lapses. Used by one thread.
+ * Decides which new replicas this server accepts now: a few at a time, and only those that it has
+ * room for. Primaries repeat their running transfers, so a dead primary's admissions expire. Used
+ * by one thread.
  */
 final class JoinAdmission {
 

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether all servers know replicas. One that is away can't say, so each leaves a note beneath its
- * lasting znode; without it, a restart while another server is dead would stop all rebuilding. Used
- * by one thread; blocks on ZooKeeper until the answer is yes.
+ * Checks whether all servers support replicas. An absent server can't be asked, so each server
+ * leaves a note beneath its persistent znode. Without the notes, a restart while another server is
+ * dead would stop all rebuilding. Used by one thread; blocks on ZooKeeper until the answer is yes.
  */
 public final class KnownVersions {
 
@@ -35,7 +35,7 @@ public final class KnownVersions {
   private List<ServerId> awaited = List.of();
 
   /**
-   * @param hasLeft whether a server that is away was emptied for good
+   * @param hasLeft whether an absent server was permanently removed
    */
   public KnownVersions(
       CuratorFramework zookeeper, Predicate<ServerId> hasLeft, LongSupplier nanoTime) {
@@ -51,9 +51,9 @@ public final class KnownVersions {
   }
 
   /**
-   * Whether all do, as of a second ago.
+   * Whether all servers support replicas, as of a second ago.
    *
-   * @param members those that are registered now
+   * @param members the servers that are registered now
    */
   public boolean areAllNew(List<Member> members) {
     List<ServerId> older =
@@ -73,9 +73,7 @@ public final class KnownVersions {
     return areAllNew;
   }
 
-  /**
-   * The servers that are away, and may return with an older version. Asks ZooKeeper; on any thread.
-   */
+  /** The absent servers that may return with an older version. Asks ZooKeeper; on any thread. */
   public List<ServerId> absentAndOlder(List<Member> members) {
     try {
       return absentWithoutNote(members);
@@ -86,7 +84,7 @@ public final class KnownVersions {
     }
   }
 
-  /** The same of one server that is away. */
+  /** Whether this absent server may return with an older version. */
   public boolean mayReturnOlder(ServerId absent) {
     return absentAndOlder(List.of()).contains(absent);
   }

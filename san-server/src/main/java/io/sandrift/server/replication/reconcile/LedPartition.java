@@ -13,15 +13,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a primary has seen of a partition that isn't at rest: since when its entry is the same, and
- * for how long each replica has been out of the set without catching up. Used by one thread.
+ * A primary's observations of an unsettled partition: how long its entry has been unchanged, and
+ * how long each replica has been out of the set without catching up. Used by one thread.
  */
 final class LedPartition {
 
   /** How long an entry must stay unchanged before the lead returns. */
   static final long STEADY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** What a server that is there gets at least to show progress; longer than a rest in copying. */
+  /**
+   * The minimum time that a running server gets to show progress; longer than a rest in copying.
+   */
   static final long STALL_NANOS = Duration.ofSeconds(15).toNanos();
 
   /** Retry interval for a request that had no effect. */
@@ -34,7 +36,7 @@ final class LedPartition {
   private static final class Straggler {
     long idleNanos;
 
-    /** The part of that in which its server was there. */
+    /** The part of that time in which the replica's server was running. */
     long stalledNanos;
 
     /** Only a new low is progress: a full disk takes the same bytes again and again. */
@@ -58,11 +60,12 @@ final class LedPartition {
   }
 
   /**
-   * Takes note of how things are now.
+   * Records the current state.
    *
-   * @param bytesToCopy what each replica that is joining lacks
-   * @param isCopying whether some join of this server gets on, so that others may await their turn
-   * @return whether a join of this partition has got on
+   * @param bytesToCopy the bytes that each joining replica lacks
+   * @param isCopying whether some join of this server is progressing, so that others may be
+   *     awaiting their turn
+   * @return whether a join of this partition has progressed
    */
   boolean observe(
       PartitionEntry current,
@@ -95,7 +98,7 @@ final class LedPartition {
         straggler.leastToCopy = left;
         hasGotOn = true;
       } else if (left == null || (left > 0 && !isCopying)) {
-        // With nothing left it is being flushed, which may take long.
+        // With nothing left to copy, the replica is being flushed, which may take long.
         straggler.idleNanos += passed;
         straggler.stalledNanos += passed;
       }

@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Where plans and the reconciler meet. Plans post their moves and read how far they are. Safe for
- * all threads.
+ * The interface between plans and the reconciler. Plans post their moves and read their progress.
+ * Safe for all threads.
  */
 public final class MoveOrders {
 

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What decides, beside its map, whether a volume needs the reconciler.
+ * The inputs, besides its map, that decide whether a volume needs the reconciler.
  *
- * @param overdue the servers that have been away for too long
- * @param moves of the plans that run, by lineage
+ * @param overdue the servers that have been absent for too long
+ * @param moves of the running plans, by lineage
  */
 public record ReconcileInputs(
     Topology servers, Set<ServerId> overdue, Map<VolumeId, List<Move>> moves) {

@@ -42,10 +42,10 @@ public final class Reconciler implements AutoCloseable {
   private final Thread sweeping = daemon(this::sweep, "reconcile-sweep");
   private final AtomicBoolean isCalled = new AtomicBoolean();
 
-  /** Not the polling one: two servers may ask each other at the same time. */
+  /** Separate from the polling thread, since two servers may ask each other at the same time. */
   private final Worker answering = new Worker("reconcile-admit");
 
-  /** Not while an older server may still move a partition here, which no map shows. */
+  /** False while an older server may still move a partition here, which no map shows. */
   private volatile boolean maySweep;
 
   private volatile boolean isClosed;
@@ -98,7 +98,7 @@ public final class Reconciler implements AutoCloseable {
     LockSupport.unpark(sweeping);
     answering.finish();
     try {
-      // Not interrupted: they may be asking the store.
+      // The threads aren't interrupted, since they may be using the store.
       polling.join(TimeUnit.SECONDS.toMillis(3));
       sweeping.join(TimeUnit.SECONDS.toMillis(3));
     } catch (InterruptedException e) {
@@ -126,7 +126,7 @@ public final class Reconciler implements AutoCloseable {
         onInputs.accept(reconciliation.outlook());
         LockSupport.unpark(sweeping);
       } catch (RuntimeException e) {
-        LOG.error("replicas can't be placed for a reason that should not be; trying again", e);
+        LOG.error("placing replicas failed unexpectedly; trying again", e);
         pause = LONGEST_PAUSE_NANOS;
       }
       // Thousands of partitions that wait are no reason to take a whole processor.
@@ -154,7 +154,7 @@ public final class Reconciler implements AutoCloseable {
                 ? PAUSE_NANOS
                 : Math.min(LONGEST_SWEEPING_PAUSE_NANOS, pause * 2);
       } catch (RuntimeException e) {
-        LOG.error("leftovers can't be freed for a reason that should not be; trying again", e);
+        LOG.error("freeing leftovers failed unexpectedly; trying again", e);
         pause = LONGEST_SWEEPING_PAUSE_NANOS;
       }
       park(pause, () -> false);

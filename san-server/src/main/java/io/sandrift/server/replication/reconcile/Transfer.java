@@ -3,21 +3,22 @@ package io.sandrift.server.replication.reconcile;
 import java.util.List;
 
 /**
- * The bytes of a new replica on their way, and how many such transfers a server has at a time.
+ * The copying of a new replica, and the limits on concurrent transfers.
  *
- * @param bytes what the partition holds
- * @param isUrgent whether the partition lacks a copy until it ends
- * @param isSmall whether its steps take longer than its bytes, so that many share them
+ * @param bytes the partition's size
+ * @param isUrgent whether the partition lacks a replica until the transfer ends
+ * @param isSmall whether the protocol steps take longer than the copying, so that many transfers
+ *     should run together
  */
 record Transfer(long bytes, boolean isUrgent, boolean isSmall) {
 
-  /** Out of a server, and again into it. */
+  /** The limit on outgoing transfers of a server, and separately on incoming ones. */
   static final int AT_ONCE = 2;
 
-  /** Of those that take no time, such as a new volume's. */
+  /** The limit on small transfers, such as a new volume's. */
   static final int SMALL_AT_ONCE = 64;
 
-  /** The same of those that aren't urgent, which leaves room for repairs. */
+  /** The limit on small transfers that aren't urgent, which leaves room for repairs. */
   static final int SMALL_MOVES_AT_ONCE = 16;
 
   private static final long SMALL_BYTES = 4 << 20;
@@ -33,7 +34,10 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall) {
         bytes, isUrgent, isUrgent ? bytes <= SMALL_BYTES : bytes <= SMALL_MOVE_BYTES && isQuick);
   }
 
-  /** Whether it may begin at a server that takes these in. What is urgent waits for no plan. */
+  /**
+   * Whether this transfer may begin at a server that is receiving these. Urgent transfers don't
+   * wait for plans.
+   */
   boolean mayArriveBeside(List<Transfer> others) {
     if (isSmall()) {
       return others.stream().filter(Transfer::isSmall).count()
@@ -45,7 +49,10 @@ record Transfer(long bytes, boolean isUrgent, boolean isSmall) {
         < AT_ONCE;
   }
 
-  /** The same at one that sends these. Plans send one at a time, which leaves room for repairs. */
+  /**
+   * Whether this transfer may begin at a server that is sending these. Plans send one at a time,
+   * which leaves room for repairs.
+   */
   boolean mayLeaveBeside(List<Transfer> others) {
     if (isSmall()) {
       return mayArriveBeside(others);

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the reconciler remembers of a volume, so that one at rest costs a few comparisons. Used by
- * one thread.
+ * The reconciler's cached state of a volume, so that a settled volume costs only a few comparisons.
+ * Used by one thread.
  */
 final class WatchedLineage {
 
@@ -38,7 +38,7 @@ final class WatchedLineage {
     this.map = hosted.map();
   }
 
-  /** Takes up how the volume is now; returns whether other servers hold it than before. */
+  /** Adopts the volume's current state. Returns whether its set of servers has changed. */
   boolean follow(HostedLineage current, List<Move> currentMoves) {
     hosted = current;
     PartitionMap currentMap = current.map();

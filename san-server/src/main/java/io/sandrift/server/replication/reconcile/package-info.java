@@ -4,12 +4,11 @@
  *
  * <pre>
  *  maps, members, plans ──▶ ReplicaPolicy ──▶ drop, hand over ───────────────▶ ReplicaControl
- *                                 └─────────▶ Builds ──"is there room?"──▶ Admission, at the other
+ *                                 └─────────▶ ReplicaBuilder ──"room?"──▶ JoinAdmission (remote)
  * </pre>
  *
  * <p>There is no coordinator, and no state but the maps. Wired by the node; {@code repartition}
- * hands in its moves. Runs on {@code reconcile}, a thread of its own. Imports replication, hosted,
- * block, peer and volume-manager.
+ * hands in its moves. Runs on {@code reconcile}, a thread of its own.
  */
 @NullMarked
 package io.sandrift.server.replication.reconcile;

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that goes through the store's damage whenever that has changed or a scrub has ended,
- * and again now and then, since another copy may have come back. Its methods are safe for all
- * threads.
+ * The thread that repairs the store's damaged blocks. It runs when the damage changes or a scrub
+ * ends, and also periodically, since another replica may have returned. Its methods are safe for
+ * all threads.
  */
 public final class BlockRepairer implements AutoCloseable {
 
@@ -40,7 +40,7 @@ public final class BlockRepairer implements AutoCloseable {
   private static final long SHORTEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** What a round began with. */
+  /** The state that triggered a round. */
   private record Cause(long changes, @Nullable Instant scrubEnded) {}
 
   private record Round(Cause cause, long damagedBlocks, List<DamageReport.Loss> losses) {
@@ -112,7 +112,7 @@ public final class BlockRepairer implements AutoCloseable {
     try {
       last = round(cause);
     } catch (StoreException | RuntimeException e) {
-      LOG.warn("Damaged blocks can't be mended now", e);
+      LOG.warn("Damaged blocks can't be repaired now", e);
       last = new Round(cause, damage.blocks(), last.losses);
     }
     retryNanos = isNews ? SHORTEST_RETRY_NANOS : Math.min(2 * retryNanos, LONGEST_RETRY_NANOS);
@@ -149,7 +149,7 @@ public final class BlockRepairer implements AutoCloseable {
     return new Round(cause, blocks, List.copyOf(losses));
   }
 
-  /** Returns what is left. */
+  /** Returns the ranges that are still damaged. */
   private List<DamagedRange> mend(Lineage lineage, long unit) {
     Map<Long, View> views = lineage.views();
     for (DamagedRange range : damage.ranges(lineage.id(), unit, views)) {

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What is wrong with the blocks that one server stores.
+ * The damaged blocks of one server.
  *
  * @param foundBlocks how many were found damaged since the server's start
- * @param damagedBlocks how many still were after the last attempt to mend them
- * @param isMending whether some have been found or written anew since that attempt
- * @param losses where the first of those that remain are
+ * @param damagedBlocks how many were still damaged after the last repair attempt
+ * @param isMending whether some have been found or rewritten since that attempt
+ * @param losses the first of the remaining damaged ranges
  */
 public record DamageReport(
     long foundBlocks, long damagedBlocks, boolean isMending, List<Loss> losses) {
@@ -26,7 +26,7 @@ public record DamageReport(
    */
   public record Loss(List<String> names, long offset, long length) {}
 
-  /** What an administrator is to know and do; empty if nothing. */
+  /** The problem and its remedy, for an administrator; empty if there is none. */
   public Optional<String> problem() {
     if (damagedBlocks == 0) {
       return Optional.empty();

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What users call views: {@code db} or {@code db:monday}. Reads the catalog once, when first asked.
- * Used by one thread.
+ * The user-visible names of views: {@code db} or {@code db:monday}. Reads the catalog once, when
+ * first asked. Used by one thread.
  */
 final class ViewNames {
 
@@ -39,7 +39,7 @@ final class ViewNames {
     return names;
   }
 
-  /** The id has to do while ZooKeeper is away. */
+  /** Falls back to the id while ZooKeeper is unreachable. */
   private String of(VolumeId id) {
     if (volumes == null) {
       try {

@@ -1,9 +1,8 @@
 /**
- * Has the blocks that the store finds damaged mended from other replicas, and says which volumes
- * and snapshots the rest belong to.
+ * Repairs the store's damaged blocks from other replicas, and reports which volumes and snapshots
+ * the remaining damage affects.
  *
- * <p>Started by the node, with one thread of its own; read by the admin API. Imports the store and
- * replication.
+ * <p>Started by the node, with one thread of its own; read by the admin API.
  */
 @NullMarked
 package io.sandrift.server.replication.repair;

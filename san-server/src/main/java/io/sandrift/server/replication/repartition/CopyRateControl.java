@@ -20,7 +20,7 @@ final class CopyRateControl {
   /** The latency that clients see. Thread-safe. */
   interface Foreground {
 
-    /** Nobody knows. */
+    /** Used when the latency is unknown. */
     Foreground UNKNOWN = () -> 1;
 
     /** Current command latency, relative to latency under light load. */
@@ -74,7 +74,7 @@ final class CopyRateControl {
   /** Start of the current period of copying. */
   private long beganNanos;
 
-  /** What clients allow. */
+  /** The rate that client latency allows. */
   private double allowed = FIRST_RATE;
 
   /** The slowdown, smoothed, and what it would be without copying; 1 or more. */
@@ -213,13 +213,13 @@ final class CopyRateControl {
     countedSince = now;
     adaptedNanos = now;
     felt += (foreground.slowdown() - felt) * NEWS;
-    // With copying it can't be less than without.
+    // Latency with copying can't be lower than without.
     resting = Math.max(1, Math.min(resting, felt));
     if (felt > SLOW * resting) {
       allowed = Math.max(isOfRepairs ? LEAST_RATE_OF_REPAIRS : LEAST_RATE, rate() * 2 / 3);
       isHeldDown = true;
     } else if (allowed <= limit) {
-      // What isn't used up says nothing about how much more could be.
+      // A rate that isn't fully used says nothing about how much higher it could be.
       allowed = Math.min(MOST_RATE, allowed * 1.1);
     }
   }

@@ -17,10 +17,10 @@ final class MoveFailures {
   private record Place(VolumeId volume, int partition) {}
 
   /**
-   * What is wrong with a move.
+   * A move's failure.
    *
-   * @param attempts that it was tried in vain
-   * @param what the whole sentence, of which {@code reason} is the end
+   * @param attempts the number of failed attempts
+   * @param what the whole sentence, which ends with {@code reason}
    */
   record Trouble(int attempts, long notBeforeNanos, String what, String reason) {}
 
@@ -31,12 +31,12 @@ final class MoveFailures {
     this.nanoTime = nanoTime;
   }
 
-  /** What was wrong the last time; null if nothing was. */
+  /** The move's last failure; null if there was none. */
   @Nullable Trouble with(Move move) {
     return troubles.get(place(move));
   }
 
-  /** What was wrong the last time, if it is too early to try again. */
+  /** The move's last failure, if it is too early to try again. */
   @Nullable Trouble holdingUp(Move move) {
     Trouble trouble = with(move);
     return trouble != null && nanoTime.getAsLong() - trouble.notBeforeNanos() < 0 ? trouble : null;

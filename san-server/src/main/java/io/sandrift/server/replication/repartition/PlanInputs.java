@@ -182,9 +182,9 @@ final class PlanInputs implements AutoCloseable {
             Thread.currentThread().interrupt();
           } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            LOG.warn("server {} doesn't say what it holds: {}", server, cause.getMessage());
+            LOG.warn("server {} did not report its partitions: {}", server, cause.getMessage());
           } catch (TimeoutException | IOException e) {
-            LOG.warn("server {} doesn't say what it holds: {}", server, String.valueOf(e));
+            LOG.warn("server {} did not report its partitions: {}", server, String.valueOf(e));
           }
         });
     return answers;

@@ -172,7 +172,7 @@ public final class RepartitionAgent implements AutoCloseable {
         LOG.warn("plans wait for ZooKeeper: {}", e.getMessage());
         awaitCall(false);
       } catch (RuntimeException e) {
-        LOG.error("a plan can't go on for a reason that should not be; trying again", e);
+        LOG.error("a plan failed unexpectedly; trying again", e);
         awaitCall(false);
       }
     }
@@ -184,7 +184,7 @@ public final class RepartitionAgent implements AutoCloseable {
         called.poll(isIdle ? IDLE_MILLIS * 120 : IDLE_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
-      LOG.error("the repartition thread was interrupted, which nobody should do", e);
+      LOG.error("the repartition thread was interrupted unexpectedly", e);
       isClosed = true;
     }
   }

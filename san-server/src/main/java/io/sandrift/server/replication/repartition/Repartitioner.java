@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What people do with plans: make, run, watch, pause, resume, cancel and undo them. Any server does
- * it for the cluster. Safe for all threads; blocks on ZooKeeper and on other servers.
+ * The operations on plans: make, run, watch, pause, resume, cancel and undo. Any server performs
+ * them for the cluster. Safe for all threads; blocks on ZooKeeper and on other servers.
  */
 public final class Repartitioner implements AutoCloseable {
 
@@ -94,8 +94,8 @@ public final class Repartitioner implements AutoCloseable {
   private final Worker automatic = new Worker("auto-rebalance");
 
   /**
-   * @param members those that are registered now
-   * @param absentAndOlder the servers that are away, and may return with an older version
+   * @param members the servers that are registered now
+   * @param absentAndOlder the absent servers that may return with an older version
    * @param isDraining whether a server is being emptied, so that nothing is to move there
    * @param slowdown a server's current client latency relative to light load; 1 if unknown
    */
@@ -172,7 +172,7 @@ public final class Repartitioner implements AutoCloseable {
                   .ifPresent(plan -> run(plan, 0, "auto-rebalance"));
             }
           } catch (RuntimeException e) {
-            LOG.warn("whether partitions should move could not be found out: {}", e.getMessage());
+            LOG.warn("checking whether partitions should move failed: {}", e.getMessage());
           }
         });
   }
@@ -190,7 +190,7 @@ public final class Repartitioner implements AutoCloseable {
     return survey.take(Carriers.of(catalog.list()));
   }
 
-  /** Makes a plan, and does nothing about it. A volume that it names stands for its lineage. */
+  /** Makes a plan without running it. A volume that it names stands for its lineage. */
   public Planning plan(PlanRequest request) {
     List<Volume> all = catalog.list();
     return Planner.plan(survey.take(Carriers.of(all)), request.forCarriersOf(all), expectedRate());
@@ -273,7 +273,7 @@ public final class Repartitioner implements AutoCloseable {
     return made;
   }
 
-  /** Breaks off what is under way, and begins nothing more until the plan is resumed. */
+  /** Aborts the running moves, and starts no more until the plan is resumed. */
   public Answer pause(long id) {
     return change(
         id,
@@ -374,7 +374,7 @@ public final class Repartitioner implements AutoCloseable {
                 + what);
   }
 
-  /** What passes through a volume's partitions, by number. */
+  /** The traffic of a volume's partitions, by number. */
   public Map<Integer, PartitionRate> load(Volume volume) {
     return survey.rates(volume.lineage());
   }

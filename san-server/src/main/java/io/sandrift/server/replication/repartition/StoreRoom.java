@@ -2,7 +2,7 @@ package io.sandrift.server.replication.repartition;
 
 import java.io.IOException;
 
-/** What this server's store can take. Safe for all threads. */
+/** The capacity of this server's store. Safe for all threads. */
 public interface StoreRoom {
 
   /** What it may hold in all, in bytes. */

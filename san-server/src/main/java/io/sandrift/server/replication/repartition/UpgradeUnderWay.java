@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether partitions have to stay where they are since some servers are older than others. While a
- * cluster is upgraded, one server after the other, all else goes on. Pure.
+ * Decides whether partitions must stay in place because some servers run an older version.
+ * Everything else continues during a rolling upgrade. Pure.
  */
 final class UpgradeUnderWay {
 

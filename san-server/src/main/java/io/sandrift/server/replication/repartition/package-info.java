@@ -1,10 +1,9 @@
 /**
- * Carries out the plans that ZooKeeper holds: surveys the servers for them, hands their moves to
- * {@code reconcile}, sets the pace of joins, and tells how far a plan is. A move adds a replica and
- * drops another, also where a partition has one copy.
+ * Carries out the plans stored in ZooKeeper: surveys the servers for them, hands their moves to
+ * {@code reconcile}, sets the pace of joins, and reports progress. A move adds a replica and drops
+ * another, even for a partition with a single replica.
  *
- * <p>Wired by the node, asked by admin. Has threads of its own. Imports reconcile, replication,
- * ledger, hosted, block, peer and volume-manager; knows neither SCSI nor iSCSI.
+ * <p>Wired by the node, queried by admin. Has threads of its own, and knows neither SCSI nor iSCSI.
  */
 @NullMarked
 package io.sandrift.server.replication.repartition;

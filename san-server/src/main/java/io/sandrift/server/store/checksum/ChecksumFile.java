@@ -63,7 +63,10 @@ final class ChecksumFile implements Closeable {
     }
   }
 
-  /** Adds a page in which all blocks have the same checksum. Must not run concurrently with a remapping, which sets the file's length. */
+  /**
+   * Adds a page in which all blocks have the same checksum. Must not run concurrently with a
+   * remapping, which sets the file's length.
+   */
   synchronized void addPage(int page, long sum) throws IOException {
     long[] sums = new long[BLOCKS_PER_PAGE];
     Arrays.fill(sums, sum);

@@ -3,7 +3,12 @@ package io.sandrift.server.store.checksum;
 import java.io.IOException;
 import java.util.BitSet;
 
-/** Keeps one extent file's checksums valid across power cuts. After a power cut it discards the checksums of marked regions; in normal operation it clears the marks of idle regions. After startup, the {@link Scrubber} asks for the discarded regions, and the {@link MarkClearer} does the rest. */
+/**
+ * Keeps one extent file's checksums valid across power cuts. After a power cut it discards the
+ * checksums of marked regions; in normal operation it clears the marks of idle regions. After
+ * startup, the {@link Scrubber} asks for the discarded regions, and the {@link MarkClearer} does
+ * the rest.
+ */
 public final class ChecksumRecovery {
 
   private static final int PAGES_PER_REGION =
@@ -107,7 +112,9 @@ public final class ChecksumRecovery {
     marks.turn();
   }
 
-  /** Makes the records of damage durable, so that damaged data don't pass as good after a power cut. */
+  /**
+   * Makes the records of damage durable, so that damaged data don't pass as good after a power cut.
+   */
   public void saveDamage() throws IOException {
     syncSums();
     marks.noteDamaged(damage);

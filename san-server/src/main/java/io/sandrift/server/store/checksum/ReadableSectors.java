@@ -3,8 +3,11 @@ package io.sandrift.server.store.checksum;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 
-/** The readable 512-byte sectors of a range. Not changed once it is handed on.
- * @param bytes from index 0 to its capacity; the bytes of lost sectors are undefined */
+/**
+ * The readable 512-byte sectors of a range. Not changed once it is handed on.
+ *
+ * @param bytes from index 0 to its capacity; the bytes of lost sectors are undefined
+ */
 public record ReadableSectors(ByteBuffer bytes, BitSet lost) {
 
   public static final int BYTES = BlockChecksum.SECTOR_BYTES;

@@ -29,7 +29,9 @@ public final class StaleChecksumMap implements Closeable {
 
   private static final int BITMAP_BYTES = REGIONS / Byte.SIZE;
 
-  /** While new marks come within this time of each other, each one covers more neighbouring regions. */
+  /**
+   * While new marks come within this time of each other, each one covers more neighbouring regions.
+   */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int CLEAR = 0;
@@ -128,7 +130,10 @@ public final class StaleChecksumMap implements Closeable {
     }
   }
 
-  /** Clears the marks of regions that are still idle. Their data and checksums must have been synced since they became idle. */
+  /**
+   * Clears the marks of regions that are still idle. Their data and checksums must have been synced
+   * since they became idle.
+   */
   public synchronized void clear(BitSet synced) throws IOException {
     synced.stream().forEach(region -> states.compareAndSet(region, IDLE, CLEAR));
     save(marked(), damaged);

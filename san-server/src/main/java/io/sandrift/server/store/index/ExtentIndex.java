@@ -28,7 +28,10 @@ public final class ExtentIndex implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExtentIndex.class);
 
-  /** A pseudo-file whose entry shows that the checksums are up to date. Versions without checksums find the file missing, and durably delete the entry at startup, before they write anything. */
+  /**
+   * A pseudo-file whose entry shows that the checksums are up to date. Versions without checksums
+   * find the file missing, and durably delete the entry at startup, before they write anything.
+   */
   private static final String SUMS_KEPT = "lock";
 
   /** The same for the summary. The entry's value is the summary's format. */

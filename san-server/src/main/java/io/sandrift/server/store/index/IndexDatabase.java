@@ -145,7 +145,7 @@ public final class IndexDatabase implements AutoCloseable {
             .setMaxManifestFileSize(4L * 1024 * 1024)
             .setMaxTotalWalSize(64L * 1024 * 1024)
             // RocksDB would preallocate 20 MB, which a disk with only its reserve left may not
-// have.
+            // have.
             .setAllowFAllocate(false)
             .setMaxOpenFiles(128)
             .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
@@ -154,7 +154,11 @@ public final class IndexDatabase implements AutoCloseable {
     }
   }
 
-  /** Options that make each log record how the previous log ended. A power cut may lose the end of one log and keep the next; otherwise RocksDB would replay the next log without noticing the gap. RocksDB's Java API has no method for this option. */
+  /**
+   * Options that make each log record how the previous log ended. A power cut may lose the end of
+   * one log and keep the next; otherwise RocksDB would replay the next log without noticing the
+   * gap. RocksDB's Java API has no method for this option.
+   */
   private static Options chained() {
     Properties properties = new Properties();
     properties.setProperty("track_and_verify_wals", "true");
@@ -173,7 +177,7 @@ public final class IndexDatabase implements AutoCloseable {
     checkLogs();
     try (RocksDB readOnly = RocksDB.openReadOnly(options, directory.toString())) {
       // Also verify blocks from which no entry is read, such as those with deletions of
-// whole volumes.
+      // whole volumes.
       readOnly.verifyChecksum();
       byte[] number = readOnly.get(SYNC);
       long found = number == null ? 0 : ByteBuffer.wrap(number).getLong();
@@ -401,8 +405,11 @@ public final class IndexDatabase implements AutoCloseable {
     }
   }
 
-  /** Reopens the database, which makes all accepted changes durable.
- * @return whether the outage has ended, in success or in permanent failure */
+  /**
+   * Reopens the database, which makes all accepted changes durable.
+   *
+   * @return whether the outage has ended, in success or in permanent failure
+   */
   private boolean reopen() {
     lock.writeLock().lock();
     try {

@@ -11,7 +11,11 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** The part of the index that startup needs: the volumes, their sizes, and a bit for each unit and slot in use. It changes in the same {@link IndexBatch} as the records that it summarizes, so it is exact after any crash. Safe for all threads. */
+/**
+ * The part of the index that startup needs: the volumes, their sizes, and a bit for each unit and
+ * slot in use. It changes in the same {@link IndexBatch} as the records that it summarizes, so it
+ * is exact after any crash. Safe for all threads.
+ */
 public final class IndexSummary {
   private final Map<VolumeId, VolumeSummary> volumes = new ConcurrentHashMap<>();
   private final Map<Integer, StoredBitmap> slotsBySize = new ConcurrentHashMap<>();

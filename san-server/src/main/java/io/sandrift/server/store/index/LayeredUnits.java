@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/** In-memory state of the units that may have layer records: a {@link NumberFilter} of their layers, and whether the collector is done with them. Any thread reads; a thread that changes an entry holds its unit's lock. */
+/**
+ * In-memory state of the units that may have layer records: a {@link NumberFilter} of their layers,
+ * and whether the collector is done with them. Any thread reads; a thread that changes an entry
+ * holds its unit's lock.
+ */
 public final class LayeredUnits {
 
   private static final long COLLECTED = 1L << NumberFilter.BITS;

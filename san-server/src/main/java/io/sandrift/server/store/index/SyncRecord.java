@@ -7,8 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The number of the index's last sync, in a file of its own. The index's log has these numbers too. If the log ends before this number, it was shortened by damage, not by a power cut. Used by one thread at a time.
- * <p>The file has two slots, written alternately, each with the number and its complement. A power cut while one is written leaves the other intact. */
+/**
+ * The number of the index's last sync, in a file of its own. The index's log has these numbers too.
+ * If the log ends before this number, it was shortened by damage, not by a power cut. Used by one
+ * thread at a time.
+ *
+ * <p>The file has two slots, written alternately, each with the number and its complement. A power
+ * cut while one is written leaves the other intact.
+ */
 final class SyncRecord implements AutoCloseable {
 
   /** No disk writes less than a sector, and no two places share one. */

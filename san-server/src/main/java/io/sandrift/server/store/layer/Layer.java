@@ -71,7 +71,10 @@ public final class Layer {
     return false;
   }
 
-  /** Whether the layer needs an index record: it is neither empty nor implied by the unit's home slot. */
+  /**
+   * Whether the layer needs an index record: it is neither empty nor implied by the unit's home
+   * slot.
+   */
   public boolean needsRecord(long synced) {
     if (key.isBase() && generation() <= synced && !hasAny(patch -> !patch.equals(Patch.WHOLE))) {
       return false;

@@ -3,10 +3,14 @@ package io.sandrift.server.store.layer;
 import java.util.List;
 import java.util.Map;
 
-/** Three steps that drop from a piece the blocks that no view needs. No step changes the data of a live view, and each must be durable before the next.
+/**
+ * Three steps that drop from a piece the blocks that no view needs. No step changes the data of a
+ * live view, and each must be durable before the next.
+ *
  * @param trimmed step one: the patches without the unread blocks
  * @param copies step two: copies into places that no trimmed patch holds
- * @param merged step three: the final patches */
+ * @param merged step three: the final patches
+ */
 public record MergePlan(
     int piece, Map<LayerKey, Patch> trimmed, List<Copy> copies, Map<LayerKey, Patch> merged) {
 

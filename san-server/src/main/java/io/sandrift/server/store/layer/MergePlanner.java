@@ -7,7 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Plans how a piece is merged after views are deleted. Blocks that no view reads are dropped. Layers with the same readers are merged. An empty place in the home slot goes to the oldest layer with data. A unit that all views see alike ends up wholly in its home. None of this takes a new slot. */
+/**
+ * Plans how a piece is merged after views are deleted. Blocks that no view reads are dropped.
+ * Layers with the same readers are merged. An empty place in the home slot goes to the oldest layer
+ * with data. A unit that all views see alike ends up wholly in its home. None of this takes a new
+ * slot.
+ */
 public final class MergePlanner {
 
   private final LayerTree tree;

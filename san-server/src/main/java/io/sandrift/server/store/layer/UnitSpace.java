@@ -67,7 +67,9 @@ public final class UnitSpace {
     }
   }
 
-  /** How many patches with data are dropped or merged when a node's only direct reader is deleted. */
+  /**
+   * How many patches with data are dropped or merged when a node's only direct reader is deleted.
+   */
   private static int patchesSaved(LayerTree.Node newest, LayerTree.Piece masks) {
     int saved = 0;
     int alone = BlockMasks.ALL;

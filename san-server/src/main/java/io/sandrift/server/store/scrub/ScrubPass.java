@@ -4,13 +4,17 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
 
-/** The progress of a scrub. Pure. A place is a byte position across all extent files. A pass starts where the last one stopped and wraps around, so repeated restarts starve no file.
+/**
+ * The progress of a scrub. Pure. A place is a byte position across all extent files. A pass starts
+ * where the last one stopped and wraps around, so repeated restarts starve no file.
+ *
  * @param place the next place to check
  * @param end where the pass ends
  * @param mustWrap whether the pass must first wrap around at the end of the last file
  * @param bytesPerSecond the rate requested for this pass; 0 for the setting
  * @param beganMillis when the pass began; before the first pass, when the wait for it began
- * @param endedMillis when the last complete pass ended; 0 if none has */
+ * @param endedMillis when the last complete pass ended; 0 if none has
+ */
 record ScrubPass(
     long place,
     long end,

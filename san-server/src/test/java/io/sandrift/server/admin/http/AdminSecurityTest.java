@@ -125,7 +125,7 @@ class AdminSecurityTest {
     "admin,    DELETE, /poke, 204",
     "admin,    GET,    /v1/users, 200"
   })
-  void eachRoleIsLimitedToItsRoutes(String role, String method, String path, int status) throws Exception {
+  void aRoleMayDoWhatItMay(String role, String method, String path, int status) throws Exception {
     assertThat(send(method, path, create("ann", role), null).statusCode()).isEqualTo(status);
   }
 

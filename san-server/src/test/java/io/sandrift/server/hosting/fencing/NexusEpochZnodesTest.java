@@ -168,7 +168,7 @@ class NexusEpochZnodesTest {
   }
 
   @Test
-  void whatAKilledServerLeftBehindGoesAtALaterStart() throws Exception {
+  void epochsLeftByAKilledServerAreRemovedAtALaterStart() throws Exception {
     for (int i = 0; i < 20; i++) {
       get(epochs.take(volume, "iqn.2026-11.io.sandrift:new-each-time-" + i));
     }

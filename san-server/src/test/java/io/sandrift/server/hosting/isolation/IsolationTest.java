@@ -54,14 +54,14 @@ class IsolationTest {
   }
 
   @Test
-  void aDiskThatAnswersAgainBringsItBack() {
+  void serverReturnsWhenItsDiskAnswersAgain() {
     rule.endRound(Heard.A_SERVER, true);
     hear(Heard.A_SERVER, 1);
     assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
   }
 
   @Test
-  void aShorterSilenceIsSatOut() {
+  void shortSilenceIsTolerated() {
     hear(Heard.NOBODY, Isolation.SILENT_ROUNDS - 1);
     assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
   }
@@ -74,7 +74,7 @@ class IsolationTest {
   }
 
   @Test
-  void oneAnswerBringsItBack() {
+  void serverReturnsAfterOneAnswer() {
     hear(Heard.NOBODY, Isolation.SILENT_ROUNDS);
     hear(Heard.A_SERVER, 1);
     assertThat(judge("ab/b", "ab")).isEqualTo(Verdict.SERVES);
@@ -82,7 +82,7 @@ class IsolationTest {
 
   @ParameterizedTest
   @CsvSource({"ab/a ba/b, true", "bc/bc, true", "ab/a ba/a, false", "a/a b/b, false"})
-  void itGivesUpOnlyReplicatedVolumesThatNeedOthers(String volume, boolean isGivenUp) {
+  void serverGivesUpOnlyReplicatedVolumesThatNeedOthers(String volume, boolean isGivenUp) {
     assertThat(rule.givesUp(entries(volume).toList())).isEqualTo(isGivenUp);
   }
 

@@ -41,7 +41,7 @@ class UnresponsiveServersTest implements PeerCalls {
   }
 
   @Test
-  void aServerThatHearsNobodyNamesNobody() {
+  void serverThatGetsNoAnswersReportsNoServerAsSilent() {
     failures.put(B, Reason.NO_ANSWER);
     failures.put(C, Reason.UNREACHABLE);
 

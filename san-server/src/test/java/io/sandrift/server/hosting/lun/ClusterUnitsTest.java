@@ -150,7 +150,7 @@ class ClusterUnitsTest {
   }
 
   @Test
-  void ofTwoThatReserveAtOnceOnTwoServersOneHasIt() {
+  void onlyOneOfTwoConcurrentReservationsSucceeds() {
     for (int seed = 0; seed < 40; seed++) {
       SimulatedCluster other = new SimulatedCluster(seed, 3);
       Initiator one = other.server(0).login("one");
@@ -229,7 +229,7 @@ class ClusterUnitsTest {
   }
 
   @Test
-  void whoMovesBeforeItWasToldIsToldWhereItComesTo() {
+  void nexusThatMovesBeforeItsUnitAttentionGetsItAtTheNewServer() {
     Initiator one = a.login("one");
     Initiator two = b.login("two");
     register(one, 1);
@@ -361,7 +361,7 @@ class ClusterUnitsTest {
   }
 
   @Test
-  void withAptplTheySurviveAllServers() {
+  void registrationsWithAptplSurviveARestartOfAllServers() {
     assertThat(out(a.login("one"), REGISTER, 0, 1, APTPL)).isEqualTo("GOOD");
     cluster.servers().forEach(Server::kill);
     cluster.servers().forEach(Server::start);
@@ -370,7 +370,7 @@ class ClusterUnitsTest {
   }
 
   @Test
-  void whatADyingServerHasWrittenAndToldNobodyComesIntoForceEverywhere() {
+  void stateWrittenByADyingServerTakesEffectEverywhere() {
     Initiator one = a.login("one");
     register(one, 1);
     a.isCutFrom.add(b.id);

@@ -179,8 +179,8 @@ class ExclusivenessTest {
     }
 
     /**
-     * Whom the server admits because of a reservation that excludes all others. The state names
-     * him: were it taken from who is admitted, a server that admits everybody would have no holder.
+     * The nexus that the server admits under an exclusive reservation. It is read from the state:
+     * if it were derived from admission, a server that admits every nexus would have no holder.
      */
     private static Optional<NexusId> exclusiveHolder(Server server) {
       if (!server.isRunning() || !server.unit().isSettled()) {

@@ -35,7 +35,7 @@ class CollectionTimesTest {
   }
 
   @Test
-  void whatWasLeftUndoneIsTriedAgainSoon() {
+  void incompletePassIsRetriedSoon() {
     settle(false);
     assertThat(times.isDue(lineage(1), 0, 2 * SOON)).isTrue();
   }

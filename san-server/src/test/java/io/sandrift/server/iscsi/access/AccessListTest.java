@@ -48,8 +48,8 @@ class AccessListTest {
     "'', fd00::/8, 10.1.2.3, false",
     "iqn.2026-11.com.example:host1, 10.1.0.0/16, 10.2.2.3, false"
   })
-  void allowRuleAdmitsTheInitiatorsThatItNames(String initiator, String network, String from, boolean admitted)
-      throws Exception {
+  void allowRuleAdmitsTheInitiatorsThatItNames(
+      String initiator, String network, String from, boolean admitted) throws Exception {
     AccessList list = AccessList.CLOSED.with(new AccessRule(true, initiator, network));
     assertThat(list.admits(HOST, at(from))).isEqualTo(admitted);
   }

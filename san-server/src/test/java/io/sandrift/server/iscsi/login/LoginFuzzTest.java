@@ -45,8 +45,12 @@ class LoginFuzzTest {
                   new IscsiName(LoginConversation.TARGET),
                   List.of(new TargetAddress("127.0.0.1", 3260, 1))));
 
-  /** A generated request.
- * @param astray whether its header is sent unchanged; most headers are made valid for the current stage, or no run would get past the second request */
+  /**
+   * A generated request.
+   *
+   * @param astray whether its header is sent unchanged; most headers are made valid for the current
+   *     stage, or no run would get past the second request
+   */
   private record Said(
       boolean astray,
       boolean transit,

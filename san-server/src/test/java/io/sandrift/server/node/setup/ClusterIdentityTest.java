@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server must have to be one of the cluster: the secret, and the data that it left. */
+/** A server needs the cluster's secret and its own earlier data to join the cluster. */
 @Timeout(120)
 class ClusterIdentityTest {
 
@@ -50,7 +50,7 @@ class ClusterIdentityTest {
   }
 
   @Test
-  void dataThatAreLostCanBeReplacedOnceTheirIdIsSaid() throws Exception {
+  void lostDataCanBeReplacedOnceTheirIdIsGiven() throws Exception {
     UUID lost = UUID.randomUUID();
     UUID anew = UUID.randomUUID();
     DataIdentity.verify(zookeeper, SERVER, lost, settings());

@@ -51,7 +51,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whatVolumesHoldIsItsOwnersAloneEvenIfItWasNot() throws Exception {
+  void dataDirectoryIsMadePrivateEvenIfItWasOpen() throws Exception {
     Path store = Files.createDirectory(parent.resolve("store"));
     Files.setPosixFilePermissions(store, PosixFilePermissions.fromString("rwxr-xr-x"));
     try (DataDirectory held = DataDirectory.open(parent, "")) {

@@ -25,7 +25,7 @@ class EmbeddedZooKeeperTest {
   @TempDir Path directory;
 
   @Test
-  void whatItHoldsSurvivesARestart() throws Exception {
+  void znodesSurviveARestart() throws Exception {
     try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);
         CuratorFramework client = client(zookeeper)) {
       client.create().forPath("/kept", new byte[] {7});
@@ -37,7 +37,7 @@ class EmbeddedZooKeeperTest {
   }
 
   @Test
-  void itRunsAgainAfterItsDiskWasFull() throws Exception {
+  void zooKeeperRestartsAfterItsDiskWasFull() throws Exception {
     assumeTrue(Files.exists(Path.of("/dev/full")));
     try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0);
         CuratorFramework client = client(zookeeper)) {
@@ -63,7 +63,7 @@ class EmbeddedZooKeeperTest {
   }
 
   @Test
-  void whatItKeepsIsItsOwnersAlone() throws Exception {
+  void zooKeeperFilesArePrivate() throws Exception {
     try (EmbeddedZooKeeper zookeeper = EmbeddedZooKeeper.start(directory, 0)) {
       assertThat(zookeeper.connectString()).isNotEmpty();
       assertThat(Files.getPosixFilePermissions(directory))

@@ -136,7 +136,7 @@ class PeerTlsTest {
         .hasMessageContaining("cluster's secret");
   }
 
-  /** The admin API's door reads it as well as the doors between servers and to ZooKeeper. */
+  /** The admin API reads this file, as do the connections between servers and to ZooKeeper. */
   @Test
   void oneFileOfKeyAndCertificateIsEnough() throws Exception {
     Path both = directory.resolve("both.pem");

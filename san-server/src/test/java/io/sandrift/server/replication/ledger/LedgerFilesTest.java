@@ -59,7 +59,7 @@ class LedgerFilesTest {
   }
 
   @Test
-  void oneDamagedCopyIsMendedFromTheOther() throws IOException {
+  void damagedCopyIsRepairedFromTheOther() throws IOException {
     for (String copy : List.of(".a", ".b")) {
       flip("records" + copy, LedgerTable.ROW_BYTES + 27);
       Files.delete(directory.resolve("regions" + copy));
@@ -68,7 +68,7 @@ class LedgerFilesTest {
   }
 
   @Test
-  void aRecordThatIsDamagedTwiceIsNone() throws IOException {
+  void recordDamagedInBothFilesCountsAsMissing() throws IOException {
     flip("records.a", LedgerTable.ROW_BYTES + 27);
     flip("records.b", LedgerTable.ROW_BYTES + 27);
 

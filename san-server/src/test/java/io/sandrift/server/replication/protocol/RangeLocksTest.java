@@ -31,7 +31,7 @@ class RangeLocksTest {
   }
 
   @Test
-  void whoeverOverlapsWaitsInOrderAndBehindThoseThatWait() {
+  void overlappingLocksWaitInOrderBehindEarlierWaiters() {
     take("a", 0, 10);
     take("b", 5, 10);
     take("c", 12, 2);
@@ -44,7 +44,7 @@ class RangeLocksTest {
   }
 
   @Test
-  void oneThatIsReleasedTwiceFreesNothingOfOthers() {
+  void releasingALockTwiceFreesNoOtherLock() {
     take("a", 0, 10);
     ranges.release(holds.get("a"));
     take("b", 0, 10);

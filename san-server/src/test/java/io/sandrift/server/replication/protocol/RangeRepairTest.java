@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rot is mended from other copies, and nobody leaves the set for it. */
+/** Damaged blocks are repaired from other replicas, and no replica leaves the set for that. */
 @Tag("S12")
 class RangeRepairTest {
   private final Scene scene = new Scene(3, SafetyRule.Book.ALL);
@@ -18,7 +18,7 @@ class RangeRepairTest {
   private final PartitionEntry entry = scene.entry();
 
   @Test
-  void theLastGoodCopyMendsTheOthers() {
+  void lastGoodReplicaRepairsTheOthers() {
     scene.write(a);
     rot(a, b);
 
@@ -29,7 +29,7 @@ class RangeRepairTest {
   }
 
   @Test
-  void whatNoCopyHasFailsWithoutATakeover() {
+  void rangeLostInAllReplicasFailsWithoutATakeover() {
     rot(a, b, c);
 
     assertThat(mend()).isCompletedWithValue(RequestOutcome.FAILED);
@@ -45,7 +45,7 @@ class RangeRepairTest {
   }
 
   @Test
-  void aWriteThatMayYetVanishMendsNothing() {
+  void writeThatMayStillVanishRepairsNothing() {
     rot(a);
     scene.writeAtAllBut(c);
 
@@ -54,7 +54,7 @@ class RangeRepairTest {
   }
 
   @Test
-  void compareAndWriteComparesWithWhatWasMended() {
+  void compareAndWriteComparesWithTheRepairedData() {
     rot(a);
 
     assertThat(scene.compareAndWrite(a, entry.epoch())).isCompletedWithValue(RequestOutcome.DONE);

@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * What one piece owes its users, who write 1, 2, 3 … to it, one after the other: which values a
- * read that ends now may give. A value that was read stays until the next write.
+ * A model of one piece, to which clients write 1, 2, 3 … in order. It says which values a read that
+ * ends now may return. A value that was read stays until the next write.
  */
 final class Register {
 
@@ -46,7 +46,7 @@ final class Register {
   private final List<Read> reads = new ArrayList<>();
   private BitSet may = only(0);
 
-  /** Not given up for good: what power can bring back. */
+  /** The values that a power cut can still bring back. */
   private final BitSet alive = only(0);
 
   private int written;

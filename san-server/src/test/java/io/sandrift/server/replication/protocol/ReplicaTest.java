@@ -10,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What random schedules seldom reach or don't judge, such as how soon a failure is acted on. */
+/**
+ * Cases that random schedules seldom reach or don't check, such as how soon a failure is acted on.
+ */
 @Tag("S12")
 class ReplicaTest {
 
@@ -155,7 +157,7 @@ class ReplicaTest {
   }
 
   @Test
-  void whatAJoinHasCopiedIsDurableAtThePrimaryToo() {
+  void dataCopiedByAJoinAreDurableAtThePrimaryToo() {
     joinUpToTheLongFlush();
     assertThat(scene.disk(a).valueOnDisk(0)).isEqualTo(1);
   }
@@ -202,7 +204,7 @@ class ReplicaTest {
   }
 
   @Test
-  void lateNewsOfQuestionsThatWereLostDoesNotTakeOutWhoHasReturned() {
+  void lateFailureOfLostRequestsDoesNotRemoveAReturnedReplica() {
     b.kill();
     scene.pass(5000);
     b.start();

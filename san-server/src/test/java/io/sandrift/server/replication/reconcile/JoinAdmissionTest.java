@@ -37,7 +37,7 @@ class JoinAdmissionTest {
   }
 
   @Test
-  void whatASilentPrimaryHeldLapses() {
+  void admissionsOfASilentPrimaryExpire() {
     admitted("a", REPAIR, REPAIR);
     now += JoinAdmission.LAPSE_NANOS;
     assertThat(admitted("b", REPAIR, REPAIR)).isEqualTo(2);

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Server a has two units of each of two partitions, and has heard that the first is with b now. */
+/**
+ * Server a has two units of each of two partitions, and knows that the first partition has moved to
+ * b.
+ */
 @Tag("S12")
 class LeftoverSweeperTest {
 
@@ -53,21 +56,21 @@ class LeftoverSweeperTest {
   }
 
   @Test
-  void onlyWhatIsPlacedElsewhereIsFreed() {
+  void onlyPartitionsPlacedElsewhereAreFreed() {
     sweeper.sweep();
 
     assertThat(LongStream.range(0, 4).filter(store::isAllocated)).containsExactly(1L, 3L);
   }
 
   @Test
-  void whatANewerMapPlacesHereStays() {
+  void partitionThatANewerMapPlacesHereStays() {
     map = map.moved(0, List.of(id('a'), id('b')), B);
 
     assertThat(unitsAfterSweep()).isEqualTo(4);
   }
 
   @Test
-  void whatAReplicaStillHasIsFreedOnceItIsGivenBack() {
+  void lentPartitionIsFreedOnceItsReplicaReturnsIt() {
     LentPartition lent = hosted.owned().lend(0);
     assertThat(unitsAfterSweep()).isEqualTo(4);
 
@@ -83,7 +86,7 @@ class LeftoverSweeperTest {
   }
 
   @Test
-  void whatCannotBeFreedIsFreedLater() {
+  void failedFreeingIsRetriedLater() {
     store.failWith(IoStatus.MEDIUM_ERROR);
     sweeper.sweep();
     store.failWith(IoStatus.OK);

@@ -31,7 +31,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void noCopyIsDroppedWhileDamageIsBeingMended() {
+  void noReplicaIsDroppedWhileDamageIsBeingRepaired() {
     ModelPrimary primary = new ModelPrimary(2, 0, "acb/abc");
     primary.isMending = true;
     assertThat(primary.after(3)).extracting(String::length).containsExactly(3);

@@ -45,7 +45,7 @@ class AutoRebalanceTest {
   }
 
   @Test
-  void whatIsNotWantedEveryTimeIsNotDone() {
+  void moveThatIsNotWantedInEveryWindowIsNotMade() {
     for (int i = 0; i < 10; i++) {
       assertThat(look(standing(OLD, NEW), List.of())).isEmpty();
       assertThat(look(standing(OLD, NEW), List.of())).isEmpty();

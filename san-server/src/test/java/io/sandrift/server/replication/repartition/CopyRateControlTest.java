@@ -18,7 +18,7 @@ class CopyRateControlTest {
   private long now;
   private long copiedAt = Long.MIN_VALUE / 2;
 
-  /** The piece before the last: what clients feel is heard of a moment later. */
+  /** The piece before the last, since client latency is reported with a delay. */
   private long copiedBefore = Long.MIN_VALUE / 2;
 
   /** What copying does to clients, and what all else does. */
@@ -62,14 +62,14 @@ class CopyRateControlTest {
   }
 
   @Test
-  void itNeverStopsAltogether() {
+  void copyingNeverStopsAltogether() {
     slowdown = 100;
     copied(120);
     assertThat(pace.rate()).isBetween(CopyRateControl.LEAST_RATE, CopyRateControl.LEAST_RATE * 1.5);
   }
 
   @Test
-  void clientsWhoWaitForSomethingElseDoNotHoldItUp() {
+  void clientsDelayedByOtherLoadDoNotSlowCopying() {
     others = 5;
     copied(60);
     assertThat(pace.rate()).isGreaterThan(100e6);
@@ -79,7 +79,7 @@ class CopyRateControlTest {
   }
 
   @Test
-  void whatOthersDidIsForgottenWhenTheyAreGone() {
+  void baselineForgetsOtherLoadAfterItEnds() {
     pace.limit(100e6);
     others = 5;
     copied(60);
@@ -102,7 +102,7 @@ class CopyRateControlTest {
   }
 
   @Test
-  void whoComesLateToARestKeepsWhatIsLeftOfIt() {
+  void serverThatJoinsARestLatePausesForTheRemainder() {
     slowdown = 3;
     copied(54);
     now = TimeUnit.SECONDS.toNanos(60);
@@ -141,7 +141,7 @@ class CopyRateControlTest {
     ArrayDeque<Long> copiedLately = new ArrayDeque<>();
     CopyRateControl.Foreground clients =
         () -> {
-          // Heard of two seconds later, as the mean of three.
+          // The latency is reported two seconds later, as the mean of three samples.
           copiedLately.removeIf(at -> at < now - 5_000_000_000L);
           long heard = copiedLately.stream().filter(at -> at < now - 2_000_000_000L).count();
           return 1 + heard * (PIECE / 3.0) / 200e6;

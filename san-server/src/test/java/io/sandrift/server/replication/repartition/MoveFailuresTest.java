@@ -40,7 +40,7 @@ class MoveFailuresTest {
   }
 
   @Test
-  void whatIsWrongIsSaidOfTheVeryPartitionUntilItHasMoved() {
+  void failureIsReportedForItsPartitionUntilThatHasMoved() {
     troubles.failed(move, "it is full");
     assertThat(troubles.with(move(4))).isNull();
     assertThat(troubles.with(move))

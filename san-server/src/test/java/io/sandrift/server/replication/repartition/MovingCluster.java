@@ -88,7 +88,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
         .toList();
   }
 
-  /** The volume is deleted, and every server has heard of it. */
+  /** Deletes the volume, and lets every server know. */
   void deleteVolume() {
     catalog.delete(volume.name());
     isDeleted = true;
@@ -199,7 +199,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
       reconciler.start();
     }
 
-    /** Ends it without a word to the other. */
+    /** Stops the server without telling the other. */
     void stop() {
       isGone = true;
       reconciler.close();

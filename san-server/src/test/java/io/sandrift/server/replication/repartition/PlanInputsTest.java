@@ -99,7 +99,7 @@ class PlanInputsTest {
   }
 
   @Test
-  void whatPassesThroughEachPartitionIsKnownAtEveryServer() {
+  void partitionTrafficIsKnownAtEveryServer() {
     await()
         .atMost(Duration.ofSeconds(30))
         .until(

@@ -95,7 +95,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void whatAPlanMovesIsAtItsNewServerWithAllThatItHeld() {
+  void movedPartitionArrivesWithAllItsData() {
     Plan plan = plan(PlanRequest.removing(a.id));
     PlanRecord begun = begun(a, plan, 0);
     awaitState(begun, PlanState.DONE);
@@ -107,7 +107,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void howFarAPlanIsCanBeSeenFromAnyServer() {
+  void planProgressIsVisibleFromAnyServer() {
     PlanRecord begun = begun(b, plan(PlanRequest.removing(a.id)), SLOW);
     Progress early =
         await()
@@ -200,7 +200,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void whatIsWrittenAndUnmappedDuringAMoveMovesAlong() {
+  void writesAndUnmapsDuringAMoveReachTheDestination() {
     PlanRecord begun = copying();
     a.unmap(0);
     a.write(40, 9);
@@ -307,7 +307,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void whatIsNotThereIsSaid() {
+  void unknownPlanIsReported() {
     assertThat(a.repartitioner.undo(77, "olga")).isInstanceOf(Answer.Unknown.class);
     assertThat(a.repartitioner.pause(77)).isInstanceOf(Answer.Unknown.class);
     assertThat(a.repartitioner.progress(77)).isEmpty();
@@ -383,7 +383,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void whyAMoveCannotBeMadeIsReported() {
+  void reasonForABlockedMoveIsReported() {
     Plan plan = plan(PlanRequest.removing(a.id));
     PlanRecord begun = begun(a, plan, SLOW);
     b.freeBytes = 0;
@@ -435,7 +435,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void whereAVolumesPartitionsAreIsToldOfThatVeryVolume() {
+  void mapQueryReturnsTheRequestedVolumesPartitions() {
     assertThat(b.repartitioner.map(volume))
         .hasValueSatisfying(map -> assertThat(map.size()).isEqualTo(2));
     assertThat(b.repartitioner.load(volume)).containsOnlyKeys(0, 1);

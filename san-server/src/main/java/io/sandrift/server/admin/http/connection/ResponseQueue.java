@@ -42,7 +42,9 @@ final class ResponseQueue {
       super(request, response);
     }
 
-    /** The callback for a handled request. It completes the next callback once the response is sent. */
+    /**
+     * The callback for a handled request. It completes the next callback once the response is sent.
+     */
     Callback whenHandled(Callback next) {
       return Callback.from(
           () -> sent.whenComplete((nothing, failure) -> end(next, failure)),

@@ -18,8 +18,11 @@ public interface FloatingAddress {
   /** Assigns the address to this machine. {@link #release} is called even if this fails. */
   void take() throws IOException;
 
-  /** Keeps the address. Called several times a second while this server is sure to be the holder.
- * @throws IOException if the address no longer works on this machine */
+  /**
+   * Keeps the address. Called several times a second while this server is sure to be the holder.
+   *
+   * @throws IOException if the address no longer works on this machine
+   */
   default void keep() throws IOException {}
 
   /** Releases the address, if this machine has it. */

@@ -45,8 +45,11 @@ final class GroupPortalCalls {
     this.vacant = Topic.binary("group.vacant/" + portal);
   }
 
-  /** Starts answering the other servers.
- * @param stand makes this server run for a vacant portal at once; completes when it has tried */
+  /**
+   * Starts answering the other servers.
+   *
+   * @param stand makes this server run for a vacant portal at once; completes when it has tried
+   */
   void answer(Supplier<Optional<ServerId>> holder, Supplier<CompletableFuture<Void>> stand) {
     peers.serve(
         whoHolds,
@@ -56,7 +59,10 @@ final class GroupPortalCalls {
     peers.serve(vacant, (from, request) -> stand.get().thenApply(stood -> NOTHING));
   }
 
-  /** Whether a majority of servers, including this one, regard this server as the holder, and none names another. This distinguishes a ZooKeeper outage from a holder that is cut off. */
+  /**
+   * Whether a majority of servers, including this one, regard this server as the holder, and none
+   * names another. This distinguishes a ZooKeeper outage from a holder that is cut off.
+   */
   boolean confirm() {
     List<CompletableFuture<Word>> asked = others().map(other -> ask(other, ANSWER_LIMIT)).toList();
     List<Word> words =

@@ -12,8 +12,14 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/** Elects a group portal's holder: the server that owns an ephemeral znode. ZooKeeper sessions expire too late for initiators, so the holder also rewrites the znode at each poll. A server that sees it unchanged for too long replaces it by compare-and-set. So only one contender wins, and none if ZooKeeper was merely slow.
- * <p>One thread polls, and blocks on ZooKeeper. Any thread may read the result. */
+/**
+ * Elects a group portal's holder: the server that owns an ephemeral znode. ZooKeeper sessions
+ * expire too late for initiators, so the holder also rewrites the znode at each poll. A server that
+ * sees it unchanged for too long replaces it by compare-and-set. So only one contender wins, and
+ * none if ZooKeeper was merely slow.
+ *
+ * <p>One thread polls, and blocks on ZooKeeper. Any thread may read the result.
+ */
 final class HolderElection {
 
   /** The interval between polls. */

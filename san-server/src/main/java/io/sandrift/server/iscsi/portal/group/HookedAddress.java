@@ -8,8 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** An address that the administrator's program moves: {@code HOOK take ADDRESS} and {@code HOOK release ADDRESS}. The program's standard error goes to the server's.
- * @param limit the time after which the program is killed, and counts as failed */
+/**
+ * An address that the administrator's program moves: {@code HOOK take ADDRESS} and {@code HOOK
+ * release ADDRESS}. The program's standard error goes to the server's.
+ *
+ * @param limit the time after which the program is killed, and counts as failed
+ */
 public record HookedAddress(Path hook, InetAddress address, Duration limit)
     implements FloatingAddress {
 

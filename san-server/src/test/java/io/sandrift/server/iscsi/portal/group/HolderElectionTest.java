@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Elects a group portal's holder with a real ZooKeeper, in virtual time. No session ever expires. */
+/**
+ * Elects a group portal's holder with a real ZooKeeper, in virtual time. No session ever expires.
+ */
 @Tag("S7")
 @Timeout(60)
 class HolderElectionTest {
