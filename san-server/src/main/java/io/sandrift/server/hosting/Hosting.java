@@ -81,8 +81,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   /**
-   * Presents what the catalog has now, frees what was deleted while this server was away, and
-   * follows the catalog from then on.
+   * Presents the catalog's volumes, frees those deleted while this server was down, and follows the
+   * catalog from then on.
    *
    * @param beforeClone runs before each later clone is presented. It may block; if it throws, the
    *     clone is tried again

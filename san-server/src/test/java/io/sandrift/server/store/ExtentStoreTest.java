@@ -438,7 +438,7 @@ class ExtentStoreTest {
     }
   }
 
-  /** The kernel tells of what it couldn't write only once, to whoever syncs the file first. */
+  /** The kernel reports a failed write only once, to the first thread that syncs the file. */
   @Test
   void failedSyncOfFreedSpaceAlsoFailsEveryFlush() throws Exception {
     VolatileFiles files = new VolatileFiles();

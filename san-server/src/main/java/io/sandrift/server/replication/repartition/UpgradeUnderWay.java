@@ -18,10 +18,10 @@ final class UpgradeUnderWay {
   private UpgradeUnderWay() {}
 
   /**
-   * Why nothing moves now, and what to do; empty if nothing stands in the way.
+   * The reason why no partition moves now, and the remedy; empty if moves are allowed.
    *
-   * @param members that are registered now
-   * @param absent that are away, and had an older version
+   * @param members the servers that are registered now
+   * @param absent the absent servers that ran an older version
    */
   static Optional<String> obstacle(Collection<Member> members, Collection<ServerId> absent) {
     String older =

@@ -83,7 +83,7 @@ class UnresponsiveServersTest implements PeerCalls {
   }
 
   @Test
-  void aServerThatReturnsIsHeard() {
+  void returningServerIsNoLongerSilent() {
     failures.put(C, Reason.UNREACHABLE);
     rollCall.silent(ALL);
     failures.clear();

@@ -85,7 +85,10 @@ class LeaseRenewalsTest {
     scene.leading(scene.a).confirm(outcomes::add);
   }
 
-  /** The next one is far away then. Notes what the secondary is sent from now on. */
+  /**
+   * Waits for a periodic renewal, so that the next is not due soon. Records the messages to the
+   * secondary from then on.
+   */
   private void awaitPeriodicRenewal() {
     scene.world.swallows =
         (to, message) -> {

@@ -129,7 +129,7 @@ class ReplicaTest {
   }
 
   @Test
-  void aPrimaryWhoseSyncFailsWhileMarksAreClearedGivesTheLeadAway() {
+  void primaryWhoseSyncFailsWhileMarksAreClearedHandsOver() {
     scene.disk(a).failsNextSync = true;
     scene.write(a);
     scene.pass(3000);

@@ -36,20 +36,20 @@ class KnownVersionsTest {
   }
 
   @Test
-  void anOlderServerThatIsAwayIsWaitedForUntilItIsRemoved() {
+  void absentOlderServerIsWaitedForUntilItIsRemoved() {
     assertThat(areAllNew()).isFalse();
     hasLeft = true;
     assertThat(areAllNew()).isTrue();
   }
 
   @Test
-  void aNewServerThatIsAwayHoldsNothingUp() throws Exception {
+  void absentNewServerDelaysNothing() throws Exception {
     KnownVersions.note(zookeeper, OTHER);
     assertThat(areAllNew()).isTrue();
   }
 
   @Test
-  void aServerThatWentBackIsOlderAlsoWhenItIsAway() throws Exception {
+  void downgradedServerCountsAsOlderWhileAbsent() throws Exception {
     KnownVersions.note(zookeeper, OTHER);
     areAllNew();
     areAllNew(

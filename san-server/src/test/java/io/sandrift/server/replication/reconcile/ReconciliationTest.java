@@ -63,7 +63,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void aReplicaThatIsAwayIsReplacedAfterTheSetTime() {
+  void absentReplicaIsReplacedAfterTheSetTime() {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
     primary.present.remove(id('b'));
     assertThat(primary.after(PATIENCE)).containsExactly("ab");
@@ -101,7 +101,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void aMoveIsBrokenOffWhileItsDestinationIsAway() {
+  void moveIsAbortedWhileItsDestinationIsAbsent() {
     ModelPrimary primary = new ModelPrimary(1, 5, "ba/a");
     primary.plan('a', 'b', 0);
     primary.present.remove(id('b'));
@@ -134,7 +134,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void aPlanMovesOneReplicaAtATimeAndHearsHowFarThatIs() {
+  void planMovesOneReplicaAtATimeAndGetsItsProgress() {
     ModelPrimary primary = new ModelPrimary(2, 5, "ab/ab", "ab/ab");
     Move first = primary.plan('b', 'c', 1e6);
     primary.toCopy.put(0, Map.of(id('c'), first.bytes() - 7));
@@ -143,7 +143,7 @@ class ReconciliationTest {
   }
 
   @Test
-  void aPlanHearsThatItsDestinationHasNoRoom() {
+  void planLearnsThatItsDestinationHasNoRoom() {
     ModelPrimary primary = new ModelPrimary(2, 0, "ab/ab");
     Move move = primary.plan('b', 'c', 0);
     primary.full.add(id('c'));
