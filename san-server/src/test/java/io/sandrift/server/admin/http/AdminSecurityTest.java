@@ -125,7 +125,8 @@ class AdminSecurityTest {
     "admin,    DELETE, /poke, 204",
     "admin,    GET,    /v1/users, 200"
   })
-  void aRoleMayDoWhatItMay(String role, String method, String path, int status) throws Exception {
+  void eachRoleIsLimitedToItsRoutes(String role, String method, String path, int status)
+      throws Exception {
     assertThat(send(method, path, create("ann", role), null).statusCode()).isEqualTo(status);
   }
 
