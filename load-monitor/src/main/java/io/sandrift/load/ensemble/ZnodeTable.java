@@ -27,6 +27,7 @@ import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -233,19 +234,20 @@ public final class ZnodeTable<T> implements AutoCloseable {
   }
 
   private boolean delete(String key, int version) throws Exception {
+    Stat shown = shown(key);
     boolean existed = true;
     try {
       zookeeper.delete().withVersion(version).forPath(path(key));
     } catch (KeeperException.NoNodeException e) {
       existed = false;
     }
-    if (forget(key)) {
-      tell(key);
+    if (shown != null) {
+      forgetCreatedWith(key, shown);
     }
     return existed;
   }
 
-  private void wrote(String key, Stat stat, byte[] data) {
+  private void wrote(String key, Stat stat, byte[] data) throws Exception {
     synchronized (this) {
       Stat shown = versions.get(key);
       if (!isStarted || (shown != null && isAtLeast(shown, stat))) {
@@ -255,6 +257,45 @@ public final class ZnodeTable<T> implements AutoCloseable {
       take(key, new ChildData(path(key), stat, data));
     }
     tell(key);
+    if (stat.getVersion() == 0) {
+      watchForDeletion(key, stat);
+    }
+  }
+
+  /** The cache tells of no deletion if another process deletes a znode before it was fetched. */
+  private void watchForDeletion(String key, Stat written) throws Exception {
+    zookeeper
+        .getData()
+        .usingWatcher(
+            (Watcher)
+                event -> {
+                  if (event.getType() == Watcher.Event.EventType.NodeDeleted) {
+                    forgetCreatedWith(key, written);
+                  }
+                })
+        .inBackground(
+            (client, event) -> {
+              if (event.getResultCode() == KeeperException.Code.NONODE.intValue()) {
+                forgetCreatedWith(key, written);
+              }
+            })
+        .forPath(path(key));
+  }
+
+  /** Removes a deleted znode from the copy, unless the copy already shows a successor. */
+  private void forgetCreatedWith(String key, Stat deleted) {
+    synchronized (this) {
+      Stat shown = shown(key);
+      if (shown == null || shown.getCzxid() != deleted.getCzxid()) {
+        return;
+      }
+      forget(key);
+    }
+    tell(key);
+  }
+
+  private synchronized @Nullable Stat shown(String key) {
+    return versions.get(key);
   }
 
   private void heard(@Nullable ChildData before, @Nullable ChildData now) {

@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.CuratorWatcher;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,6 +96,20 @@ class ZnodeTableTest {
     here.update("a", before -> Optional.empty());
 
     assertThat(zookeeper.checkExists().forPath(root + "/a")).isNull();
+  }
+
+  @Test
+  void aZnodeThatAnotherDeletesAtOnceLeavesTheCopy() throws Exception {
+    for (int key = 0; key < 200; key++) {
+      String path = root + "/" + key;
+      zookeeper
+          .checkExists()
+          .usingWatcher((CuratorWatcher) created -> zookeeper.delete().inBackground().forPath(path))
+          .forPath(path);
+      here.create(Integer.toString(key), new Count(key));
+    }
+
+    await().until(() -> here.cached().isEmpty());
   }
 
   @Test

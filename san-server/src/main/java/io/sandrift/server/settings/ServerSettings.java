@@ -64,7 +64,7 @@ public final class ServerSettings {
           SettingType.text(
               "-", "auto, interface, hook, none", Pattern.compile("auto|interface|hook|none")),
           "auto",
-          "How a group portal's address moves to its holder. auto: by the hook if one is set; none if the address is forwarded or loopback; else on an interface.");
+          "How a group portal's address moves; auto: hook if one is set, none if forwarded or loopback, else interface.");
 
   public static final Setting<String> PORTALS_GROUP_INTERFACE =
       declare(

@@ -86,6 +86,21 @@ class RunRecordTest {
     }
   }
 
+  @Test
+  void theCacheIsDistrustedAfterAFailedSyncUntilARemount() throws Exception {
+    files.mountAs("17");
+    record().noteFailedSync();
+    ExtentStore.open(directory, StoreOptions.DEFAULT, files).close();
+
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      assertThat(store.run().followsFailedSync()).isTrue();
+    }
+    files.mountAs("18");
+    try (ExtentStore store = ExtentStore.open(directory, StoreOptions.DEFAULT, files)) {
+      assertThat(store.run().followsFailedSync()).isFalse();
+    }
+  }
+
   private RunRecord record() {
     return new RunRecord(files, directory.resolve("run"));
   }

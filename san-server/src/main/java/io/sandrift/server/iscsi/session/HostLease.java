@@ -63,6 +63,10 @@ public final class HostLease {
   private volatile long expiryNanos;
   private volatile boolean hasEnded;
   private boolean takesPings;
+
+  /** Such a host must answer itself: behind a relay or proxy, TCP says nothing of the host. */
+  private boolean hasSentNopOut;
+
   private @Nullable Renewal renewal;
 
   public HostLease(
@@ -109,6 +113,7 @@ public final class HostLease {
   /** A NOP-Out with this target transfer tag has arrived. */
   public void answered(int tag) {
     takesPings = true;
+    hasSentNopOut = true;
     if (renewal != null && renewal.tag().equals(OptionalInt.of(tag))) {
       confirm(renewal);
     }
@@ -138,7 +143,8 @@ public final class HostLease {
     }
     Duration waited = Duration.ofNanos(nanoClock.getAsLong() - begun.beganNanos());
     if (connection.isEstablished()
-        && (begun.tag().isEmpty() || connection.wasAcknowledgedWithin(waited))) {
+        && (begun.tag().isEmpty()
+            || (!hasSentNopOut && connection.wasAcknowledgedWithin(waited)))) {
       confirm(begun);
     } else {
       checkAfter(ANSWER_LIMIT, begun);

@@ -20,6 +20,7 @@ import java.util.Objects;
  *   closed | sync failed | running BOOT-ID
  *   mount MOUNT-ID                           while running, if it is known
  *   loss unreported                          until {@link #noteLossReported}
+ *   stale cache CACHE-ID                     after a failed sync, until a reboot or remount
  * </pre>
  */
 public final class RunRecord {
@@ -56,7 +57,7 @@ public final class RunRecord {
   public synchronized boolean hasKeptAllWrites() throws IOException {
     List<String> lines = read();
     boolean hasKept = lines.contains(CLOSED) || (isSameBoot(lines) && !wasRemounted(lines));
-    followsFailedSync = lines.contains(SYNC_FAILED);
+    followsFailedSync = lines.contains(SYNC_FAILED) || lines.contains(staleCache());
     hasUnreportedLoss = !hasKept || lines.contains(LOSS_UNREPORTED);
     return hasKept;
   }
@@ -69,7 +70,7 @@ public final class RunRecord {
     return hasUnreportedLoss;
   }
 
-  /** Whether the page cache may still show what the last run failed to write to the disk. */
+  /** Whether the page cache may still show what an earlier run failed to write to the disk. */
   public boolean followsFailedSync() {
     return followsFailedSync;
   }
@@ -110,6 +111,10 @@ public final class RunRecord {
         && lines.stream().anyMatch(line -> line.startsWith(MOUNT) && !line.equals(MOUNT + mountId));
   }
 
+  private String staleCache() {
+    return "stale cache " + cacheId();
+  }
+
   private String running() {
     return "running " + bootId;
   }
@@ -127,7 +132,11 @@ public final class RunRecord {
 
   private synchronized void write(String newState) throws IOException {
     state = newState;
-    String text = state + "\n" + (hasUnreportedLoss ? LOSS_UNREPORTED + "\n" : "");
+    String text =
+        state
+            + "\n"
+            + (hasUnreportedLoss ? LOSS_UNREPORTED + "\n" : "")
+            + (followsFailedSync && !cacheId().isEmpty() ? staleCache() + "\n" : "");
     try (ExtentFile file = layer.open(path)) {
       file.write(
           ByteBuffer.wrap(Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), SECTOR_BYTES)), 0);

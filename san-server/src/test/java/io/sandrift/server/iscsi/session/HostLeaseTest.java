@@ -92,6 +92,17 @@ class HostLeaseTest implements HostLease.Connection {
   }
 
   @Test
+  void aHostThatSendsPingsIsNotJudgedByTheTcpOfARelay() {
+    lease.answered(BasicHeader.RESERVED_TAG);
+    isAcknowledged = true;
+    lapseAndRenew();
+
+    pass(2);
+
+    assertThat(left()).isNegative();
+  }
+
+  @Test
   void aHostWithOnePathIsPingedOnlyIfItPings() {
     lease = new HostLease(this, false, channel.eventLoop(), clock::nanoTime);
     lapseAndRenew();
