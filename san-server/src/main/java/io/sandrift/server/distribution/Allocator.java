@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Allocator {
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final Function<String, ServicePolicy> policies;
   private final Clock clock;
   private final Guarantees guarantees = new Guarantees();
@@ -43,8 +43,8 @@ final class Allocator {
    * @param policies returns the current policy of a type of service
    */
   Allocator(
-      DistributionEnvironment surroundings, Function<String, ServicePolicy> policies, Clock clock) {
-    this.surroundings = surroundings;
+      DistributionEnvironment environment, Function<String, ServicePolicy> policies, Clock clock) {
+    this.environment = environment;
     this.policies = policies;
     this.clock = clock;
   }
@@ -72,14 +72,14 @@ final class Allocator {
     return guarantees.allocate(
         policy(request.service()),
         request,
-        surroundings.minIops(request.volume()),
-        surroundings.load(),
+        environment.minIops(request.volume()),
+        environment.load(),
         clock.instant());
   }
 
   List<SessionMove> balance(String service) {
     return policy(service) instanceof BalancingPolicy balancing
-        ? balancing.balance(service, surroundings.load(), clock.instant())
+        ? balancing.balance(service, environment.load(), clock.instant())
         : List.of();
   }
 
@@ -110,7 +110,7 @@ final class Allocator {
       String service,
       ServerId reached,
       Set<ServerId> refused) {
-    SystemLoad load = surroundings.load();
+    SystemLoad load = environment.load();
     Set<ServerId> siblings = new HashSet<>();
     double expected = 0;
     for (ServerLoad server : load.servers().values()) {
@@ -134,7 +134,7 @@ final class Allocator {
         service,
         reached,
         siblings,
-        surroundings.locality(who.target()),
+        environment.locality(who.target()),
         expected,
         refused.size(),
         refused,

@@ -27,8 +27,8 @@ final class Balancer {
   private static final Duration WINDOW = Duration.ofSeconds(1);
 
   private final Allocator allocator;
-  private final MasterElection mastership;
-  private final DistributionEnvironment surroundings;
+  private final MasterElection election;
+  private final DistributionEnvironment environment;
   private final Worker thread;
   private final BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move;
 
@@ -37,13 +37,13 @@ final class Balancer {
    */
   Balancer(
       Allocator allocator,
-      MasterElection mastership,
-      DistributionEnvironment surroundings,
+      MasterElection election,
+      DistributionEnvironment environment,
       Worker thread,
       BiFunction<DistributionMessages.Order, ServerId, CompletableFuture<Void>> move) {
     this.allocator = allocator;
-    this.mastership = mastership;
-    this.surroundings = surroundings;
+    this.election = election;
+    this.environment = environment;
     this.thread = thread;
     this.move = move;
   }
@@ -54,14 +54,14 @@ final class Balancer {
             WINDOW,
             () -> {
               window();
-              return surroundings.members().size() > 1;
+              return environment.members().size() > 1;
             });
-    surroundings.onNewMember(windows::wake);
+    environment.onNewMember(windows::wake);
     windows.wake();
   }
 
   private void window() {
-    if (mastership.ownEpoch() == 0) {
+    if (election.ownEpoch() == 0) {
       return;
     }
     for (String service : services()) {
@@ -94,7 +94,7 @@ final class Balancer {
   /** Returns the types of service whose sessions put load on some server. */
   private Set<String> services() {
     Set<String> services = new TreeSet<>();
-    for (ServerLoad server : surroundings.load().servers().values()) {
+    for (ServerLoad server : environment.load().servers().values()) {
       Sample sample = server.sample();
       if (sample != null) {
         sample.clients().stream().map(SessionLoad::service).forEach(services::add);

@@ -23,7 +23,7 @@ final class ClientLinks {
   /** How long a client that ignored a redirect is relayed without another try. */
   private static final Duration DISTRUST = Duration.ofHours(1);
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final Worker thread;
   private final DistributionLimits limits;
   private final Clock clock;
@@ -51,8 +51,8 @@ final class ClientLinks {
   }
 
   ClientLinks(
-      DistributionEnvironment surroundings, Worker thread, DistributionLimits limits, Clock clock) {
-    this.surroundings = surroundings;
+      DistributionEnvironment environment, Worker thread, DistributionLimits limits, Clock clock) {
+    this.environment = environment;
     this.thread = thread;
     this.limits = limits;
     this.clock = clock;
@@ -75,7 +75,7 @@ final class ClientLinks {
     Instant now = clock.instant();
     ClientLink link = kind == ClientLink.RELAY && isDrained ? ClientLink.AUTO : kind;
     ServerId before = redirected.get(who.session());
-    if (before != null && surroundings.isAlive(before)) {
+    if (before != null && environment.isAlive(before)) {
       // The client was redirected and came back, so it doesn't or can't follow redirects.
       who.tracing()
           .on(LOG.atInfo())

@@ -77,7 +77,7 @@ public final class Distribution
   /** The portal that a client has connected to, as it knows it. */
   private record Reached(TargetAddress portal, boolean isGroup) {}
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final PresentedTargets targets;
   private final DistributionLimits limits;
   private final Clock clock;
@@ -87,14 +87,14 @@ public final class Distribution
   private final PeerRpc rpc;
   private final PolicyTable policies;
   private final DrainFlags drains;
-  private final MasterElection mastership;
+  private final MasterElection election;
   private final Intakes intakes;
   private final Allocator allocator;
   private final AssignmentLog log;
   private final DesignationLog designations;
   private final RelayedClients carried;
   private final ServedSessions served;
-  private final SessionLocator whereabouts;
+  private final SessionLocator locator;
   private final ClientLinks links;
   private final SlaveRole slave;
   private final Handover handover;
@@ -110,50 +110,41 @@ public final class Distribution
    * @param targets what this server presents
    */
   public Distribution(
-      DistributionEnvironment surroundings,
+      DistributionEnvironment environment,
       PresentedTargets targets,
       CuratorFramework zookeeper,
       PeerCalls peers,
       DistributionLimits limits,
       Clock clock) {
-    this.surroundings = surroundings;
+    this.environment = environment;
     this.targets = targets;
     this.limits = limits;
     this.clock = clock;
     this.rpc = new PeerRpc(peers, thread);
-    this.carried = new RelayedClients(surroundings, rpc, clock);
+    this.carried = new RelayedClients(environment, rpc, clock);
     this.log = new AssignmentLog(limits.logEntries());
     this.designations = new DesignationLog(zookeeper, waiting);
     this.policies = new PolicyTable(zookeeper, this::policyChanged);
     this.drains = new DrainFlags(zookeeper);
-    this.mastership = new MasterElection(zookeeper, surroundings.self(), waiting, this::elected);
-    this.allocator = new Allocator(surroundings, policies::of, clock);
+    this.election = new MasterElection(zookeeper, environment.self(), waiting, this::elected);
+    this.allocator = new Allocator(environment, policies::of, clock);
     this.intakes =
-        new Intakes(surroundings, allocator, zookeeper, rpc, thread, waiting, designations, clock);
-    this.served = new ServedSessions(surroundings.self());
-    this.whereabouts = new SessionLocator(rpc, thread, clock);
-    this.links = new ClientLinks(surroundings, thread, limits, clock);
+        new Intakes(environment, allocator, zookeeper, rpc, thread, waiting, designations, clock);
+    this.served = new ServedSessions(environment.self());
+    this.locator = new SessionLocator(rpc, thread, clock);
+    this.links = new ClientLinks(environment, thread, limits, clock);
     ServerSelector selection =
-        new ServerSelector(surroundings, allocator, rpc, thread, limits, clock);
+        new ServerSelector(environment, allocator, rpc, thread, limits, clock);
     this.slave =
         new SlaveRole(
-            surroundings,
-            mastership,
-            intakes::review,
-            allocator,
-            selection,
-            rpc,
-            thread,
-            limits,
-            log);
-    MasterRole master =
-        new MasterRole(surroundings, mastership, allocator, selection, thread, clock);
-    this.handover = new Handover(surroundings, rpc, thread, limits, log, clock);
-    this.moves = new SessionMover(surroundings, served, allocator, handover, rpc);
-    this.balancer = new Balancer(allocator, mastership, surroundings, thread, moves::order);
+            environment, election, intakes::review, allocator, selection, rpc, thread, limits, log);
+    MasterRole master = new MasterRole(environment, election, allocator, selection, thread, clock);
+    this.handover = new Handover(environment, rpc, thread, limits, log, clock);
+    this.moves = new SessionMover(environment, served, allocator, handover, rpc);
+    this.balancer = new Balancer(allocator, election, environment, thread, moves::order);
     this.draining =
         new Drainer(
-            surroundings.self(),
+            environment.self(),
             drains,
             served,
             allocator,
@@ -163,15 +154,15 @@ public final class Distribution
             rpc,
             waiting,
             clock);
-    this.directory = new SessionDirectory(surroundings, rpc);
-    this.lists = new SessionLists(surroundings::members, rpc);
+    this.directory = new SessionDirectory(environment, rpc);
+    this.lists = new SessionLists(environment::members, rpc);
     rpc.serve(DistributionMessages.RESERVE, (from, asked) -> now(() -> reserve(asked)));
     rpc.serve(DistributionMessages.MOVING, (from, news) -> now(() -> moving(news)));
     rpc.serve(DistributionMessages.ARRIVED, (from, news) -> now(() -> arrived(news)));
     rpc.serve(DistributionMessages.LEFT, (from, which) -> left(which.session()));
     rpc.serve(
         DistributionMessages.CLAIM,
-        (from, login) -> now(() -> new DistributionMessages.Done(whereabouts.claim(login), "")));
+        (from, login) -> now(() -> new DistributionMessages.Done(locator.claim(login), "")));
     rpc.serve(DistributionMessages.MOVE, (from, order) -> moves.carryOut(order));
     rpc.serve(
         DistributionMessages.LOG_IN_AGAIN,
@@ -194,7 +185,7 @@ public final class Distribution
     drains.start(thread.whileNeeded(Duration.ofSeconds(1), draining::goOn)::wake);
     designations.start();
     intakes.start();
-    mastership.start();
+    election.start();
     balancer.start();
   }
 
@@ -219,7 +210,7 @@ public final class Distribution
   @Override
   public void close() {
     thread.close();
-    mastership.close();
+    election.close();
     intakes.close();
     designations.close();
     drains.close();
@@ -242,12 +233,12 @@ public final class Distribution
         .thenApply(
             route ->
                 route instanceof LoginRoute.Here
-                    ? redirect(surroundings.self(), reached, route.trace())
+                    ? redirect(environment.self(), reached, route.trace())
                     : route);
   }
 
   private LoginRoute redirect(ServerId to, TargetAddress group, Trace trace) {
-    return Portals.fromGroup(surroundings.portals(to), group)
+    return Portals.fromGroup(environment.portals(to), group)
         .<LoginRoute>map(address -> new LoginRoute.Redirect(address, trace))
         .orElseGet(() -> new LoginRoute.Unavailable(to + " has just gone"));
   }
@@ -258,7 +249,7 @@ public final class Distribution
             SessionIdentity.idOf(
                 query.initiatorName().value(),
                 query.isid(),
-                target.port(PortalGroup.of(surroundings.self()))),
+                target.port(PortalGroup.of(environment.self()))),
             query.initiatorName().value(),
             query.isid().toString(),
             target.name(),
@@ -269,10 +260,10 @@ public final class Distribution
         thread.offer(
             () -> {
               try {
-                whereabouts
+                locator
                     .recognise(who)
                     .thenComposeAsync(
-                        known -> route(whereabouts.traced(known), target, reached), thread)
+                        known -> route(locator.traced(known), target, reached), thread)
                     .whenComplete(
                         (found, failure) -> {
                           if (failure != null) {
@@ -294,10 +285,10 @@ public final class Distribution
   @Override
   public List<TargetAddress> paths(Target target) {
     List<TargetAddress> paths = new ArrayList<>();
-    for (ServerId server : surroundings.members()) {
-      ServerLoad load = surroundings.load().find(server);
-      if (surroundings.isAlive(server) && (load == null || load.admits(target.service()))) {
-        for (TargetAddress portal : surroundings.portals(server)) {
+    for (ServerId server : environment.members()) {
+      ServerLoad load = environment.load().find(server);
+      if (environment.isAlive(server) && (load == null || load.admits(target.service()))) {
+        for (TargetAddress portal : environment.portals(server)) {
           paths.add(new TargetAddress(portal.host(), portal.port(), PortalGroup.of(server)));
         }
       }
@@ -338,8 +329,8 @@ public final class Distribution
   private CompletableFuture<LoginRoute> route(
       DistributionMessages.Who who, Target target, Reached reached) {
     String id = who.session();
-    ServerId self = surroundings.self();
-    ServerId to = whereabouts.isExpected(id) ? self : whereabouts.destination(id);
+    ServerId self = environment.self();
+    ServerId to = locator.isExpected(id) ? self : locator.destination(id);
     if (self.equals(to)) {
       return CompletableFuture.completedFuture(new LoginRoute.Here(id, who.tracing()));
     }
@@ -347,7 +338,7 @@ public final class Distribution
       return CompletableFuture.completedFuture(
           here(who, assignment(who, target, self, "multipath", "the host has chosen this path")));
     }
-    if (to != null && surroundings.isAlive(to)) {
+    if (to != null && environment.isAlive(to)) {
       return (reached.isGroup() ? answers(to, id) : CompletableFuture.completedFuture(true))
           .thenComposeAsync(
               isThere ->
@@ -371,7 +362,7 @@ public final class Distribution
 
   private CompletableFuture<LoginRoute> decide(
       DistributionMessages.Who who, Target target, Reached reached) {
-    whereabouts.giveUp(who.session());
+    locator.giveUp(who.session());
     return slave
         .decide(who, target)
         .thenApplyAsync(decision -> route(who, target, reached, decision), thread);
@@ -382,9 +373,9 @@ public final class Distribution
       Target target,
       Reached reached,
       Optional<LoginDecision> decision) {
-    ServerId self = surroundings.self();
+    ServerId self = environment.self();
     if (decision.isEmpty()) {
-      ServerLoad own = surroundings.load().find(self);
+      ServerLoad own = environment.load().find(self);
       if (own != null && !own.admits(target.service()) && isAnotherAlive()) {
         return new LoginRoute.Unavailable(
             self + " takes no new sessions of " + target.service() + ", and no other server can");
@@ -402,14 +393,14 @@ public final class Distribution
 
   private LoginRoute here(DistributionMessages.Who who, Assignment why) {
     // Its own reservation keeps the decision until the session begins.
-    whereabouts.expect(
+    locator.expect(
         new DistributionMessages.Reservation(who, 0, 0, 0, why),
         clock.instant().plus(limits.arrival()));
     return new LoginRoute.Here(who.session(), who.tracing());
   }
 
   private boolean isAnotherAlive() {
-    return surroundings.load().alive().size() > 1;
+    return environment.load().alive().size() > 1;
   }
 
   private LoginRoute link(
@@ -417,7 +408,7 @@ public final class Distribution
     if (reached.isGroup()) {
       return redirect(to, reached.portal(), who.tracing());
     }
-    return Portals.nearest(surroundings.portals(to), reached.portal())
+    return Portals.nearest(environment.portals(to), reached.portal())
         .map(
             address ->
                 links.link(
@@ -425,7 +416,7 @@ public final class Distribution
                     policies.of(target.service()).link(),
                     to,
                     address,
-                    isDraining(surroundings.self())))
+                    isDraining(environment.self())))
         .orElseGet(() -> new LoginRoute.Unavailable(to + " has just gone"));
   }
 
@@ -438,10 +429,10 @@ public final class Distribution
         who.initiator(),
         target.alias(),
         target.service(),
-        surroundings.self().value(),
+        environment.self().value(),
         to.value(),
         policy,
-        surroundings.self().value(),
+        environment.self().value(),
         reason,
         Map.of(),
         who.trace());
@@ -474,13 +465,13 @@ public final class Distribution
   // ---- What others ask and tell.
 
   private DistributionMessages.Done reserve(DistributionMessages.Reservation asked) {
-    if (asked.masterEpoch() != 0 && !mastership.accept(asked.masterEpoch())) {
+    if (asked.masterEpoch() != 0 && !election.accept(asked.masterEpoch())) {
       return new DistributionMessages.Done(
           false, "the master of epoch " + asked.masterEpoch() + " is the master no longer");
     }
-    if (isDraining(surroundings.self())) {
+    if (isDraining(environment.self())) {
       return new DistributionMessages.Done(
-          false, surroundings.self() + (isLeaving ? " is being stopped" : " is being drained"));
+          false, environment.self() + (isLeaving ? " is being stopped" : " is being drained"));
     }
     Target target = targets.find(asked.who().target());
     String refusal =
@@ -491,9 +482,9 @@ public final class Distribution
       return new DistributionMessages.Done(false, refusal);
     }
     Instant expires = clock.instant().plusMillis(asked.validMillis());
-    whereabouts.expect(asked, expires);
-    surroundings.expect(
-        new Expected(asked.who().session(), surroundings.self(), asked.pressure(), expires));
+    locator.expect(asked, expires);
+    environment.expect(
+        new Expected(asked.who().session(), environment.self(), asked.pressure(), expires));
     asked
         .who()
         .tracing()
@@ -503,7 +494,7 @@ public final class Distribution
   }
 
   private DistributionMessages.Done moving(DistributionMessages.Moving news) {
-    whereabouts.moving(news);
+    locator.moving(news);
     return DistributionMessages.Done.OK;
   }
 
@@ -535,7 +526,7 @@ public final class Distribution
   private DistributionMessages.Done arrived(DistributionMessages.Arrived news) {
     String session = news.who().session();
     ServerId server = new ServerId(news.server());
-    DistributionMessages.Moving move = whereabouts.arrived(news.who(), server);
+    DistributionMessages.Moving move = locator.arrived(news.who(), server);
     if (move != null) {
       remember(move, server);
     }
@@ -574,7 +565,7 @@ public final class Distribution
           if (target == null || session.whenEnded().isDone()) {
             return;
           }
-          @Nullable Assignment why = whereabouts.take(identity.id());
+          @Nullable Assignment why = locator.take(identity.id());
           served.add(new ServedSessions.Served(session, target, why));
           lists.changed();
           DistributionMessages.Arrived news =
@@ -585,7 +576,7 @@ public final class Distribution
                       identity.isid().toString(),
                       target.name(),
                       why == null ? "" : why.trace()),
-                  surroundings.self().value());
+                  environment.self().value());
           arrived(news);
           rpc.askAll(others(), DistributionMessages.ARRIVED, news, NEWS_LIMIT);
         });
@@ -597,7 +588,7 @@ public final class Distribution
         () -> {
           if (served.remove(session)) {
             lists.changed();
-            whereabouts.left(session.identity().id(), surroundings.self());
+            locator.left(session.identity().id(), environment.self());
           }
         });
   }
@@ -704,12 +695,12 @@ public final class Distribution
 
   @Override
   public boolean isDraining(ServerId server) {
-    return drains.isDraining(server) || (isLeaving && server.equals(surroundings.self()));
+    return drains.isDraining(server) || (isLeaving && server.equals(environment.self()));
   }
 
   @Override
   public Set<String> services(ServerId server) {
-    return surroundings.services(server);
+    return environment.services(server);
   }
 
   /** The servers that are being emptied, or are empty and kept so. */
@@ -759,7 +750,7 @@ public final class Distribution
 
   /** The server that is the master, if there is one, and its epoch. */
   public Optional<Map.Entry<ServerId, Long>> master() {
-    return mastership.current().map(master -> Map.entry(master.server(), master.epoch()));
+    return election.current().map(master -> Map.entry(master.server(), master.epoch()));
   }
 
   /** Warnings about invalid values in a service's stored policy. */
@@ -780,8 +771,8 @@ public final class Distribution
   // ---- Odds and ends.
 
   private List<ServerId> others() {
-    return surroundings.members().stream()
-        .filter(server -> !server.equals(surroundings.self()))
+    return environment.members().stream()
+        .filter(server -> !server.equals(environment.self()))
         .toList();
   }
 
@@ -791,6 +782,6 @@ public final class Distribution
 
   /** The system's load as decisions see it. */
   public SystemLoad load() {
-    return surroundings.load();
+    return environment.load();
   }
 }

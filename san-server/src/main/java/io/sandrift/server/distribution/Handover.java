@@ -48,7 +48,7 @@ final class Handover {
   /** Delay before a failed move is retried automatically. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final PeerRpc rpc;
   private final Worker thread;
   private final DistributionLimits limits;
@@ -69,13 +69,13 @@ final class Handover {
       CompletableFuture<DistributionMessages.Moved> outcome) {}
 
   Handover(
-      DistributionEnvironment surroundings,
+      DistributionEnvironment environment,
       PeerRpc rpc,
       Worker thread,
       DistributionLimits limits,
       AssignmentLog log,
       Clock clock) {
-    this.surroundings = surroundings;
+    this.environment = environment;
     this.rpc = rpc;
     this.thread = thread;
     this.limits = limits;
@@ -128,7 +128,7 @@ final class Handover {
     if (before != null) {
       return refused(id, "it is on its way to " + before.to() + " already");
     }
-    if (to.equals(surroundings.self())) {
+    if (to.equals(environment.self())) {
       return refused(id, "it is at " + to + " already");
     }
     if (!hasRoom()) {
@@ -139,7 +139,7 @@ final class Handover {
     line(move).log("session {} is to move to {}: {}", id, to, order.reason());
     Assignment decision = entry(move, Assignment.Kind.MOVE, order.reason());
     long valid = limits.logout().plus(limits.arrival()).toMillis();
-    surroundings.expect(new Expected(id, to, expected, clock.instant().plusMillis(valid)));
+    environment.expect(new Expected(id, to, expected, clock.instant().plusMillis(valid)));
     rpc.ask(
             to,
             DistributionMessages.RESERVE,
@@ -164,10 +164,10 @@ final class Handover {
     DistributionMessages.Moving news =
         new DistributionMessages.Moving(
             who(move.session(), move.order().tracing()),
-            surroundings.self().value(),
+            environment.self().value(),
             move.to().value(),
             valid);
-    rpc.askAll(surroundings.members(), DistributionMessages.MOVING, news, NEWS_LIMIT)
+    rpc.askAll(environment.members(), DistributionMessages.MOVING, news, NEWS_LIMIT)
         .thenRunAsync(() -> askForLogout(move), thread);
   }
 
@@ -240,7 +240,7 @@ final class Handover {
       log.add(entry(move, Assignment.Kind.MOVE, move.order().reason()));
     } else {
       failures.put(id, clock.instant());
-      surroundings.expectNoMore(id);
+      environment.expectNoMore(id);
       log.add(
           entry(
               move,
@@ -260,10 +260,10 @@ final class Handover {
         identity.initiatorName(),
         move.volume(),
         move.service(),
-        surroundings.self().value(),
+        environment.self().value(),
         move.to().value(),
         move.order().policy(),
-        surroundings.self().value(),
+        environment.self().value(),
         reason,
         move.order().numbers(),
         move.order().trace());

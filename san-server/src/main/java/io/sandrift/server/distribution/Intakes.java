@@ -58,16 +58,16 @@ final class Intakes implements AutoCloseable {
   /** A busy intake may answer slowly. An intake whose process has ended is detected at once. */
   private static final Duration SIGN_OF_LIFE_LIMIT = Duration.ofSeconds(3);
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final Allocator allocator;
   private final PeerRpc rpc;
   private final Worker thread;
   private final Worker waiting;
   private final DesignationLog history;
   private final Clock clock;
-  private final ListeningClock hearing;
+  private final ListeningClock listeningClock;
   private final Rounds looks;
-  private final IntakeTable board;
+  private final IntakeTable table;
   private final IntakeList list = new IntakeList();
   private final Set<String> known = new TreeSet<>();
 
@@ -92,7 +92,7 @@ final class Intakes implements AutoCloseable {
    * @param waiting runs blocking ZooKeeper requests
    */
   Intakes(
-      DistributionEnvironment surroundings,
+      DistributionEnvironment environment,
       Allocator allocator,
       CuratorFramework zookeeper,
       PeerRpc rpc,
@@ -100,21 +100,21 @@ final class Intakes implements AutoCloseable {
       Worker waiting,
       DesignationLog history,
       Clock clock) {
-    this.surroundings = surroundings;
+    this.environment = environment;
     this.allocator = allocator;
     this.rpc = rpc;
     this.thread = thread;
     this.waiting = waiting;
     this.history = history;
     this.clock = clock;
-    this.hearing = new ListeningClock(zookeeper, clock);
+    this.listeningClock = new ListeningClock(zookeeper, clock);
     this.looks = thread.whileNeeded(LOOK, this::look);
-    this.board = new IntakeTable(zookeeper, state -> this.thread.execute(() -> heard(state)));
+    this.table = new IntakeTable(zookeeper, state -> this.thread.execute(() -> heard(state)));
     rpc.serve(
         DistributionMessages.INTAKE,
         (from, news) -> {
           heard(IntakeTable.state(news));
-          boolean isOwn = surroundings.self().value().equals(news.intake());
+          boolean isOwn = environment.self().value().equals(news.intake());
           return CompletableFuture.completedFuture(
               new DistributionMessages.Done(
                   isOwn && isConfirmed(news.service(), news.epoch()), ""));
@@ -129,16 +129,16 @@ final class Intakes implements AutoCloseable {
   }
 
   void start() {
-    hearing.start();
-    board.start();
+    listeningClock.start();
+    table.start();
     isStarted = true;
     looks.wake();
   }
 
   @Override
   public void close() {
-    board.close();
-    hearing.close();
+    table.close();
+    listeningClock.close();
   }
 
   /**
@@ -166,7 +166,7 @@ final class Intakes implements AutoCloseable {
             .filter(
                 service ->
                     list.find(service)
-                        .filter(entry -> surroundings.self().equals(entry.state().intake()))
+                        .filter(entry -> environment.self().equals(entry.state().intake()))
                         .isPresent())
             .map(this::review)
             .toArray(CompletableFuture[]::new));
@@ -197,7 +197,7 @@ final class Intakes implements AutoCloseable {
 
   /** Returns whether any service has an intake by its policy. */
   private boolean look() {
-    hearing.look();
+    listeningClock.look();
     services().forEach(this::review);
     for (String service : known) {
       list.find(service).filter(entry -> !entry.isConfirmed()).ifPresent(this::askToConfirm);
@@ -267,13 +267,13 @@ final class Intakes implements AutoCloseable {
   }
 
   private Optional<IntakeChange> wanted(IntakePolicy policy, String service) {
-    Instant since = hearing.since();
+    Instant since = listeningClock.since();
     Instant sign = signs.getOrDefault(service, since);
     Optional<IntakeChange> change =
         policy.review(
-            surroundings.self(),
-            surroundings.load(),
-            surroundings,
+            environment.self(),
+            environment.load(),
+            environment,
             sign.isAfter(since) ? sign : since,
             clock.instant());
     if (change.isEmpty()) {
@@ -307,7 +307,7 @@ final class Intakes implements AutoCloseable {
     ServerId intake = change.before().intake();
     return change.kind() != IntakeChange.Kind.TAKE_OVER
         || intake == null
-        || !surroundings.members().contains(intake);
+        || !environment.members().contains(intake);
   }
 
   /** Asks an intake whose messages are missing for a sign of life. */
@@ -331,7 +331,7 @@ final class Intakes implements AutoCloseable {
               }
               Instant first = unanswered.computeIfAbsent(service, any -> now);
               return now.isBefore(first.plus(policy.rules().silence()))
-                  ? surroundings.hasEnded(intake)
+                  ? environment.hasEnded(intake)
                   : CompletableFuture.completedFuture(true);
             },
             thread);
@@ -344,7 +344,7 @@ final class Intakes implements AutoCloseable {
   private CompletableFuture<IntakeChange> enteredInNode(IntakeChange change) {
     IntakeState after = change.after();
     ServerId next = after.intake();
-    if (next == null || !surroundings.instances(surroundings.self()).contains(next)) {
+    if (next == null || !environment.instances(environment.self()).contains(next)) {
       return CompletableFuture.completedFuture(change);
     }
     IntakeClaim claim =
@@ -353,7 +353,7 @@ final class Intakes implements AutoCloseable {
             after.epoch(),
             change.before().intake(),
             change.kind() == IntakeChange.Kind.HAND_OVER ? next : null);
-    return surroundings
+    return environment
         .enterInNode(claim)
         .thenApply(
             entered ->
@@ -369,7 +369,7 @@ final class Intakes implements AutoCloseable {
     return CompletableFuture.supplyAsync(
             () -> {
               try {
-                return board.change(change);
+                return table.change(change);
               } catch (Exception e) {
                 throw new CompletionException(e);
               }
@@ -395,16 +395,13 @@ final class Intakes implements AutoCloseable {
             before == null ? "" : before.value(),
             intake == null ? "" : intake.value(),
             "intake",
-            surroundings.self().value(),
+            environment.self().value(),
             change.reason(),
             change.numbers(),
             ""));
     heard(after);
     return rpc.askAll(
-            surroundings.members(),
-            DistributionMessages.INTAKE,
-            IntakeTable.news(after),
-            NEWS_LIMIT)
+            environment.members(), DistributionMessages.INTAKE, IntakeTable.news(after), NEWS_LIMIT)
         .thenAccept(answers -> LOG.debug("{} servers know of {}", answers.size(), after));
   }
 
@@ -426,10 +423,10 @@ final class Intakes implements AutoCloseable {
             .map(IntakeList.Entry::state)
             .map(each -> new NodeIntake(each.service(), each.intake(), each.epoch()))
             .toList();
-    if (surroundings.self().equals(state.intake())) {
-      list.confirm(state.service(), surroundings.self(), state.epoch());
+    if (environment.self().equals(state.intake())) {
+      list.confirm(state.service(), environment.self(), state.epoch());
       rpc.askAll(
-          surroundings.members(),
+          environment.members(),
           DistributionMessages.INTAKE_CONFIRMED,
           IntakeTable.news(state),
           NEWS_LIMIT);

@@ -27,22 +27,22 @@ final class MasterRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);
 
-  private final DistributionEnvironment surroundings;
-  private final MasterElection mastership;
+  private final DistributionEnvironment environment;
+  private final MasterElection election;
   private final Allocator allocator;
   private final ServerSelector selection;
   private final Executor thread;
   private final Clock clock;
 
   MasterRole(
-      DistributionEnvironment surroundings,
-      MasterElection mastership,
+      DistributionEnvironment environment,
+      MasterElection election,
       Allocator allocator,
       ServerSelector selection,
       Executor thread,
       Clock clock) {
-    this.surroundings = surroundings;
-    this.mastership = mastership;
+    this.environment = environment;
+    this.election = election;
     this.allocator = allocator;
     this.selection = selection;
     this.thread = thread;
@@ -51,11 +51,11 @@ final class MasterRole {
 
   /** Fails with {@link PeerException} when this server isn't the master. */
   CompletableFuture<DistributionMessages.Selected> select(DistributionMessages.Select asked) {
-    long epoch = mastership.ownEpoch();
+    long epoch = election.ownEpoch();
     if (epoch == 0) {
       return CompletableFuture.failedFuture(
           new PeerException(
-              PeerException.Reason.REFUSED, surroundings.self() + " is not the master"));
+              PeerException.Reason.REFUSED, environment.self() + " is not the master"));
     }
     return select(asked, epoch, new HashSet<>());
   }
@@ -93,7 +93,7 @@ final class MasterRole {
 
   /** Returns the load that the asking server reported in its request. */
   private @Nullable ServerLoad fresher(ServerId server, String sample) {
-    ServerLoad known = surroundings.load().find(server);
+    ServerLoad known = environment.load().find(server);
     if (known == null || sample.isEmpty()) {
       return null;
     }

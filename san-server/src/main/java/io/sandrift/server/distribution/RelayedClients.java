@@ -28,7 +28,7 @@ final class RelayedClients {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final int MOST = 10_000;
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final PeerRpc rpc;
   private final Clock clock;
 
@@ -37,8 +37,8 @@ final class RelayedClients {
 
   private record Client(InetAddress address, Instant expires) {}
 
-  RelayedClients(DistributionEnvironment surroundings, PeerRpc rpc, Clock clock) {
-    this.surroundings = surroundings;
+  RelayedClients(DistributionEnvironment environment, PeerRpc rpc, Clock clock) {
+    this.environment = environment;
     this.rpc = rpc;
     this.clock = clock;
     rpc.serve(
@@ -49,8 +49,8 @@ final class RelayedClients {
   /** As {@link io.sandrift.server.iscsi.ClientDistribution#carries}. */
   CompletableFuture<Void> tell(TargetAddress to, InetSocketAddress connection, InetAddress client) {
     Optional<ServerId> destination =
-        surroundings.members().stream()
-            .filter(server -> surroundings.portals(server).contains(to))
+        environment.members().stream()
+            .filter(server -> environment.portals(server).contains(to))
             .findFirst();
     if (destination.isEmpty()) {
       return CompletableFuture.completedFuture(null);

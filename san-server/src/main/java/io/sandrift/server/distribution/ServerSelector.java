@@ -23,7 +23,7 @@ final class ServerSelector {
    */
   static final int MAX_REFUSALS = 2;
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final Allocator allocator;
   private final PeerRpc rpc;
   private final Executor thread;
@@ -31,13 +31,13 @@ final class ServerSelector {
   private final Clock clock;
 
   ServerSelector(
-      DistributionEnvironment surroundings,
+      DistributionEnvironment environment,
       Allocator allocator,
       PeerRpc rpc,
       Executor thread,
       DistributionLimits limits,
       Clock clock) {
-    this.surroundings = surroundings;
+    this.environment = environment;
     this.allocator = allocator;
     this.rpc = rpc;
     this.thread = thread;
@@ -70,7 +70,7 @@ final class ServerSelector {
                       reached,
                       allocation.server().value(),
                       allocator.policy(request.service()).name(),
-                      surroundings.self().value(),
+                      environment.self().value(),
                       allocation.reason(),
                       numbers,
                       who.trace()),
@@ -89,7 +89,7 @@ final class ServerSelector {
     DistributionMessages.Reservation reservation =
         new DistributionMessages.Reservation(
             who, limits.arrival().toMillis(), pressure, masterEpoch, decision.assignment());
-    surroundings.expect(
+    environment.expect(
         new Expected(
             who.session(), decision.server(), pressure, clock.instant().plus(limits.arrival())));
     return rpc.ask(
@@ -99,7 +99,7 @@ final class ServerSelector {
         .thenApplyAsync(
             done -> {
               if (!done.ok()) {
-                surroundings.expectNoMore(who.session());
+                environment.expectNoMore(who.session());
               }
               return done;
             },

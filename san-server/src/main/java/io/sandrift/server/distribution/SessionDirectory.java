@@ -13,17 +13,17 @@ final class SessionDirectory {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final PeerRpc rpc;
 
-  SessionDirectory(DistributionEnvironment surroundings, PeerRpc rpc) {
-    this.surroundings = surroundings;
+  SessionDirectory(DistributionEnvironment environment, PeerRpc rpc) {
+    this.environment = environment;
     this.rpc = rpc;
   }
 
   /** Returns the sessions with this id. */
   CompletableFuture<SessionSurvey> survey(String id) {
-    List<ServerId> asked = surroundings.members();
+    List<ServerId> asked = environment.members();
     return rpc.askAll(
             asked,
             DistributionMessages.SESSIONS,
@@ -49,7 +49,7 @@ final class SessionDirectory {
    */
   CompletableFuture<List<Assignment>> assignments(
       DistributionMessages.Which which, List<Assignment> further) {
-    return rpc.askAll(surroundings.members(), DistributionMessages.ASSIGNMENTS, which, ANSWER_LIMIT)
+    return rpc.askAll(environment.members(), DistributionMessages.ASSIGNMENTS, which, ANSWER_LIMIT)
         .thenApply(
             answers ->
                 Stream.concat(

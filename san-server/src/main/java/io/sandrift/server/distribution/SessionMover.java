@@ -11,19 +11,19 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SessionMover {
 
-  private final DistributionEnvironment surroundings;
+  private final DistributionEnvironment environment;
   private final ServedSessions served;
   private final Allocator allocator;
   private final Handover handover;
   private final PeerRpc rpc;
 
   SessionMover(
-      DistributionEnvironment surroundings,
+      DistributionEnvironment environment,
       ServedSessions served,
       Allocator allocator,
       Handover handover,
       PeerRpc rpc) {
-    this.surroundings = surroundings;
+    this.environment = environment;
     this.served = served;
     this.allocator = allocator;
     this.handover = handover;
@@ -60,7 +60,7 @@ final class SessionMover {
       return leaveToHost(found, order);
     }
     ServerId to = new ServerId(order.to());
-    if (!to.equals(surroundings.self()) && !surroundings.isAlive(to)) {
+    if (!to.equals(environment.self()) && !environment.isAlive(to)) {
       return CompletableFuture.completedFuture(
           DistributionMessages.Moved.not(
               TransferException.Reason.CONFLICT, "there is no server " + to + " that is alive"));
@@ -71,7 +71,7 @@ final class SessionMover {
                 Handover.who(found.session(), order.tracing()),
                 found.target().alias(),
                 found.target().service(),
-                surroundings.self(),
+                environment.self(),
                 Set.of())
             .expectedPressure();
     return handover.begin(

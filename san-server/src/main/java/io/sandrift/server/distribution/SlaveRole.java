@@ -31,8 +31,8 @@ final class SlaveRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(SlaveRole.class);
 
-  private final DistributionEnvironment surroundings;
-  private final KnownMaster mastership;
+  private final DistributionEnvironment environment;
+  private final KnownMaster election;
   private final Consumer<String> reviewIntake;
   private final Allocator allocator;
   private final ServerSelector selection;
@@ -46,8 +46,8 @@ final class SlaveRole {
    *     intake may have to change first
    */
   SlaveRole(
-      DistributionEnvironment surroundings,
-      KnownMaster mastership,
+      DistributionEnvironment environment,
+      KnownMaster election,
       Consumer<String> reviewIntake,
       Allocator allocator,
       ServerSelector selection,
@@ -55,8 +55,8 @@ final class SlaveRole {
       Executor thread,
       DistributionLimits limits,
       AssignmentLog log) {
-    this.surroundings = surroundings;
-    this.mastership = mastership;
+    this.environment = environment;
+    this.election = election;
     this.reviewIntake = reviewIntake;
     this.allocator = allocator;
     this.selection = selection;
@@ -89,7 +89,7 @@ final class SlaveRole {
       Set<ServerId> refused) {
     if (decision.isEmpty()
         || decision.get().isReserved()
-        || decision.get().server().equals(surroundings.self())) {
+        || decision.get().server().equals(environment.self())) {
       decision.ifPresent(made -> log.expect(made.assignment()));
       return CompletableFuture.completedFuture(decision);
     }
@@ -117,28 +117,28 @@ final class SlaveRole {
       DistributionMessages.Who who, Target target, Set<ServerId> refused) {
     reviewIntake.accept(target.service());
     return selection.select(
-        allocator.request(who, target.alias(), target.service(), surroundings.self(), refused),
+        allocator.request(who, target.alias(), target.service(), environment.self(), refused),
         who,
-        surroundings.self().value());
+        environment.self().value());
   }
 
   /** Asks the master, and decides by itself when it doesn't answer in time. */
   private CompletableFuture<Optional<LoginDecision>> askMaster(
       DistributionMessages.Who who, Target target) {
-    Optional<MasterElection.Master> known = mastership.current();
-    if (known.isEmpty() || !surroundings.isAlive(known.get().server())) {
+    Optional<MasterElection.Master> known = election.current();
+    if (known.isEmpty() || !environment.isAlive(known.get().server())) {
       return CompletableFuture.completedFuture(decideHere(who, target, Set.of()));
     }
     ServerId master = known.get().server();
     String sample =
-        surroundings
+        environment
             .ownSample()
             .map(own -> SampleJson.encode(own.totals(), DistributionEnvironment.MAX_SAMPLE_BYTES))
             .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
             .orElse("");
     DistributionMessages.Select question =
         new DistributionMessages.Select(
-            who, target.alias(), target.service(), surroundings.self().value(), Set.of(), sample);
+            who, target.alias(), target.service(), environment.self().value(), Set.of(), sample);
     return rpc.ask(master, DistributionMessages.SELECT, question, limits.masterAnswer())
         .handleAsync(
             (selected, failure) -> {
@@ -152,10 +152,10 @@ final class SlaveRole {
                 boolean isSilent =
                     failure instanceof PeerException lost
                         && lost.reason() == PeerException.Reason.NO_ANSWER
-                        && !master.equals(surroundings.self());
+                        && !master.equals(environment.self());
                 return decideHere(who, target, isSilent ? Set.of(master) : Set.of());
               }
-              if (!mastership.accept(selected.epoch())) {
+              if (!election.accept(selected.epoch())) {
                 LOG.info(
                     "{} decided as master of the outdated epoch {}; deciding here",
                     master,
@@ -163,7 +163,7 @@ final class SlaveRole {
                 return decideHere(who, target, Set.of());
               }
               ServerId server = new ServerId(selected.server());
-              if (!master.equals(surroundings.self())) {
+              if (!master.equals(environment.self())) {
                 allocator.selectedByMaster(target.service(), server);
               }
               return Optional.of(new LoginDecision(server, decision, selected.isReserved()));

@@ -44,7 +44,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   private final VolumeCatalog catalog;
   private final CatalogMirror mirror;
-  private final VolumeLifecycle life;
+  private final VolumeLifecycle lifecycle;
   private final LineageLifecycle hosted;
   private final OnlineVolumes online;
   private final DeletedVolumes deleted;
@@ -70,14 +70,14 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   CatalogFollower(
       VolumeCatalog catalog,
       CatalogMirror mirror,
-      VolumeLifecycle life,
+      VolumeLifecycle lifecycle,
       LineageLifecycle hosted,
       OnlineVolumes online,
       DeletedVolumes deleted,
       Duration lookEvery) {
     this.catalog = catalog;
     this.mirror = mirror;
-    this.life = life;
+    this.lifecycle = lifecycle;
     this.hosted = hosted;
     this.online = online;
     this.deleted = deleted;
@@ -316,7 +316,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
       if (!volume.lineage().equals(volume.id()) && online.find(volume.id()).isEmpty()) {
         beforeClone.run();
       }
-      life.bringUpToDate(volume);
+      lifecycle.bringUpToDate(volume);
       failed.remove(volume.name());
     } catch (Throwable e) {
       // Errors as well, such as a class that can't be loaded.
@@ -357,7 +357,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   private void end(Volume volume) {
-    life.end(volume);
+    lifecycle.end(volume);
     failed.remove(volume.name());
     log.info("Volume '{}' is gone", volume.name());
   }

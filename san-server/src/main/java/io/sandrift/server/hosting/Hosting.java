@@ -35,7 +35,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private final LunPresenter presentation;
   private final OnlineVolumes online;
   private final LineageLifecycle lineages;
-  private final VolumeLifecycle life;
+  private final VolumeLifecycle lifecycle;
   private final CatalogFollower follower;
 
   /** The queued openings, by lineage id or disk. Concurrent callers share one opening. */
@@ -74,10 +74,10 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     this.online = online;
     DeletedVolumes deleted = new DeletedVolumes(store, catalog, opener::freed);
     this.lineages = new LineageLifecycle(opener, catalog, online, deleted, keptOpen);
-    this.life =
+    this.lifecycle =
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
     this.follower =
-        new CatalogFollower(catalog, mirror, life, lineages, online, deleted, lookEvery);
+        new CatalogFollower(catalog, mirror, lifecycle, lineages, online, deleted, lookEvery);
   }
 
   /**
@@ -123,7 +123,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   }
 
   private CompletableFuture<?> openDisk(PublishedLun disk) {
-    return once(disk, disk.volume().lineage(), () -> life.use(disk).lineage());
+    return once(disk, disk.volume().lineage(), () -> lifecycle.use(disk).lineage());
   }
 
   private CompletableFuture<OpenLineage> once(
@@ -166,7 +166,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   /** Closes the logical units that nobody has used for so long. */
   public void closeUnusedDisks(Duration time) {
-    follower.submit(() -> life.closeUnused(time));
+    follower.submit(() -> lifecycle.closeUnused(time));
   }
 
   /** Closes a lineage at this server; false if it is in use. */

@@ -91,29 +91,30 @@ record AdminStage(
   static AdminStage open(
       NodeSettings settings,
       InetSocketAddress address,
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
-      BalancingStage balance,
+      BalancingStage balancing,
       Clock clock,
       OpenParts parts)
       throws SetupException {
-    NodeScrub scrub = NodeScrub.start(settings, ground, volumes, parts);
+    NodeScrub scrub = NodeScrub.start(settings, storage, volumes, parts);
     NodeStatus status =
         new NodeStatus(
-            ground.store(),
+            storage.store(),
             cluster.portals()::sessions,
-            balance.isolation()::obstacle,
+            balancing.isolation()::obstacle,
             scrub::problem);
     ZooKeeperLink link =
-        parts.add(new ZooKeeperLink(ground.zookeeper(), ground.ensemble().connectString(), clock));
+        parts.add(
+            new ZooKeeperLink(storage.zookeeper(), storage.ensemble().connectString(), clock));
     PeerQuestions questions = parts.add(new PeerQuestions(cluster.peers().calls()));
     CatalogMirror mirror = volumes.mirror();
-    UsageQuery shares = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);
+    UsageQuery usageQuery = new UsageQuery(status, volumes.hosting(), mirror::volumes, questions);
     VolumeCatalog catalog = volumes.catalog();
-    PartitionMaps maps = new PartitionMaps(ground.zookeeper());
-    Repartitioner repartitioner = balance.repartitioner();
-    Distribution distribution = balance.distribution();
+    PartitionMaps maps = new PartitionMaps(storage.zookeeper());
+    Repartitioner repartitioner = balancing.repartitioner();
+    Distribution distribution = balancing.distribution();
     NodeLoad load = volumes.load();
     SessionEnding ending = new SessionEnding(distribution, volumes.disconnects());
     AccessResource access =
@@ -123,7 +124,7 @@ record AdminStage(
             status,
             () -> MissingDisk.without(mirror.holders()),
             distribution::isDraining,
-            balance.view()::absentAndOlder,
+            balancing.view()::absentAndOlder,
             settings.get(ServerSettings.VOLUME_REPLICAS));
     RedundancyQuery redundancies =
         new RedundancyQuery(
@@ -131,52 +132,52 @@ record AdminStage(
             mirror,
             volumes.online(),
             new LocalReplicaReports(
-                ground.self(),
+                storage.self(),
                 volumes.online(),
                 volumes.hosting(),
                 volumes.replication(),
                 () -> {
-                  ground.store().checkFileSystem();
-                  return !ground.store().health().isWorking();
+                  storage.store().checkFileSystem();
+                  return !storage.store().health().isWorking();
                 }),
             distribution::isRemoved,
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
     load.measurements().tell(ServerMetrics.REPLICA_COPIED, volumes.replication()::copiedBytes);
     load.measurements().tell(ServerMetrics.TAKEOVERS, volumes.replication()::takeovers);
-    GoneServers gone = new GoneServers(ground.zookeeper(), status, redundancies, shares);
+    GoneServers gone = new GoneServers(storage.zookeeper(), status, redundancies, usageQuery);
     ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
-    AuditLog audit = AdminSetup.audit(ground.directory().audit());
-    ground
+    AuditLog audit = AdminSetup.audit(storage.directory().audit());
+    storage
         .catalog()
         .replacement()
-        .ifPresent(words -> audit.trail().record(replaced(ground.self(), words, clock)));
+        .ifPresent(words -> audit.trail().record(replaced(storage.self(), words, clock)));
     History history =
-        History.open(settings, ground, cluster, volumes, link, audit.trail(), clock, parts);
+        History.open(settings, storage, cluster, volumes, link, audit.trail(), clock, parts);
     HistoryRounds rounds =
         parts.add(
             new HistoryRounds(
                 history,
                 audit.trail(),
-                ground,
+                storage,
                 volumes,
                 status,
                 link,
                 new VolumeFindings(redundancies::all),
                 clock));
-    ZooKeeperUsers users = parts.add(new ZooKeeperUsers(ground.zookeeper()));
+    ZooKeeperUsers users = parts.add(new ZooKeeperUsers(storage.zookeeper()));
     users.start();
     Snapshots snapshots = volumes.snapshots();
-    SnapshotRoom room = new SnapshotRoom(volumes.online(), shares);
+    SnapshotRoom room = new SnapshotRoom(volumes.online(), usageQuery);
 
-    LineageLookup families = new LineageLookup(catalog, mirror);
+    LineageLookup lineageLookup = new LineageLookup(catalog, mirror);
     Qos qos = volumes.qos();
     Mounts mounts = new Mounts(distribution.lists());
     VolumeUse use = new VolumeUse(qos, cluster::servers, questions);
     VolumeWatches watches =
         parts.add(
-            new VolumeWatches(new WatchedNode(ground, cluster, volumes), cluster.peers().calls()));
+            new VolumeWatches(new WatchedNode(storage, cluster, volumes), cluster.peers().calls()));
     watches.start();
     ImportResource imports =
         new ImportResource(
@@ -188,8 +189,8 @@ record AdminStage(
             clock);
     List<AdminResource> resources =
         List.of(
-            new VolumeMapResource(catalog, maps, shares, link, redundancies),
-            new RecoveryResource(catalog, maps, redundancies, status, link, families),
+            new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
+            new RecoveryResource(catalog, maps, redundancies, status, link, lineageLookup),
             new CatalogRecoveryResource(new CheckWaiver(volumes.guard(), cluster::servers)),
             new ServerResource(status),
             scrub.resource(status, questions),
@@ -198,12 +199,12 @@ record AdminStage(
             new VolumesResource(
                     catalog,
                     volumes.hosting(),
-                    shares,
+                    usageQuery,
                     link,
                     access,
                     admission,
                     redundancies,
-                    families,
+                    lineageLookup,
                     snapshots::clone,
                     mounts::requireNone,
                     new ServiceClasses(
@@ -220,7 +221,7 @@ record AdminStage(
             new SnapshotsResource(
                 snapshots,
                 room,
-                families,
+                lineageLookup,
                 parts.add(new SnapshotSizes(snapshots::usage)),
                 volumes.hosting(),
                 mounts,
@@ -235,7 +236,8 @@ record AdminStage(
             new ParseResource(),
             new OperationsResource(repartitioner, distribution, removal, moves),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
-            new TrendsResource(history.trends(), ground.self(), history::keepers, questions, clock),
+            new TrendsResource(
+                history.trends(), storage.self(), history::keepers, questions, clock),
             new CapacityResource(history.capacity(), history::keepers, questions),
             new AlertsResource(history.alerts()),
             new PoliciesResource(distribution, cluster.portals().targets()),
@@ -245,7 +247,7 @@ record AdminStage(
             parts.add(
                 new EventsResource(
                     () -> LoadResource.view(load.get(), false),
-                    new ChangeStamps(ground.zookeeper(), distribution.lists()::stamp)::now)),
+                    new ChangeStamps(storage.zookeeper(), distribution.lists()::stamp)::now)),
             new DashboardResource(),
             new MetricsResource(
                 new PrometheusPage(
@@ -254,7 +256,7 @@ record AdminStage(
             new HealthResource(new Readiness(status, redundancies)),
             new ClusterResource(
                     status,
-                    shares,
+                    usageQuery,
                     redundancies,
                     link,
                     new NodeRoles(distribution, cluster.portals().group()))
@@ -262,7 +264,7 @@ record AdminStage(
             new UsersResource(users, clock));
     AdminServer server =
         parts.add(
-            AdminSetup.server(settings, address, audit, ground.self().value(), users, resources));
+            AdminSetup.server(settings, address, audit, storage.self().value(), users, resources));
     try {
       server.start();
     } catch (IOException e) {

@@ -33,7 +33,7 @@ record BalancingStage(
 
   static BalancingStage open(
       NodeSettings settings,
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
       Clock clock,
@@ -43,28 +43,28 @@ record BalancingStage(
         parts.add(
             new Distribution(
                 new NodeDistribution(
-                    ground.self(),
+                    storage.self(),
                     cluster.membership(),
                     load,
                     volumes.targets(),
                     volumes.online(),
                     volumes.qos()),
                 cluster.portals().targets(),
-                ground.zookeeper(),
+                storage.zookeeper(),
                 cluster.peers().calls(),
                 limits(settings),
                 clock));
-    NodeClusterView view = NodeClusterView.of(ground, cluster, volumes, distribution);
-    NodeStoreRoom store = new NodeStoreRoom(ground.store());
+    NodeClusterView view = NodeClusterView.of(storage, cluster, volumes, distribution);
+    NodeStoreRoom store = new NodeStoreRoom(storage.store());
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(
-                ground.self(),
+                storage.self(),
                 volumes.catalog(),
                 volumes.online(),
                 cluster.peers().bulk(),
-                new PartitionMaps(ground.zookeeper()),
-                new PlanRecords(ground.zookeeper(), clock),
+                new PartitionMaps(storage.zookeeper()),
+                new PlanRecords(storage.zookeeper(), clock),
                 store,
                 cluster.membership()::members,
                 view::absentAndOlder,
@@ -78,31 +78,31 @@ record BalancingStage(
     Reconciler reconciler =
         parts.add(
             new Reconciler(
-                ground.self(),
+                storage.self(),
                 volumes.online(),
                 view,
                 volumes.replication(),
                 cluster.peers().calls(),
                 repartitioner.orders(),
-                () -> ground.store().health().isWorking() ? store.roomForReplicas() : 0,
+                () -> storage.store().health().isWorking() ? store.roomForReplicas() : 0,
                 volumes.idle()::follow,
                 settings.get(ServerSettings.REPLICATION_REBUILD_AFTER)));
     reconciler.listen();
 
     cluster.onMembersChanged(reconciler::call);
     refuseOlderMoves(cluster.peers().calls());
-    Set<ServerId> self = Set.of(ground.self());
+    Set<ServerId> self = Set.of(storage.self());
     IsolationWatch isolation =
         parts.add(
             new IsolationWatch(
-                ground.self(),
+                storage.self(),
                 cluster::servers,
                 cluster.peers().calls(),
-                ground.zookeeper(),
+                storage.zookeeper(),
                 volumes.online(),
                 cluster.portals().server(),
                 volumes.splits(),
-                ground.store().health(),
+                storage.store().health(),
                 () ->
                     cluster.membership().members().size() <= 1
                         && self.containsAll(volumes.mirror().holders())));

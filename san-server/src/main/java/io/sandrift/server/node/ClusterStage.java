@@ -31,9 +31,9 @@ record ClusterStage(
   /** How long the start waits for the other servers' word on the volumes' reservations. */
   private static final Duration UNITS_LIMIT = Duration.ofSeconds(15);
 
-  static ClusterStage open(NodeSettings settings, StorageStage ground, OpenParts parts)
+  static ClusterStage open(NodeSettings settings, StorageStage storage, OpenParts parts)
       throws SetupException {
-    Membership membership = parts.add(new Membership(ground.zookeeper()));
+    Membership membership = parts.add(new Membership(storage.zookeeper()));
     membership.watch();
     ExecutorService longWork = VolumeTargets.longWork();
     AutoCloseable endOfLongWork = longWork::shutdown;
@@ -41,18 +41,19 @@ record ClusterStage(
     TargetPortals portals = parts.add(new TargetPortals(settings));
     Peers peers =
         parts.add(
-            Peers.open(settings, ground.self(), ground.zookeeper(), membership, portals.server()));
+            Peers.open(
+                settings, storage.self(), storage.zookeeper(), membership, portals.server()));
     ClusterUnits units =
         new ClusterUnits(
-            ground.self(),
+            storage.self(),
             peers.calls(),
-            ground.zookeeper(),
-            ground.sessionTimeout(),
-            ground.store().health()::hasHungForLong);
+            storage.zookeeper(),
+            storage.sessionTimeout(),
+            storage.store().health()::hasHungForLong);
 
     ColdResets resets =
         new ColdResets(
-            ground.self(),
+            storage.self(),
             () -> membership.members().stream().map(Member::id).toList(),
             peers.calls());
     resets.hear(target -> portals.server().dropSessions(target, "the target was reset"));

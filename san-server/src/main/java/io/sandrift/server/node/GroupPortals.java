@@ -73,11 +73,11 @@ final class GroupPortals {
   }
 
   /** Joins the elections for the portals. This server must be able to redirect logins by now. */
-  void start(StorageStage ground, ClusterStage cluster, BooleanSupplier isCutOff, OpenParts parts)
+  void start(StorageStage storage, ClusterStage cluster, BooleanSupplier isCutOff, OpenParts parts)
       throws SetupException {
     for (Wanted one : wanted) {
       try {
-        start(one, ground, cluster, isCutOff, parts);
+        start(one, storage, cluster, isCutOff, parts);
       } catch (IOException e) {
         throw refusal(one.portal(), e);
       }
@@ -94,7 +94,7 @@ final class GroupPortals {
 
   private void start(
       Wanted one,
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       BooleanSupplier isCutOff,
       OpenParts parts)
@@ -121,8 +121,8 @@ final class GroupPortals {
             NetUtil.toSocketAddressString(at),
             one.address(),
             () -> forwardedTo == null ? server.listenForGroup(at, null) : staysOpen,
-            ground.self(),
-            ground.zookeeper(),
+            storage.self(),
+            storage.zookeeper(),
             cluster.peers().calls(),
             cluster::servers,
             isCutOff);

@@ -34,22 +34,22 @@ record History(
 
   static History open(
       NodeSettings settings,
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
       ZooKeeperStatus link,
       AuditTrail trail,
       Clock clock,
       OpenParts parts) {
-    ServerId self = ground.self();
-    Trends trends = new Trends(ground.directory().trends());
+    ServerId self = storage.self();
+    Trends trends = new Trends(storage.directory().trends());
     ProvisionedSpace promises = new ProvisionedSpace(volumes.mirror()::map);
     volumes.mirror().watchMaps(promises::placed);
     volumes.mirror().watch(promises);
     Alerts alerts =
         parts.add(
             new Alerts(
-                self, ground.zookeeper(), link::awaySince, cluster.membership(), trail, clock));
+                self, storage.zookeeper(), link::awaySince, cluster.membership(), trail, clock));
     Capacity capacity =
         new Capacity(
             self,

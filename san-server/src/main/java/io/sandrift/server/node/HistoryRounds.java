@@ -42,7 +42,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final Instant startedAt;
   private final History history;
   private final HistorySaving saving;
-  private final StorageStage ground;
+  private final StorageStage storage;
   private final VolumeStage volumes;
   private final NodeStatus status;
   private final ZooKeeperStatus zookeeper;
@@ -63,7 +63,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   HistoryRounds(
       History history,
       AuditTrail trail,
-      StorageStage ground,
+      StorageStage storage,
       VolumeStage volumes,
       NodeStatus status,
       ZooKeeperStatus zookeeper,
@@ -73,7 +73,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     this.startedAt = clock.instant();
     this.history = history;
     this.saving = new HistorySaving(history, trail, clock);
-    this.ground = ground;
+    this.storage = storage;
     this.volumes = volumes;
     this.status = status;
     this.zookeeper = zookeeper;
@@ -109,7 +109,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     long promised = history.promises().totalBytes();
     history
         .trends()
-        .add(sample, volumes.load().get(), history.promises().bytesAt(ground.self()), promised);
+        .add(sample, volumes.load().get(), history.promises().bytesAt(storage.self()), promised);
     if (promised != lastPromisedBytes
         && history.capacity().overcommit(0).isPresent()
         && history.alerts().open().stream().noneMatch(alert -> alert.is(AlertType.OVERCOMMITTED))) {
@@ -157,7 +157,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   }
 
   private boolean speaksForCluster() {
-    return zookeeper.awaySince().isEmpty() && history.keepers().indexOf(ground.self()) == 0;
+    return zookeeper.awaySince().isEmpty() && history.keepers().indexOf(storage.self()) == 0;
   }
 
   private List<Finding> catalogFindings() {
@@ -168,7 +168,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
           new Finding(
               AlertType.CATALOG_OUTDATED,
               "server "
-                  + ground.self()
+                  + storage.self()
                   + " refuses to open volumes: "
                   + obstacles.get(0)
                   + (obstacles.size() > 1 ? "; its log names more" : "")));
@@ -178,7 +178,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
         .guard()
         .restoredSince(recently)
         .ifPresent(words -> findings.add(new Finding(AlertType.CATALOG_RESTORED, words)));
-    ground
+    storage
         .catalog()
         .oldDisk()
         .filter(words -> startedAt.isAfter(recently))
@@ -187,7 +187,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   }
 
   private List<Finding> ownFindings() {
-    ServerId self = ground.self();
+    ServerId self = storage.self();
     List<Finding> findings = new ArrayList<>(history.capacity().ownFindings());
     Optional.ofNullable(volumes.load().get().find(self))
         .map(LoadFindings::of)
@@ -207,12 +207,12 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
             damage ->
                 findings.add(
                     new Finding(AlertType.BLOCKS_DAMAGED, "server " + self + " " + damage)));
-    if (ground.store().health().hasFailed()) {
+    if (storage.store().health().hasFailed()) {
       findings.add(
           new Finding(
               AlertType.DISK_FAILED,
               "the disk of server " + self + " has failed; check it, then restart"));
-    } else if (ground.store().health().isHung()) {
+    } else if (storage.store().health().isHung()) {
       findings.add(
           new Finding(
               AlertType.DISK_HUNG, "the disk of server " + self + " doesn't answer; check it"));

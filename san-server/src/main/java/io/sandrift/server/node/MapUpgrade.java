@@ -34,10 +34,10 @@ final class MapUpgrade implements AutoCloseable {
   private final Rounds retries;
 
   MapUpgrade(
-      StorageStage ground, ClusterStage cluster, VolumeStage volumes, KnownVersions versions) {
-    this.self = ground.self();
+      StorageStage storage, ClusterStage cluster, VolumeStage volumes, KnownVersions versions) {
+    this.self = storage.self();
     this.membership = cluster.membership();
-    this.migration = new MapMigration(ground.zookeeper(), volumes.catalog());
+    this.migration = new MapMigration(storage.zookeeper(), volumes.catalog());
     this.mirror = volumes.mirror();
     this.versions = versions;
     this.retries =

@@ -155,11 +155,12 @@ public final class Node implements AutoCloseable {
   private Running open(InetSocketAddress address, StorageStage ground) throws SetupException {
     ClusterStage cluster = ClusterStage.open(settings, ground, parts);
     VolumeStage volumes = VolumeStage.open(settings, ground, cluster, onOnline, clock, parts);
-    BalancingStage balance = BalancingStage.open(settings, ground, cluster, volumes, clock, parts);
+    BalancingStage balancing =
+        BalancingStage.open(settings, ground, cluster, volumes, clock, parts);
     AdminStage admin =
-        AdminStage.open(settings, address, ground, cluster, volumes, balance, clock, parts);
+        AdminStage.open(settings, address, ground, cluster, volumes, balancing, clock, parts);
     Member self = self(ground, cluster, admin);
-    join(self, ground, cluster, volumes, balance, admin);
+    join(self, ground, cluster, volumes, balancing, admin);
     admin.status().registered(self, cluster.membership());
     admin.history().start();
     Worker restarts = parts.add(new Worker("restart"));
@@ -175,7 +176,7 @@ public final class Node implements AutoCloseable {
         ground.ensemble().connectString(),
         volumes.catalog(),
         volumes.hosting(),
-        balance.distribution());
+        balancing.distribution());
   }
 
   private Member self(StorageStage ground, ClusterStage cluster, AdminStage admin) {
@@ -206,28 +207,28 @@ public final class Node implements AutoCloseable {
       StorageStage ground,
       ClusterStage cluster,
       VolumeStage volumes,
-      BalancingStage balance,
+      BalancingStage balancing,
       AdminStage admin)
       throws SetupException {
     NodeLoad load = volumes.load();
-    Distribution distribution = balance.distribution();
+    Distribution distribution = balancing.distribution();
     load.open(ground.zookeeper(), cluster.membership());
     register(cluster.membership(), self);
-    balance.isolation().start();
+    balancing.isolation().start();
     cluster.agreeOnUnits(volumes, parts);
     load.start(distribution, distribution::announcedIntakes);
-    balance.startDistribution();
+    balancing.startDistribution();
     volumes.forgetDeleted(ground, cluster, distribution::isDraining, clock, parts);
-    parts.add(new MapUpgrade(ground, cluster, volumes, balance.view().versions())).start();
+    parts.add(new MapUpgrade(ground, cluster, volumes, balancing.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
-    balance.startRepartition(settings);
+    balancing.startRepartition(settings);
     parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
     // The first things of a stop, while everything still runs.
     AutoCloseable sessions = cluster.portals().server()::endSessions;
     parts.add(sessions);
     AutoCloseable leaving = distribution::leave;
     parts.add(leaving);
-    cluster.portals().group().start(ground, cluster, balance.isolation()::standsAside, parts);
+    cluster.portals().group().start(ground, cluster, balancing.isolation()::standsAside, parts);
   }
 
   private static void register(Membership membership, Member self) throws SetupException {

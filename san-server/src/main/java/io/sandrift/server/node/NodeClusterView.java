@@ -20,7 +20,7 @@ record NodeClusterView(
     implements ClusterView {
 
   static NodeClusterView of(
-      StorageStage ground, ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
+      StorageStage storage, ClusterStage cluster, VolumeStage volumes, Distribution distribution) {
     NodeLoad load = volumes.load();
     Predicate<ServerId> hasLeft =
         id -> distribution.isDraining(id) && volumes.mirror().replicasAt(id) == 0;
@@ -28,7 +28,7 @@ record NodeClusterView(
         cluster.membership(),
         load,
         distribution,
-        new KnownVersions(ground.zookeeper(), hasLeft, System::nanoTime),
+        new KnownVersions(storage.zookeeper(), hasLeft, System::nanoTime),
         volumes.mender());
   }
 

@@ -18,8 +18,8 @@ import java.util.Optional;
 record NodeScrub(Scrubber scrubber, BlockRepairer mender, CopyComparer comparer) {
 
   static NodeScrub start(
-      NodeSettings settings, StorageStage ground, VolumeStage volumes, OpenParts parts) {
-    Scrubber scrubber = ground.store().scrubber();
+      NodeSettings settings, StorageStage storage, VolumeStage volumes, OpenParts parts) {
+    Scrubber scrubber = storage.store().scrubber();
     scrubber.start(
         settings.get(ServerSettings.STORE_SCRUB_INTERVAL),
         settings.get(ServerSettings.STORE_SCRUB_RATE));
@@ -28,7 +28,7 @@ record NodeScrub(Scrubber scrubber, BlockRepairer mender, CopyComparer comparer)
     CopyComparer comparer = volumes.comparer();
     scrubber.watch(comparer::begin);
     Measurements metrics = volumes.load().measurements();
-    metrics.tell(ServerMetrics.STORE_DAMAGE_FOUND, ground.store().damage()::foundBlocks);
+    metrics.tell(ServerMetrics.STORE_DAMAGE_FOUND, storage.store().damage()::foundBlocks);
     metrics.tell(ServerMetrics.STORE_DAMAGED, () -> mender.report().damagedBlocks());
     metrics.tell(ServerMetrics.SCRUB_DIFFERING, comparer::foundBytes);
     metrics.tell(ServerMetrics.SCRUB_READ, scrubber::readBytes);

@@ -33,13 +33,13 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final Worker threads = new Worker("schedules", THREADS);
 
   ScheduleRounds(
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       VolumeStage volumes,
       SnapshotRoom room,
       Clock clock) {
     this.room = room;
-    this.self = ground.self();
+    this.self = storage.self();
     this.membership = cluster.membership();
     this.snapshots = volumes.snapshots();
     this.schedules = volumes.schedules();

@@ -83,28 +83,30 @@ record VolumeStage(
 
   static VolumeStage open(
       NodeSettings settings,
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       Consumer<Volume> onOnline,
       Clock clock,
       OpenParts parts)
       throws SetupException {
-    CatalogMirror mirror = ground.mirror();
+    CatalogMirror mirror = storage.mirror();
     VolumeCatalog catalog =
         new MirroredCatalog(
             new ZooKeeperVolumeCatalog(
-                ground.zookeeper(), clock, () -> NewVolumeIds.next(cluster.membership().members())),
+                storage.zookeeper(),
+                clock,
+                () -> NewVolumeIds.next(cluster.membership().members())),
             mirror);
     TargetPortals portals = cluster.portals();
     Authentication authentication = ChapFiles.authentication(settings);
     LostLogins lost =
         new LostLogins(
-            ground.self(),
-            ground.zookeeper(),
+            storage.self(),
+            storage.zookeeper(),
             cluster.peers().calls(),
-            ground.store().health()::hasHungForLong);
+            storage.store().health()::hasHungForLong);
     AbandonedLogins abandoned =
-        new AbandonedLogins(ground.zookeeper(), cluster.peers().calls(), lost);
+        new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost);
     VolumeTargets targets =
         new VolumeTargets(
             portals.server(),
@@ -113,37 +115,38 @@ record VolumeStage(
             cluster.units(),
             lost,
             abandoned,
-            new CopyLogins(ground.zookeeper(), cluster.peers().calls()),
+            new CopyLogins(storage.zookeeper(), cluster.peers().calls()),
             portals::addresses,
             cluster.longWork());
     Qos qos =
         parts.add(
             new Qos(
                 mirror::volume,
-                ground.zookeeper(),
+                storage.zookeeper(),
                 cluster.peers().calls(),
-                () -> cluster.servers().stream().filter(id -> !id.equals(ground.self())).toList()));
-    OnlineVolumes online = new OnlineVolumes(mirror, ground.store());
+                () ->
+                    cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
+    OnlineVolumes online = new OnlineVolumes(mirror, storage.store());
     CatalogGuard guard =
         parts.add(
             new CatalogGuard(
-                ground.catalog().check(),
+                storage.catalog().check(),
                 mirror,
                 new LineageFiles(
-                    ground.directory().lineages(), ground.zookeeper(), catalog, mirror, clock),
-                ground.store()::activity));
+                    storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
+                storage.store()::activity));
     SplitWatch splits =
         new SplitWatch(
-            ground.self(),
+            storage.self(),
             cluster::servers,
             cluster.peers().calls(),
-            ground.zookeeper().getZookeeperClient()::isConnected);
+            storage.zookeeper().getZookeeperClient()::isConnected);
     Replication replication =
         new Replication(
-            ground.self(),
-            ground.store(),
-            ground.ledger(),
-            new EntryChanges(ground.zookeeper()),
+            storage.self(),
+            storage.store(),
+            storage.ledger(),
+            new EntryChanges(storage.zookeeper()),
             guard,
             cluster.peers().replicas(),
             cluster.peers().calls(),
@@ -155,21 +158,21 @@ record VolumeStage(
     NodeLoad load =
         parts.add(
             new NodeLoad(
-                settings, ground.self(), ground.store(), portals, targets, online, qos, clock));
+                settings, storage.self(), storage.store(), portals, targets, online, qos, clock));
 
     parts.add(replication).start();
-    UnresponsiveServers rollCall =
-        new UnresponsiveServers(ground.self(), cluster.peers().calls(), System::nanoTime);
+    UnresponsiveServers unresponsive =
+        new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
     VolumeOpener opener =
         new VolumeOpener(
-            ground.self(),
-            ground.store(),
-            ground.zookeeper(),
+            storage.self(),
+            storage.store(),
+            storage.zookeeper(),
             cluster.peers().server(),
             cluster.peers().links(),
             replication,
             portals.server().eventLoops().next(),
-            () -> weights(settings, ground.self(), cluster, load, rollCall),
+            () -> weights(settings, storage.self(), cluster, load, unresponsive),
             guard::beforeOpening,
             settings.get(ServerSettings.PEER_PATIENCE));
 
@@ -177,7 +180,7 @@ record VolumeStage(
         parts.add(
             new Hosting(
                 opener,
-                ground.store(),
+                storage.store(),
                 catalog,
                 mirror,
                 targets,
@@ -187,29 +190,29 @@ record VolumeStage(
     IdleVolumes idle =
         parts.add(
             new IdleVolumes(
-                ground.self(),
+                storage.self(),
                 hosting,
                 online,
-                ground.ledger(),
+                storage.ledger(),
                 cluster.peers().calls(),
                 cluster::servers,
-                ground.store().health()::hasFailed,
+                storage.store().health()::hasFailed,
                 settings.get(ServerSettings.VOLUME_CLOSE_AFTER)));
     load.measurements().tell(ServerMetrics.VOLUMES_OPEN, () -> online.allHosted().size());
     load.measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
     AccessLists access =
         parts.add(
             new AccessLists(
-                ground.zookeeper(),
-                ClusterSecret.find(settings, ground.zookeeper()),
+                storage.zookeeper(),
+                ClusterSecret.find(settings, storage.zookeeper()),
                 settings.get(ServerSettings.ACCESS_OPEN)));
-    ImportMarks imports = parts.add(new ImportMarks(ground.zookeeper()));
+    ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
     try {
       mirror.start();
       access.start();
       imports.start();
       guard.start(clone -> access.change(clone.id(), list -> list.opened(false)));
-      ground.reportLoss();
+      storage.reportLoss();
       // A clone has data at once, so it must not be served before its access list is known.
       hosting.start(
           () -> {
@@ -220,23 +223,23 @@ record VolumeStage(
       idle.start();
       lost.start();
       abandoned.start(online::hosted);
-      portals.targets().searchBy(new TargetSearch(ground.zookeeper(), hosting)::search);
+      portals.targets().searchBy(new TargetSearch(storage.zookeeper(), hosting)::search);
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
     Snapshots snapshots =
         parts.add(
             new Snapshots(
-                ground.zookeeper(),
+                storage.zookeeper(),
                 catalog,
-                new Lineages(ground.zookeeper(), clock),
+                new Lineages(storage.zookeeper(), clock),
                 online,
-                ground.store(),
+                storage.store(),
                 lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
                 cluster.peers().calls()));
     snapshots.start(guard::beforeCollecting);
     BlockRepairer mender =
-        parts.add(new BlockRepairer(ground.store(), online, replication, catalog));
+        parts.add(new BlockRepairer(storage.store(), online, replication, catalog));
 
     qos.start();
     mirror.watch(qos);
@@ -247,18 +250,18 @@ record VolumeStage(
         .server()
         .start(
             targetGuard,
-            PortalGroup.of(ground.self()),
+            PortalGroup.of(storage.self()),
             qos,
             load.commands(),
             cluster.resets()::tell);
     portals.listen();
-    Schedules schedules = parts.add(new Schedules(ground.zookeeper()));
+    Schedules schedules = parts.add(new Schedules(storage.zookeeper()));
     schedules.start();
     load.measurements()
         .tell(ServerMetrics.SCHEDULES_FAILING, () -> schedules.failing(clock.instant()));
     Disconnects disconnects =
         new Disconnects(
-            targets, mirror, ground.zookeeper(), cluster.peers().calls(), cluster::servers, lost);
+            targets, mirror, storage.zookeeper(), cluster.peers().calls(), cluster::servers, lost);
     disconnects.start(access, cluster.longWork());
     return new VolumeStage(
         catalog,
@@ -275,7 +278,7 @@ record VolumeStage(
         snapshots,
         guard,
         mender,
-        parts.add(new CopyComparer(ground.self(), ground.store(), online, replication, catalog)),
+        parts.add(new CopyComparer(storage.self(), storage.store(), online, replication, catalog)),
         qos,
         lost,
         disconnects,
@@ -291,11 +294,11 @@ record VolumeStage(
       ServerId self,
       ClusterStage cluster,
       NodeLoad load,
-      UnresponsiveServers rollCall) {
+      UnresponsiveServers unresponsive) {
     Map<ServerId, Double> weights = new HashMap<>();
     cluster.membership().members().forEach(member -> weights.put(member.id(), member.weight()));
     weights.put(self, settings.get(ServerSettings.SERVER_WEIGHT));
-    weights.keySet().removeAll(rollCall.silent(weights.keySet()));
+    weights.keySet().removeAll(unresponsive.silent(weights.keySet()));
     return without(load::isDraining, without(load::isStalled, weights));
   }
 
@@ -312,16 +315,16 @@ record VolumeStage(
    * @param isDraining whether a server is being emptied
    */
   void forgetDeleted(
-      StorageStage ground,
+      StorageStage storage,
       ClusterStage cluster,
       Predicate<ServerId> isDraining,
       Clock clock,
       OpenParts parts) {
-    DeletionMarks marks = new DeletionMarks(ground.zookeeper(), clock);
+    DeletionMarks marks = new DeletionMarks(storage.zookeeper(), clock);
     Predicate<ServerId> hasLeft = id -> isDraining.test(id) && online.areAllAwayFrom(id);
-    parts.add(new DeletionSweep(ground.self(), hosting, marks, cluster::servers, hasLeft)).start();
+    parts.add(new DeletionSweep(storage.self(), hosting, marks, cluster::servers, hasLeft)).start();
     snapshots.startFolding(
-        ground.self(),
+        storage.self(),
         () ->
             marks.knownServers().stream()
                 .filter(id -> cluster.servers().contains(id) || !hasLeft.test(id))

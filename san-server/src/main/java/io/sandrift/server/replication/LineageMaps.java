@@ -35,14 +35,14 @@ final class LineageMaps implements MapSource {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
   private static final int ASKED = 2;
 
-  private final ReplicationContext site;
+  private final ReplicationContext context;
   private final PartitionMapFollower follower;
 
   /** The query to peers, shared by all callers that currently need one. Guarded by this. */
   private CompletableFuture<?> question = CompletableFuture.completedFuture(null);
 
-  LineageMaps(ReplicationContext site, PartitionMapFollower follower) {
-    this.site = site;
+  LineageMaps(ReplicationContext context, PartitionMapFollower follower) {
+    this.context = context;
     this.follower = follower;
   }
 
@@ -83,7 +83,7 @@ final class LineageMaps implements MapSource {
 
   /** See {@link EntryChanges#change}. */
   CompletableFuture<PartitionMap> change(int partition, PartitionEntry to) {
-    return site.entries().change(follower, partition, to);
+    return context.entries().change(follower, partition, to);
   }
 
   /** Completes if that server reaches ZooKeeper, and so could write an entry. */
@@ -94,7 +94,7 @@ final class LineageMaps implements MapSource {
   private synchronized CompletableFuture<PartitionMap> askPeers() {
     if (question.isDone()) {
       List<ServerId> others = new ArrayList<>(current().servers());
-      others.remove(site.self());
+      others.remove(context.self());
       Collections.shuffle(others);
       question =
           CompletableFuture.allOf(
@@ -109,8 +109,9 @@ final class LineageMaps implements MapSource {
 
   private CompletableFuture<?> ask(ServerId server, Topic<byte[], byte[]> topic) {
     byte[] id = current().volume().toString().getBytes(StandardCharsets.UTF_8);
-    return site.calls()
+    return context
+        .calls()
         .ask(server, topic, id, CALL_LIMIT)
-        .thenAcceptAsync(follower::takeFromPeer, site.loop()::soon);
+        .thenAcceptAsync(follower::takeFromPeer, context.loop()::soon);
   }
 }

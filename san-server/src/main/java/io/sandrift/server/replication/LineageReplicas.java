@@ -42,7 +42,7 @@ public final class LineageReplicas {
   private static final Duration FENCE_AGAIN = Duration.ofMillis(100);
   private static final Duration FENCE_LIMIT = Duration.ofSeconds(5);
 
-  private final ReplicationContext site;
+  private final ReplicationContext context;
   private final LineageStorage store;
   private final LineageGates owned;
   private final BatchedTask fences;
@@ -56,7 +56,7 @@ public final class LineageReplicas {
   private volatile @Nullable LineageMaps maps;
 
   /** One for each partition, or none as long as all have one copy. */
-  private volatile List<ReplicaLifecycle> custodies = List.of();
+  private volatile List<ReplicaLifecycle> lifecycles = List.of();
 
   private volatile List<ReplicaStatus> standings = List.of();
   private volatile boolean isClosed;
@@ -65,13 +65,13 @@ public final class LineageReplicas {
   private boolean willTell;
 
   LineageReplicas(
-      ReplicationContext site,
+      ReplicationContext context,
       Volume volume,
       PartitionMap map,
       LineageStorage store,
       LineageGates owned,
       NexusEpochs epochs) {
-    this.site = site;
+    this.context = context;
     this.volume = volume;
     this.map = map;
     this.store = store;
@@ -79,25 +79,26 @@ public final class LineageReplicas {
     this.idleSync = new IdleSync(store);
     this.saves =
         new BatchedTask(
-            site.loop(),
+            context.loop(),
             then ->
-                site.checks()
+                context
+                    .checks()
                     .save(volume.id())
                     .whenComplete((done, failure) -> then.accept(failure == null)));
     this.notices = epochs.notices(volume);
     this.noticeListings =
         new BatchedTask(
-            site.loop(),
+            context.loop(),
             then -> notices.addAll().whenComplete((done, failure) -> then.accept(failure == null)));
     this.fences =
         new BatchedTask(
-            site.loop(),
+            context.loop(),
             then ->
                 epochs
                     .logins(volume)
                     .thenCombine(
                         owned.lineageGate().refreshForTakeover(), (logins, refreshed) -> logins)
-                    .thenCombine(site.checks().save(volume.id()), (logins, saved) -> logins)
+                    .thenCombine(context.checks().save(volume.id()), (logins, saved) -> logins)
                     .orTimeout(FENCE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                     .thenAccept(owned::admitOnly)
                     .whenComplete((done, failure) -> then.accept(failure == null)));
@@ -109,7 +110,7 @@ public final class LineageReplicas {
 
   /** Reads and changes the map through this follower, which tells {@link #follow}. */
   public void use(PartitionMapFollower follower) {
-    maps = new LineageMaps(site, follower);
+    maps = new LineageMaps(context, follower);
     follow(follower.current());
   }
 
@@ -139,16 +140,16 @@ public final class LineageReplicas {
       takeCustody(newer);
     }
     owned.follow(newer);
-    site.loop().soon(() -> take(newer));
+    context.loop().soon(() -> take(newer));
   }
 
   private synchronized void takeCustody(PartitionMap by) {
-    if (custodies.isEmpty() && !isClosed) {
+    if (lifecycles.isEmpty() && !isClosed) {
       // The ledger drops the records of a volume that the store has forgotten in a power cut.
       store.extents().recordWithNextFlush();
-      custodies =
+      lifecycles =
           IntStream.range(0, by.size())
-              .mapToObj(p -> new ReplicaLifecycle(this, site, p, by))
+              .mapToObj(p -> new ReplicaLifecycle(this, context, p, by))
               .toList();
     }
   }
@@ -159,13 +160,13 @@ public final class LineageReplicas {
     }
     PartitionMap before = map;
     map = newer;
-    custodies.forEach(custody -> custody.follow(newer));
+    lifecycles.forEach(custody -> custody.follow(newer));
     replicasChanged();
     Set<ServerId> behindBefore = behind(before);
     Set<ServerId> behind = behind(newer);
     for (ServerId server : fallenOut(before, newer)) {
-      site.suspect().accept(server);
-      if (server.equals(site.self())) {
+      context.suspect().accept(server);
+      if (server.equals(context.self())) {
         // It may be the disk that hangs.
         List.copyOf(awaited).forEach(reply -> reply.end(RequestOutcome.MOVED));
       }
@@ -205,15 +206,16 @@ public final class LineageReplicas {
   /** See {@link Surroundings#change}. */
   void change(int partition, PartitionEntry to, Consumer<Optional<PartitionEntry>> then) {
     LineageMaps through = maps;
-    if (through == null || isClosed || !site.checks().mayChange(map)) {
-      site.loop().soon(() -> then.accept(Optional.empty()));
+    if (through == null || isClosed || !context.checks().mayChange(map)) {
+      context.loop().soon(() -> then.accept(Optional.empty()));
       return;
     }
     through
         .change(partition, to)
         .whenComplete(
             (after, failure) ->
-                site.loop()
+                context
+                    .loop()
                     .soon(
                         () ->
                             then.accept(
@@ -232,7 +234,7 @@ public final class LineageReplicas {
 
   /** Fails unless what the map doesn't place here may be freed. */
   public CompletableFuture<?> beforeFreeing(PartitionMap newest) {
-    return site.checks().beforeFreeing(newest);
+    return context.checks().beforeFreeing(newest);
   }
 
   private void repeatUntilDone(BatchedTask task, Runnable then) {
@@ -241,7 +243,7 @@ public final class LineageReplicas {
           if (isDone) {
             then.run();
           } else if (!isClosed) {
-            site.loop().after(FENCE_AGAIN, () -> repeatUntilDone(task, then));
+            context.loop().after(FENCE_AGAIN, () -> repeatUntilDone(task, then));
           }
         });
   }
@@ -262,7 +264,7 @@ public final class LineageReplicas {
   void handOver(int partition, ServerId to) {
     LineageMaps through = maps;
     if (through != null) {
-      through.isReadBy(to).thenRun(() -> site.loop().soon(() -> handOverNow(partition, to)));
+      through.isReadBy(to).thenRun(() -> context.loop().soon(() -> handOverNow(partition, to)));
     }
   }
 
@@ -291,7 +293,9 @@ public final class LineageReplicas {
     if (through == null) {
       then.run();
     } else {
-      through.refresh(through.current()).whenComplete((newest, failure) -> site.loop().soon(then));
+      through
+          .refresh(through.current())
+          .whenComplete((newest, failure) -> context.loop().soon(then));
     }
   }
 
@@ -299,21 +303,21 @@ public final class LineageReplicas {
     haveStandingsChanged = true;
     if (!willTell) {
       willTell = true;
-      site.loop().soon(this::tell);
+      context.loop().soon(this::tell);
     }
   }
 
   private void tell() {
     willTell = false;
     publishStandings();
-    site.changed().run();
+    context.changed().run();
   }
 
   /** Brings {@link #standings} up to date. */
   void publishStandings() {
     if (haveStandingsChanged) {
       standings =
-          custodies.stream()
+          lifecycles.stream()
               .filter(custody -> custody.partition() != null)
               .map(ReplicaLifecycle::standing)
               .toList();
@@ -323,24 +327,24 @@ public final class LineageReplicas {
 
   /** Brings the standings up to date, after all that the loop was given before. */
   public CompletableFuture<Void> tellStandings() {
-    return CompletableFuture.runAsync(this::publishStandings, site.loop()::soon);
+    return CompletableFuture.runAsync(this::publishStandings, context.loop()::soon);
   }
 
   /** Whether all replicas here may be closed. */
   public CompletableFuture<CloseReadiness> readiness() {
     return CompletableFuture.supplyAsync(
         () ->
-            custodies.stream()
+            lifecycles.stream()
                 .map(ReplicaLifecycle::readiness)
                 .reduce(
                     idleSync.isDirty() ? CloseReadiness.MARKED : CloseReadiness.READY,
                     CloseReadiness::worse),
-        site.loop()::soon);
+        context.loop()::soon);
   }
 
   /** Has the marks cleared and the volume synced now, so that it can be closed. */
   public CompletableFuture<Void> prepareToClose() {
-    site.loop().soon(idleSync::hasten);
+    context.loop().soon(idleSync::hasten);
     return forEachReplica(Replica::clearMarks);
   }
 
@@ -348,19 +352,19 @@ public final class LineageReplicas {
   public CompletableFuture<Void> forEachReplica(Consumer<Replica> step) {
     return CompletableFuture.runAsync(
         () ->
-            custodies.stream()
+            lifecycles.stream()
                 .map(ReplicaLifecycle::partition)
                 .filter(Objects::nonNull)
                 .map(ReplicatedPartition::replica)
                 .forEach(step),
-        site.loop()::soon);
+        context.loop()::soon);
   }
 
   /** Completes when no replica writes any more. */
   CompletableFuture<Void> close() {
     isClosed = true;
     List<CompletableFuture<Void>> all = new ArrayList<>();
-    for (ReplicaLifecycle custody : custodies) {
+    for (ReplicaLifecycle custody : lifecycles) {
       CompletableFuture<Void> quiet = new CompletableFuture<>();
       custody.close(() -> quiet.complete(null));
       all.add(quiet);
@@ -370,11 +374,11 @@ public final class LineageReplicas {
 
   ReplicaLifecycle custody(int partition) {
     takeCustody(map);
-    return custodies.get(partition);
+    return lifecycles.get(partition);
   }
 
-  List<ReplicaLifecycle> custodies() {
-    return custodies;
+  List<ReplicaLifecycle> lifecycles() {
+    return lifecycles;
   }
 
   List<ReplicaStatus> standings() {

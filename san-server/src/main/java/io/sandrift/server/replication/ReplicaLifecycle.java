@@ -34,7 +34,7 @@ final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
 
   private final LineageReplicas volume;
-  private final ReplicationContext site;
+  private final ReplicationContext context;
   private final int number;
   private final PartitionLedger ledger;
   private PartitionEntry entry;
@@ -45,9 +45,10 @@ final class ReplicaLifecycle {
   /** Whether a step is under way; {@link #resume} follows it. */
   private boolean isBusy;
 
-  ReplicaLifecycle(LineageReplicas volume, ReplicationContext site, int number, PartitionMap map) {
+  ReplicaLifecycle(
+      LineageReplicas volume, ReplicationContext context, int number, PartitionMap map) {
     this.volume = volume;
-    this.site = site;
+    this.context = context;
     this.number = number;
     this.ledger = volume.store().ledger().partition(number);
     this.entry = map.entry(number);
@@ -83,7 +84,8 @@ final class ReplicaLifecycle {
   }
 
   private void resume() {
-    site.loop()
+    context
+        .loop()
         .soon(
             () -> {
               isBusy = false;
@@ -96,7 +98,7 @@ final class ReplicaLifecycle {
       return;
     }
     ReplicatedPartition kept = partition;
-    if (entry.isReplicated() && entry.replicas().contains(site.self())) {
+    if (entry.isReplicated() && entry.replicas().contains(context.self())) {
       if (kept == null) {
         keep();
       }
@@ -109,7 +111,7 @@ final class ReplicaLifecycle {
   }
 
   private void keep() {
-    FaultPoint.reach(site.self(), "placed");
+    FaultPoint.reach(context.self(), "placed");
     if (lent == null) {
       lent = volume.owned().lend(number);
       if (isPrimary()) {
@@ -119,23 +121,25 @@ final class ReplicaLifecycle {
     }
     if (lent == null) {
       isBusy = true;
-      site.loop().after(WAIT_FOR_QUIET, this::resume);
+      context.loop().after(WAIT_FOR_QUIET, this::resume);
       return;
     }
     StoredCopy copy =
-        new StoredCopy(volume.store(), volume.owned().lineageGate(), number, site.loop());
+        new StoredCopy(volume.store(), volume.owned().lineageGate(), number, context.loop());
     Replica replica =
-        site.replicas().add(new PartitionId(volume.id(), number), copy, entry, volume.idleSync());
+        context
+            .replicas()
+            .add(new PartitionId(volume.id(), number), copy, entry, volume.idleSync());
     partition =
         new ReplicatedPartition(
-            replica, copy, lent, volume.store(), site.loop(), volume::minInSync);
+            replica, copy, lent, volume.store(), context.loop(), volume::minInSync);
     volume.replicasChanged();
-    site.replicas().meet(entry);
+    context.replicas().meet(entry);
     replica.tick();
   }
 
   private void retired() {
-    FaultPoint.reach(site.self(), "retired");
+    FaultPoint.reach(context.self(), "retired");
     partition = null;
     volume.replicasChanged();
     if (isPrimary()) {
@@ -150,7 +154,7 @@ final class ReplicaLifecycle {
     // A record that is ahead of the entry belongs to a growth that may still be made.
     boolean isOutdated = !record.isNone() && record.member() <= entry.epoch();
     if (lent != null && (!isOutdated || isPrimary())) {
-      FaultPoint.reach(site.self(), "giving-back");
+      FaultPoint.reach(context.self(), "giving-back");
       lent.giveBack();
       lent = null;
     }
@@ -179,22 +183,22 @@ final class ReplicaLifecycle {
     ReplicaRecord record = new ReplicaRecord(grown.epoch(), grown.epoch(), false);
     Runnable change =
         () -> {
-          FaultPoint.reach(site.self(), "growing");
+          FaultPoint.reach(context.self(), "growing");
           volume.change(number, grown, found -> resume());
         };
-    volume.store().syncs().ask(isDone -> ledger.save(record, () -> site.loop().soon(change)));
+    volume.store().syncs().ask(isDone -> ledger.save(record, () -> context.loop().soon(change)));
   }
 
   void handOver(ServerId to) {
     PrimaryRole leading = leading();
     if (leading != null) {
-      FaultPoint.reach(site.self(), "handing-over");
+      FaultPoint.reach(context.self(), "handing-over");
       leading.handOver(to);
     }
   }
 
   private boolean isPrimary() {
-    return entry.primary().equals(site.self());
+    return entry.primary().equals(context.self());
   }
 
   /** Null unless a replica here leads. */
@@ -208,8 +212,8 @@ final class ReplicaLifecycle {
       lent.setLed(isLed);
     }
     if (isLed) {
-      FaultPoint.reach(site.self(), "leading");
-      site.loop().soon(this::beginJoins);
+      FaultPoint.reach(context.self(), "leading");
+      context.loop().soon(this::beginJoins);
     }
   }
 
@@ -259,7 +263,7 @@ final class ReplicaLifecycle {
       quiet.run();
     } else {
       kept.copy().close();
-      site.replicas().remove(kept.replica(), quiet);
+      context.replicas().remove(kept.replica(), quiet);
     }
   }
 }

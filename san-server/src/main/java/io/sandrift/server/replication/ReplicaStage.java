@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaStage implements Stage {
   private final LineageReplicas volume;
   private final StripeLayout layout;
-  private final ReplicationContext site;
+  private final ReplicationContext context;
   private final Stage next;
 
   /**
@@ -29,17 +29,17 @@ final class ReplicaStage implements Stage {
    */
   private final @Nullable PartitionMap withLosses;
 
-  ReplicaStage(LineageReplicas volume, ReplicationContext site, Stage next) {
+  ReplicaStage(LineageReplicas volume, ReplicationContext context, Stage next) {
     this.volume = volume;
     this.layout = volume.store().layout();
-    this.site = site;
+    this.context = context;
     this.next = next;
     this.withLosses = volume.map().losses() > 0 ? volume.map() : null;
   }
 
   @Override
   public void submit(BlockRequest request) {
-    List<ReplicaLifecycle> all = volume.custodies();
+    List<ReplicaLifecycle> all = volume.lifecycles();
     if (all.isEmpty()) {
       toSingleCopy(request);
     } else if (request.operation().concernsBytes()) {
@@ -51,7 +51,7 @@ final class ReplicaStage implements Stage {
       } else {
         partition.submit(request);
       }
-    } else if (!site.loop().run(() -> toRange(request))) {
+    } else if (!context.loop().run(() -> toRange(request))) {
       request.end(IoStatus.UNAVAILABLE);
     }
   }
@@ -93,15 +93,17 @@ final class ReplicaStage implements Stage {
     boolean isFlush = request.operation() == BlockRequest.Operation.FLUSH;
     boolean needsStore = !isFlush;
     List<Consumer<Reply>> questions = new ArrayList<>();
-    for (ReplicaLifecycle custody : inRange(request)) {
-      PartitionEntry entry = custody.entry();
-      if (request.epoch() < custody.changedBy()) {
+    for (ReplicaLifecycle lifecycle : inRange(request)) {
+      PartitionEntry entry = lifecycle.entry();
+      if (request.epoch() < lifecycle.changedBy()) {
         endAfterTurn(request, IoStatus.MOVED);
         return;
       }
-      if (isFlush ? entry.inSync().contains(site.self()) : entry.primary().equals(site.self())) {
+      if (isFlush
+          ? entry.inSync().contains(context.self())
+          : entry.primary().equals(context.self())) {
         if (entry.isReplicated()) {
-          questions.add(question(custody, isFlush));
+          questions.add(question(lifecycle, isFlush));
         } else {
           needsStore = true;
         }
@@ -110,7 +112,7 @@ final class ReplicaStage implements Stage {
     if (needsStore) {
       request.onEnd((same, status) -> afterStore(same, status, questions));
       request.setMayWait(false); // this may be the thread that renews the leases
-      site.loop().afterTurn(() -> next.submit(request));
+      context.loop().afterTurn(() -> next.submit(request));
     } else {
       askAll(request, questions);
     }
@@ -118,7 +120,7 @@ final class ReplicaStage implements Stage {
 
   /** A FLUSH without a length means all partitions. */
   private List<ReplicaLifecycle> inRange(BlockRequest request) {
-    List<ReplicaLifecycle> all = volume.custodies();
+    List<ReplicaLifecycle> all = volume.lifecycles();
     if (request.length() <= 0 || request.length() >= all.size()) {
       return all;
     }
@@ -129,20 +131,20 @@ final class ReplicaStage implements Stage {
     return some;
   }
 
-  private static Consumer<Reply> question(ReplicaLifecycle custody, boolean isFlush) {
-    ReplicatedPartition partition = custody.partition();
-    long epoch = custody.entry().epoch();
+  private static Consumer<Reply> question(ReplicaLifecycle lifecycle, boolean isFlush) {
+    ReplicatedPartition partition = lifecycle.partition();
+    long epoch = lifecycle.entry().epoch();
     if (partition != null && isFlush) {
       return reply -> partition.replica().flush(epoch, reply);
     }
-    PrimaryRole leading = partition == null ? null : partition.replica().leading();
-    return leading == null ? reply -> reply.end(RequestOutcome.MOVED) : leading::confirm;
+    PrimaryRole primaryRole = partition == null ? null : partition.replica().leading();
+    return primaryRole == null ? reply -> reply.end(RequestOutcome.MOVED) : primaryRole::confirm;
   }
 
   private void afterStore(BlockRequest request, IoStatus status, List<Consumer<Reply>> questions) {
     if (status != IoStatus.OK) {
       request.end(status);
-    } else if (!site.loop().run(() -> askAll(request, questions))) {
+    } else if (!context.loop().run(() -> askAll(request, questions))) {
       request.end(IoStatus.UNAVAILABLE);
     }
   }
@@ -155,7 +157,7 @@ final class ReplicaStage implements Stage {
   }
 
   private void endAfterTurn(BlockRequest request, IoStatus status) {
-    site.loop().afterTurn(() -> request.end(status));
+    context.loop().afterTurn(() -> request.end(status));
   }
 
   /** Ends a request with the first failure, or when all have replied. */

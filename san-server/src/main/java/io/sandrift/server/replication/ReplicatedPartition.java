@@ -84,99 +84,102 @@ final class ReplicatedPartition implements Stage {
 
   @Override
   public void submit(BlockRequest request) {
-    PrimaryRole leading = replica.leading();
-    if (leading == null || !leading.covers(request.epoch())) {
+    PrimaryRole primaryRole = replica.leading();
+    if (primaryRole == null || !primaryRole.covers(request.epoch())) {
       request.end(IoStatus.MOVED);
     } else if (request.operation() == Operation.READ) {
-      read(leading, request, false);
+      read(primaryRole, request, false);
     } else if (request.operation() == Operation.ZERO
         && !store.extents().isAllocated(request.unit())) {
       // The primary writes last, so all members have zeros there.
-      answerRead(leading, request, IoStatus.OK);
+      answerRead(primaryRole, request, IoStatus.OK);
     } else if (request.offset() + request.length() > store.layout().unitBytes()) {
       request.end(IoStatus.SPLIT);
     } else {
-      onLoop(request, () -> change(leading, request));
+      onLoop(request, () -> change(primaryRole, request));
     }
   }
 
-  private void read(PrimaryRole leading, BlockRequest request, boolean isMended) {
+  private void read(PrimaryRole primaryRole, BlockRequest request, boolean isMended) {
     request.onEnd(
         (same, status) -> {
           if (status == IoStatus.MEDIUM_ERROR && !isMended) {
-            onLoop(same, () -> mendAndRead(leading, same));
+            onLoop(same, () -> mendAndRead(primaryRole, same));
           } else {
-            answerRead(leading, same, status);
+            answerRead(primaryRole, same, status);
           }
         });
     store.watch().read(store.extents(), request);
   }
 
-  private void mendAndRead(PrimaryRole leading, BlockRequest request) {
+  private void mendAndRead(PrimaryRole primaryRole, BlockRequest request) {
     request.leaveThread();
-    leading.mend(
+    primaryRole.mend(
         copy.rangeOf(request),
         request.viewNumber(),
         outcome -> {
           if (outcome == RequestOutcome.DONE) {
-            loop.afterTurn(() -> read(leading, request, true));
+            loop.afterTurn(() -> read(primaryRole, request, true));
           } else {
             endAfterTurn(request, status(outcome));
           }
         });
   }
 
-  private void answerRead(PrimaryRole leading, BlockRequest request, IoStatus status) {
+  private void answerRead(PrimaryRole primaryRole, BlockRequest request, IoStatus status) {
     if (status == IoStatus.MEDIUM_ERROR) {
-      onLoop(request, () -> readFailed(leading, request));
-    } else if (status != IoStatus.OK || leading.mayAnswer()) {
+      onLoop(request, () -> readFailed(primaryRole, request));
+    } else if (status != IoStatus.OK || primaryRole.mayAnswer()) {
       end(request, status);
     } else {
-      onLoop(request, () -> leading.confirm(outcome -> endAfterTurn(request, status(outcome))));
+      onLoop(request, () -> primaryRole.confirm(outcome -> endAfterTurn(request, status(outcome))));
     }
   }
 
   /** Mending hasn't helped. The mark has the next join write the range anew. */
-  private void readFailed(PrimaryRole leading, BlockRequest request) {
+  private void readFailed(PrimaryRole primaryRole, BlockRequest request) {
     copy.mark(copy.rangeOf(request));
-    leading.readFailed(outcome -> endAfterTurn(request, status(outcome)));
+    primaryRole.readFailed(outcome -> endAfterTurn(request, status(outcome)));
   }
 
-  private void change(PrimaryRole leading, BlockRequest request) {
+  private void change(PrimaryRole primaryRole, BlockRequest request) {
     NexusGate nexus = Objects.requireNonNull(request.nexus());
-    if (isDraining || nexus.isShut() || !leading.admits(request.epoch())) {
+    if (isDraining || nexus.isShut() || !primaryRole.admits(request.epoch())) {
       loop.afterTurn(() -> request.end(IoStatus.MOVED));
       return;
     }
-    if (!hasEnoughCopies(leading, request)) {
+    if (!hasEnoughCopies(primaryRole, request)) {
       IoStatus refusal =
-          hasEnoughButForSpace(leading) && !isInDoubt(request) ? IoStatus.NO_SPACE : IoStatus.MOVED;
+          hasEnoughButForSpace(primaryRole) && !isInDoubt(request)
+              ? IoStatus.NO_SPACE
+              : IoStatus.MOVED;
       loop.afterTurn(() -> request.end(refusal));
       return;
     }
     underWay++;
-    Reply reply = outcome -> changed(leading, request, outcome);
+    Reply reply = outcome -> changed(primaryRole, request, outcome);
     long epoch = request.epoch();
     Range range = copy.rangeOf(request);
     switch (request.operation()) {
       case ZERO ->
-          leading.write(epoch, range, Payload.zeros(request.view()), minInSync.getAsInt(), reply);
-      case OR -> leading.change(epoch, epoch, range, new AtomicChange(request), null, reply);
+          primaryRole.write(
+              epoch, range, Payload.zeros(request.view()), minInSync.getAsInt(), reply);
+      case OR -> primaryRole.change(epoch, epoch, range, new AtomicChange(request), null, reply);
       case COMPARE_AND_WRITE -> {
         RetryToken ticket = request.ticket();
         long first = ticket != null && ticket.isInDoubt() ? ticket.inDoubtSince() : epoch;
         RequestId id =
             ticket == null ? null : new RequestId(nexus.nexus(), nexus.epoch(), ticket.number());
-        leading.change(epoch, first, range, new AtomicChange(request), id, reply);
+        primaryRole.change(epoch, first, range, new AtomicChange(request), id, reply);
       }
-      default -> leading.write(epoch, range, data(request), minInSync.getAsInt(), reply);
+      default -> primaryRole.write(epoch, range, data(request), minInSync.getAsInt(), reply);
     }
   }
 
-  private void changed(PrimaryRole leading, BlockRequest request, RequestOutcome outcome) {
+  private void changed(PrimaryRole primaryRole, BlockRequest request, RequestOutcome outcome) {
     boolean isInDoubt =
         outcome == RequestOutcome.MOVED
-            || (outcome == RequestOutcome.DONE && !hasEnoughCopies(leading, request));
+            || (outcome == RequestOutcome.DONE && !hasEnoughCopies(primaryRole, request));
     endAfterTurn(request, isInDoubt ? IoStatus.CUT_OFF : status(outcome));
     underWay--;
     if (underWay == 0 && whenDrained != null) {
@@ -186,13 +189,14 @@ final class ReplicatedPartition implements Stage {
   }
 
   /** Replicas that wait for space are sent all zeros, so for those they count. */
-  private boolean hasEnoughCopies(PrimaryRole leading, BlockRequest request) {
+  private boolean hasEnoughCopies(PrimaryRole primaryRole, BlockRequest request) {
     return replica.entry().inSync().size() >= minInSync.getAsInt()
-        || (request.operation() == Operation.ZERO && hasEnoughButForSpace(leading));
+        || (request.operation() == Operation.ZERO && hasEnoughButForSpace(primaryRole));
   }
 
-  private boolean hasEnoughButForSpace(PrimaryRole leading) {
-    return replica.entry().inSync().size() + leading.withoutSpace().size() >= minInSync.getAsInt();
+  private boolean hasEnoughButForSpace(PrimaryRole primaryRole) {
+    return replica.entry().inSync().size() + primaryRole.withoutSpace().size()
+        >= minInSync.getAsInt();
   }
 
   /**

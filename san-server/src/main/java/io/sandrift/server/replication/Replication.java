@@ -64,8 +64,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   private final ReplicaLoop loop;
   private final JoinScheduler turns;
   private final Splits splits;
-  private final ServerReplicaEnvironment around;
-  private final ReplicationContext site;
+  private final ServerReplicaEnvironment environment;
+  private final ReplicationContext context;
 
   private final Map<VolumeId, LineageReplicas> volumes = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -102,7 +102,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     this.splits = splits;
     this.loop = new ReplicaLoop(messages.loop(), messages::sessionLoop);
     this.turns = new JoinScheduler(loop);
-    this.around =
+    this.environment =
         new ServerReplicaEnvironment(
             messages,
             loop,
@@ -111,11 +111,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
             checks,
             new ConnectivityCheck(self, servers, this::ping, loop),
             splits);
-    this.site =
+    this.context =
         new ReplicationContext(
             self,
             loop,
-            new Replicas(self, new SecureRandom().nextLong(), around, hasLeases, unsureWait),
+            new Replicas(self, new SecureRandom().nextLong(), environment, hasLeases, unsureWait),
             entries,
             checks,
             new PeerRpc(calls),
@@ -127,7 +127,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   public void start() {
     messages.serve(this::receive);
     LineageMaps.serve(
-        site.calls(),
+        context.calls(),
         id -> Objects.requireNonNull(volumes.get(id), "the volume isn't open here").volumeMaps());
   }
 
@@ -159,8 +159,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
                       store.health().watch(),
                       store::hasRoom,
                       loop);
-              LineageReplicas made = new LineageReplicas(site, volume, map, its, owned, epochs);
-              owned.interpose(next -> new ReplicaStage(made, site, next));
+              LineageReplicas made = new LineageReplicas(context, volume, map, its, owned, epochs);
+              owned.interpose(next -> new ReplicaStage(made, context, next));
               return made;
             });
     opened.become(volume);
@@ -206,7 +206,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   private void tick() {
-    int count = site.replicas().size();
+    int count = context.replicas().size();
     isTicking = !closed.isDone() && (count > 0 || !wasWell);
     if (!isTicking) {
       return;
@@ -219,9 +219,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
           isWell ? "The disk answers again" : "The disk doesn't answer; other replicas take over");
     }
     if (isWell && splits.standsAside()) {
-      site.replicas().handOverAll();
+      context.replicas().handOverAll();
     }
-    site.replicas().tick(isWell);
+    context.replicas().tick(isWell);
   }
 
   private void publish() {
@@ -279,7 +279,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   private void handle(ServerId from, Message message, Consumer<Answer> reply) {
-    FaultPoint.reach(site.self(), message);
+    FaultPoint.reach(context.self(), message);
     if ((message instanceof Message.Open || message instanceof Message.AskLease)
         && splits.standsAside()) {
       // So the primaries take this server out of their sets, and flushes no longer need it.
@@ -292,13 +292,13 @@ public final class Replication implements ReplicaControl, AutoCloseable {
         return;
       }
       LineageReplicas volume = volumes.get(open.partition().volume());
-      if (volume != null && site.replicas().replica(open.partition()) == null) {
+      if (volume != null && context.replicas().replica(open.partition()) == null) {
         // The primary knows a newer map. Refused, it would rest before it asks again.
-        volume.refreshThen(() -> site.replicas().handle(from, open, reply));
+        volume.refreshThen(() -> context.replicas().handle(from, open, reply));
         return;
       }
     }
-    site.replicas().handle(from, message, reply);
+    context.replicas().handle(from, message, reply);
   }
 
   private void at(VolumeId id, Consumer<LineageReplicas> work) {
@@ -313,8 +313,9 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   @Override
   public void place(VolumeId id, int partition, long epoch, List<ServerId> replicas) {
-    if (!replicas.contains(site.self())) {
-      throw new IllegalArgumentException("the primary " + site.self() + " isn't among " + replicas);
+    if (!replicas.contains(context.self())) {
+      throw new IllegalArgumentException(
+          "the primary " + context.self() + " isn't among " + replicas);
     }
     at(id, volume -> volume.custody(partition).place(epoch, replicas));
   }
@@ -331,7 +332,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    */
   public CompletableFuture<Void> mend(VolumeId id, DamagedRange damage) {
     LineageReplicas volume = volumes.get(id);
-    List<ReplicaLifecycle> all = volume == null ? List.of() : volume.custodies();
+    List<ReplicaLifecycle> all = volume == null ? List.of() : volume.lifecycles();
     ReplicatedPartition kept =
         all.isEmpty() ? null : all.get((int) (damage.unit() % all.size())).partition();
     if (kept == null) {
@@ -355,7 +356,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   /** Has a unit compared in all copies, and repaired; see {@link Replica#compare}. */
   public CompletableFuture<Answer> compare(VolumeId id, long unit) {
     LineageReplicas volume = volumes.get(id);
-    List<ReplicaLifecycle> all = volume == null ? List.of() : volume.custodies();
+    List<ReplicaLifecycle> all = volume == null ? List.of() : volume.lifecycles();
     ReplicatedPartition kept =
         all.isEmpty() ? null : all.get((int) (unit % all.size())).partition();
     return kept == null
@@ -401,7 +402,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   @Override
   public long takeovers() {
-    return around.takeovers();
+    return environment.takeovers();
   }
 
   /**
@@ -411,14 +412,16 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   @Override
   public void close() {
     long deadline = System.nanoTime() + HAND_OVER_LIMIT.toNanos();
-    if (loop.soon(() -> closeWhenLedElsewhere(site.replicas().handOverAll(), deadline))) {
+    if (loop.soon(() -> closeWhenLedElsewhere(context.replicas().handOverAll(), deadline))) {
       closed.completeOnTimeout(null, 2 * HAND_OVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
     }
   }
 
   private void closeWhenLedElsewhere(List<Replica> replicas, long deadline) {
     List<Replica> left =
-        replicas.stream().filter(replica -> replica.entry().primary().equals(site.self())).toList();
+        replicas.stream()
+            .filter(replica -> replica.entry().primary().equals(context.self()))
+            .toList();
     if (left.isEmpty() || System.nanoTime() - deadline > 0) {
       volumes.values().forEach(LineageReplicas::close);
       closed.complete(null);

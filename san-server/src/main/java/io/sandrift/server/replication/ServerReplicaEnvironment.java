@@ -30,7 +30,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
   private final Map<VolumeId, LineageReplicas> volumes;
   private final JoinScheduler turns;
   private final CatalogChecks checks;
-  private final ConnectivityCheck witness;
+  private final ConnectivityCheck connectivity;
   private final Splits splits;
   private final AtomicLong takeovers = new AtomicLong();
 
@@ -40,14 +40,14 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
       Map<VolumeId, LineageReplicas> volumes,
       JoinScheduler turns,
       CatalogChecks checks,
-      ConnectivityCheck witness,
+      ConnectivityCheck connectivity,
       Splits splits) {
     this.messages = messages;
     this.loop = loop;
     this.volumes = volumes;
     this.turns = turns;
     this.checks = checks;
-    this.witness = witness;
+    this.connectivity = connectivity;
     this.splits = splits;
   }
 
@@ -124,7 +124,7 @@ final class ServerReplicaEnvironment implements ReplicaEnvironment {
                   .filter(server -> !to.inSync().contains(server))
                   .map(splits::beforeRemoving)
                   .toArray(CompletableFuture<?>[]::new));
-      witness.find(() -> allowed.thenRun(() -> loop.run(change)));
+      connectivity.find(() -> allowed.thenRun(() -> loop.run(change)));
     }
   }
 

@@ -77,7 +77,7 @@ class LossNoticeTest {
   }
 
   @Test
-  void itsOwnWritesCountNevertheless() {
+  void aSessionsOwnWritesStillCount() {
     isAPartitionAway = true;
     notice.start();
     write(1);

@@ -111,7 +111,7 @@ class NexusGatesTest {
   }
 
   @Test
-  void whatIsForgottenIsRefusedBelowTheFloor() {
+  void aForgottenNexusIsRefusedBelowTheEpochFloor() {
     for (int i = 0; i <= NexusGates.REMEMBERED; i++) {
       gates.open("n" + i, 100 + i, 0, null, gates::close);
     }

@@ -69,7 +69,7 @@ class RouteTest {
   }
 
   @Test
-  void whatIsAskedReachesTheOwnerAsItIs() throws Exception {
+  void aRequestReachesItsPrimaryUnchanged() throws Exception {
     Route routed = routed(PATIENT);
     ByteBuf buffer = Unpooled.buffer(16);
     List<CompletableFuture<IoStatus>> ends = new ArrayList<>();
@@ -312,7 +312,7 @@ class RouteTest {
   }
 
   @Test
-  void whatIsAllocatedIsPutTogetherFromAllOwnersWithoutTheirLeftovers() throws Exception {
+  void allocationIsMergedFromAllPrimariesWithoutTheirLeftovers() throws Exception {
     owner(HERE).before = request -> request.setAllocated(BitSet.valueOf(new long[] {0b101}));
     owner(B).before = request -> request.setAllocated(BitSet.valueOf(new long[] {0b010}));
     CompletableFuture<BitSet> ended = new CompletableFuture<>();

@@ -33,24 +33,24 @@ class IntakeTableTest {
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
 
   private final CuratorFramework zookeeper = ENSEMBLE.client();
-  private IntakeTable board;
+  private IntakeTable table;
 
   @BeforeEach
   void start() throws Exception {
-    board = new IntakeTable(zookeeper, heard::add);
-    board.start();
+    table = new IntakeTable(zookeeper, heard::add);
+    table.start();
   }
 
   @AfterEach
   void stop() throws Exception {
-    board.close();
+    table.close();
   }
 
   @Test
   void onlyOneOfTwoConcurrentTakeoversWins() throws Exception {
     IntakeState free = IntakeState.initial("gold");
-    assertThat(board.change(change(free, free.takenBy(A, NOW)))).isTrue();
-    assertThat(board.change(change(free, free.takenBy(B, NOW)))).isFalse();
+    assertThat(table.change(change(free, free.takenBy(A, NOW)))).isTrue();
+    assertThat(table.change(change(free, free.takenBy(B, NOW)))).isFalse();
   }
 
   @Test
@@ -58,15 +58,15 @@ class IntakeTableTest {
     IntakeState free = IntakeState.initial("gold");
     IntakeState first = free.takenBy(A, NOW);
     IntakeState second = first.takenBy(B, NOW);
-    board.change(change(free, first));
-    assertThat(board.change(change(first, second))).isTrue();
-    assertThat(board.change(change(first, first.givenUp(NOW)))).isFalse();
+    table.change(change(free, first));
+    assertThat(table.change(change(first, second))).isTrue();
+    assertThat(table.change(change(first, first.givenUp(NOW)))).isFalse();
   }
 
   @Test
   void listenersAreNotifiedOfChanges() throws Exception {
     IntakeState free = IntakeState.initial("gold");
-    board.change(change(free, free.takenBy(A, NOW)));
+    table.change(change(free, free.takenBy(A, NOW)));
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !heard.isEmpty());
     assertThat(heard).containsExactly(free.takenBy(A, NOW));
   }

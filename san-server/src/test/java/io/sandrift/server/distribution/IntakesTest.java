@@ -42,7 +42,7 @@ class IntakesTest {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final ScheduledExecutorService waiting = Executors.newSingleThreadScheduledExecutor();
   private final ScriptedPeers peers = new ScriptedPeers();
-  private final Alone surroundings = new Alone(B, C);
+  private final Alone environment = new Alone(B, C);
   private volatile Instant now = Instant.ofEpochSecond(1_000_000);
 
   @RegisterExtension static final FreshZooKeeper ENSEMBLE = new FreshZooKeeper();
@@ -70,13 +70,13 @@ class IntakesTest {
   @BeforeEach
   void start() throws Exception {
     Clock clock = new Moved();
-    surroundings.hearAll(now);
+    environment.hearAll(now);
     Map<String, String> values = Map.of("choice", "identifier");
     intakes =
         new Intakes(
-            surroundings,
+            environment,
             new Allocator(
-                surroundings,
+                environment,
                 service -> new ServicePolicy(new PolicySpec("intake", values), ClientLink.AUTO),
                 clock),
             zookeeper,
@@ -154,7 +154,7 @@ class IntakesTest {
   @Test
   @Tag("I7")
   void anIntakeThatIsTooBusyToAnswerGetsASecondSilencePeriod() throws Exception {
-    surroundings.isRunning = true;
+    environment.isRunning = true;
     announced(B, 4);
     pass(15);
     assertThat(gold().intake()).isEqualTo(B);
@@ -165,7 +165,7 @@ class IntakesTest {
   @Test
   @Tag("I7")
   void aSingleAnswerRestartsTheSilencePeriod() throws Exception {
-    surroundings.isRunning = true;
+    environment.isRunning = true;
     announced(B, 4);
     pass(15);
     peers.answer(B, DistributionMessages.INTAKE, news -> new DistributionMessages.Done(false, ""));
@@ -179,7 +179,7 @@ class IntakesTest {
   @Tag("I7")
   void serverThatHasJustStartedListeningDoesNotTakeOver() throws Exception {
     announced(B, 4);
-    surroundings.hearAll(Instant.EPOCH);
+    environment.hearAll(Instant.EPOCH);
     pass(7);
     assertThat(gold().intake()).isEqualTo(B);
     assertThat(peers.calls).doesNotContain(DistributionMessages.INTAKE + " " + B);
@@ -189,7 +189,7 @@ class IntakesTest {
   @Tag("I7")
   void anIntakeThatLeavesHandsOverBeforeItGoes() throws Exception {
     announced(SELF, 4);
-    surroundings.leave(now);
+    environment.leave(now);
     CompletableFuture.supplyAsync(intakes::leave, thread)
         .thenCompose(done -> done)
         .get(30, TimeUnit.SECONDS);
@@ -201,11 +201,11 @@ class IntakesTest {
   @Test
   @Tag("I9")
   void theNodesOwnListNamesTheNextIntakeBeforeItIsAnnounced() throws Exception {
-    surroundings.besides = List.of(SELF, C);
-    surroundings.names = C;
+    environment.besides = List.of(SELF, C);
+    environment.names = C;
     announced(B, 4);
     pass(9);
-    assertThat(surroundings.claims).containsExactly(new IntakeClaim("gold", 5, B, null));
+    assertThat(environment.claims).containsExactly(new IntakeClaim("gold", 5, B, null));
     assertThat(gold()).isEqualTo(new NodeIntake("gold", C, 5));
   }
 

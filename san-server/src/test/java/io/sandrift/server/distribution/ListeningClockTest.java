@@ -45,63 +45,63 @@ class ListeningClockTest {
     return CuratorFrameworkFactory.newClient(address, 10_000, 10_000, new RetryOneTime(100));
   }
 
-  private void look(ListeningClock hearing, int times) {
+  private void look(ListeningClock listeningClock, int times) {
     for (int i = 0; i < times; i++) {
       now = now.plusMillis(250);
-      hearing.since();
+      listeningClock.since();
     }
   }
 
   @Test
   void regularChecksKeepTheListeningTime() {
-    ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
-    look(hearing, 100);
-    assertThat(hearing.since()).isEqualTo(START);
+    ListeningClock listeningClock = new ListeningClock(client("127.0.0.1:1"), new Moved());
+    look(listeningClock, 100);
+    assertThat(listeningClock.since()).isEqualTo(START);
   }
 
   @Test
   void aProcessPauseResetsTheListeningTime() {
-    ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
-    look(hearing, 10);
+    ListeningClock listeningClock = new ListeningClock(client("127.0.0.1:1"), new Moved());
+    look(listeningClock, 10);
     now = now.plus(ListeningClock.STANDSTILL).plusMillis(1);
     Instant awake = now;
-    look(hearing, 0);
-    assertThat(hearing.since()).isEqualTo(awake);
-    look(hearing, 10);
-    assertThat(hearing.since()).isEqualTo(awake);
+    look(listeningClock, 0);
+    assertThat(listeningClock.since()).isEqualTo(awake);
+    look(listeningClock, 10);
+    assertThat(listeningClock.since()).isEqualTo(awake);
   }
 
   @Test
   void aClockThatIsSetBackResetsTheListeningTime() {
-    ListeningClock hearing = new ListeningClock(client("127.0.0.1:1"), new Moved());
+    ListeningClock listeningClock = new ListeningClock(client("127.0.0.1:1"), new Moved());
     now = START.minus(Duration.ofHours(1));
-    assertThat(hearing.since()).isEqualTo(now);
+    assertThat(listeningClock.since()).isEqualTo(now);
   }
 
   @Test
   void aZooKeeperOutageResetsTheListeningTime() throws Exception {
     try (TestingServer server = new TestingServer();
         CuratorFramework zookeeper = client(server.getConnectString());
-        ListeningClock hearing = new ListeningClock(zookeeper, new Moved())) {
+        ListeningClock listeningClock = new ListeningClock(zookeeper, new Moved())) {
       zookeeper.start();
       zookeeper.blockUntilConnected();
-      hearing.start();
+      listeningClock.start();
       server.stop();
-      await(hearing, true);
+      await(listeningClock, true);
       server.restart();
-      await(hearing, false);
-      assertThat(hearing.since()).isAfter(START);
+      await(listeningClock, false);
+      assertThat(listeningClock.since()).isAfter(START);
     }
   }
 
   /** Waits until every check resets the listening time, or until checks stop resetting it. */
-  private void await(ListeningClock hearing, boolean isDeaf) {
+  private void await(ListeningClock listeningClock, boolean isDeaf) {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(
             () -> {
               now = now.plusMillis(250);
-              return hearing.since().equals(now) == isDeaf;
+              return listeningClock.since().equals(now) == isDeaf;
             });
   }
 }

@@ -103,9 +103,9 @@ class MasterElectionTest {
   }
 
   private MasterElection started(ServerId id) throws Exception {
-    MasterElection mastership = mastership(id);
-    mastership.start();
-    Awaitility.await().atMost(PATIENCE).until(() -> mastership.ownEpoch() != 0);
-    return mastership;
+    MasterElection election = mastership(id);
+    election.start();
+    Awaitility.await().atMost(PATIENCE).until(() -> election.ownEpoch() != 0);
+    return election;
   }
 }

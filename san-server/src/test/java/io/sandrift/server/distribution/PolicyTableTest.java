@@ -21,20 +21,20 @@ class PolicyTableTest {
   @Tag("I7")
   void aStoredSilenceThatIsTooShortIsRaisedAndReportedUntilThePolicyIsSetAgain() throws Exception {
     CuratorFramework zookeeper = ENSEMBLE.client();
-    try (PolicyTable board = new PolicyTable(zookeeper, service -> {})) {
+    try (PolicyTable table = new PolicyTable(zookeeper, service -> {})) {
       String stored = "{\"policy\":\"intake\",\"link\":\"relay\",\"values\":{\"silence\":\"0.2\"}}";
       zookeeper
           .create()
           .creatingParentsIfNeeded()
           .forPath(PolicyTable.POLICIES + "/gold", stored.getBytes(StandardCharsets.UTF_8));
-      board.start();
+      table.start();
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> board.of("gold").link() == ClientLink.RELAY);
-      assertThat(board.of("gold").spec().effective()).containsEntry("silence", "3");
-      assertThat(board.notes("gold")).singleElement().asString().contains("0.2", "counts as 3");
-      board.set("gold", board.of("gold"));
-      assertThat(board.notes("gold")).isEmpty();
+          .until(() -> table.of("gold").link() == ClientLink.RELAY);
+      assertThat(table.of("gold").spec().effective()).containsEntry("silence", "3");
+      assertThat(table.notes("gold")).singleElement().asString().contains("0.2", "counts as 3");
+      table.set("gold", table.of("gold"));
+      assertThat(table.notes("gold")).isEmpty();
     }
   }
 }

@@ -35,7 +35,7 @@ class ReservationTest {
 
   private final PresentedTargets targets = new PresentedTargets();
   private final Line line = new Line();
-  private final Alone surroundings = new Alone();
+  private final Alone environment = new Alone();
   private CuratorFramework zookeeper;
   private Distribution distribution;
 
@@ -45,7 +45,7 @@ class ReservationTest {
     zookeeper = CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1));
     distribution =
         new Distribution(
-            surroundings,
+            environment,
             targets,
             zookeeper,
             line,
@@ -74,7 +74,7 @@ class ReservationTest {
   @Tag("M5")
   void aPlaceIsKeptAndCountsAtOnce() throws Exception {
     assertThat(reserve(1).ok()).isTrue();
-    assertThat(surroundings.expected)
+    assertThat(environment.expected)
         .singleElement()
         .satisfies(expected -> assertThat(expected.pressure()).isEqualTo(0.1));
   }

@@ -44,7 +44,7 @@ class SlaveRoleTest {
           100);
 
   private final ScriptedPeers peers = new ScriptedPeers();
-  private final Alone surroundings = new Alone(B, C);
+  private final Alone environment = new Alone(B, C);
   private final AssignmentLog log = new AssignmentLog(100);
   private final List<String> reviewed = new ArrayList<>();
   private String policy = "round-robin";
@@ -68,19 +68,19 @@ class SlaveRoleTest {
   void make() {
     Clock clock = Clock.systemUTC();
     PeerRpc rpc = new PeerRpc(peers);
-    surroundings.hearAll(Instant.now());
+    environment.hearAll(Instant.now());
     Allocator allocator =
         new Allocator(
-            surroundings,
+            environment,
             service -> new ServicePolicy(new PolicySpec(policy, Map.of()), ClientLink.AUTO),
             clock);
     slave =
         new SlaveRole(
-            surroundings,
+            environment,
             new Master(),
             reviewed::add,
             allocator,
-            new ServerSelector(surroundings, allocator, rpc, Runnable::run, LIMITS, clock),
+            new ServerSelector(environment, allocator, rpc, Runnable::run, LIMITS, clock),
             rpc,
             Runnable::run,
             LIMITS,

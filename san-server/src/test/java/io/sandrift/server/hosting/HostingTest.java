@@ -139,7 +139,7 @@ class HostingTest {
 
   @Test
   @Tag("S11")
-  void whatTheCatalogHasAtTheStartIsOnlineWhenStartReturns() throws Exception {
+  void existingVolumesAreOnlineWhenStartReturns() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
       volumes.start(() -> {});
@@ -312,7 +312,7 @@ class HostingTest {
   }
 
   @Test
-  void whatWasDeletedWhileTheServerWasAwayIsFreedAtTheNextStart() throws Exception {
+  void aVolumeDeletedWhileTheServerWasDownIsFreedAtTheNextStart() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
     try (Hosting volumes = volumes()) {
       volumes.start(() -> {});
@@ -397,7 +397,7 @@ class HostingTest {
   }
 
   @Test
-  void whatWasDeletedWhileThisServerWasAwayIsRememberedUntilItIsFreeHere() throws Exception {
+  void aDeletionIsRememberedUntilTheStoppedServerHasFreedTheVolume() throws Exception {
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/" + SELF);
     zookeeper.create().creatingParentsIfNeeded().forPath(DeletionMarks.SERVERS + "/beta");
     Volume volume = catalog.create(SPEC).volume();

@@ -15,7 +15,7 @@ class ConnectionSlotsTest {
   private static final InetAddress PROXY = address(9);
 
   private final List<String> dismissed = new ArrayList<>();
-  private final ConnectionSlots lobby = new ConnectionSlots(4, PROXY::equals);
+  private final ConnectionSlots slots = new ConnectionSlots(4, PROXY::equals);
 
   @Test
   void busiestAddressLosesItsLongestSilentConnection() {
@@ -44,7 +44,7 @@ class ConnectionSlotsTest {
     for (int i = 0; i < 4; i++) {
       enter(1, "waits").attend();
     }
-    assertThat(lobby.enter(address(2), () -> dismissed.add("nobody"))).isNull();
+    assertThat(slots.enter(address(2), () -> dismissed.add("nobody"))).isNull();
     assertThat(dismissed).isEmpty();
   }
 
@@ -70,7 +70,7 @@ class ConnectionSlotsTest {
   }
 
   private ConnectionSlots.Guest enter(int address, String name) {
-    ConnectionSlots.Guest guest = lobby.enter(address(address), () -> dismissed.add(name));
+    ConnectionSlots.Guest guest = slots.enter(address(address), () -> dismissed.add(name));
     assertThat(guest).as(name).isNotNull();
     return guest;
   }

@@ -154,7 +154,7 @@ class LineageStoreTest {
   }
 
   @Test
-  void whatIsFreedIsNoLongerCounted() throws Exception {
+  void freedSpaceIsNoLongerCounted() throws Exception {
     disk.write(0, 0, filled(UNIT, 1));
     disk.write(1, 0, filled(UNIT, 1));
     assertThat(store.allocatedBytes(A)).isEqualTo(2 * UNIT);
@@ -167,7 +167,7 @@ class LineageStoreTest {
   }
 
   @Test
-  void whatWasWrittenSinceTheLastFlushIsOwed() throws Exception {
+  void bytesWrittenSinceTheLastFlushCountAsUnflushed() throws Exception {
     disk.write(0, 0, filled(512, 1));
     disk.write(0, 100, filled(100, 1));
     assertThat(store.activity().dirtyBytes()).isEqualTo(612);
@@ -195,7 +195,7 @@ class LineageStoreTest {
 
   /** Neither is taken for zeros, nor compared, nor written back. */
   @Test
-  void whatCanNotBeReadIsAnError() throws Exception {
+  void anUnreadableRangeIsAnError() throws Exception {
     disk.write(0, 0, filled(UNIT, 1));
     files.setFailures(null, "Input/output error");
     assertThat(

@@ -133,7 +133,7 @@ class RottenStoreTest {
   }
 
   @Test
-  void whatAVersionWithoutChecksumsHasWrittenIsGoodAndGetsNewOnes() throws Exception {
+  void dataOfAVersionWithoutChecksumsAreValidAndGetChecksums() throws Exception {
     store.close();
     try (RocksDB index = RocksDB.open(directory.resolve("index").toString())) {
       // What 0.1 does at its start.

@@ -35,7 +35,7 @@ class RunRecordTest {
   }
 
   @Test
-  void norDoesAFailedSync() throws IOException {
+  void aFailedSyncCountsAsALoss() throws IOException {
     record().noteFailedSync();
 
     assertThat(record().hasKeptAllWrites()).isFalse();

@@ -42,7 +42,7 @@ public final class ClusterResource implements AdminResource {
   private static final int VOLUMES_TOLD = 10;
 
   private final ServerStatus status;
-  private final UsageQuery shares;
+  private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
   private final ZooKeeperStatus coordination;
   private final ClusterRoles roles;
@@ -50,12 +50,12 @@ public final class ClusterResource implements AdminResource {
 
   public ClusterResource(
       ServerStatus status,
-      UsageQuery shares,
+      UsageQuery usageQuery,
       RedundancyQuery redundancies,
       ZooKeeperStatus coordination,
       ClusterRoles roles) {
     this.status = Objects.requireNonNull(status);
-    this.shares = Objects.requireNonNull(shares);
+    this.usageQuery = Objects.requireNonNull(usageQuery);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.coordination = Objects.requireNonNull(coordination);
     this.roles = Objects.requireNonNull(roles);
@@ -80,7 +80,7 @@ public final class ClusterResource implements AdminResource {
     }
     List<Member> members = status.members();
     RedundancyQuery.Survey begun = redundancies.survey();
-    Map<ServerId, PeerQuestions.Reply> stores = shares.stores();
+    Map<ServerId, PeerQuestions.Reply> stores = usageQuery.stores();
     RedundancyQuery.Survey survey = redundancies.afterHandOvers(begun);
     Optional<String> doubt = coordination.trouble().or(survey::doubt);
     doubt.ifPresent(problems::add);

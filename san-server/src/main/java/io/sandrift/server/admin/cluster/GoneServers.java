@@ -28,7 +28,7 @@ public final class GoneServers {
   private final CuratorFramework zookeeper;
   private final ServerStatus status;
   private final RedundancyQuery redundancies;
-  private final @Nullable UsageQuery shares;
+  private final @Nullable UsageQuery usageQuery;
 
   public GoneServers(
       CuratorFramework zookeeper, ServerStatus status, RedundancyQuery redundancies) {
@@ -36,17 +36,17 @@ public final class GoneServers {
   }
 
   /**
-   * @param shares without them no server counts as full
+   * @param usageQuery without them no server counts as full
    */
   public GoneServers(
       CuratorFramework zookeeper,
       ServerStatus status,
       RedundancyQuery redundancies,
-      @Nullable UsageQuery shares) {
+      @Nullable UsageQuery usageQuery) {
     this.zookeeper = zookeeper;
     this.status = status;
     this.redundancies = redundancies;
-    this.shares = shares;
+    this.usageQuery = usageQuery;
   }
 
   boolean isGone(ServerId server) {
@@ -105,10 +105,13 @@ public final class GoneServers {
 
   /** The servers that have little room for copies. */
   Set<ServerId> nearlyFull() {
-    if (shares == null) {
+    if (usageQuery == null) {
       return Set.of();
     }
-    return shares.spaceAt(status.members().stream().map(Member::id).toList()).entrySet().stream()
+    return usageQuery
+        .spaceAt(status.members().stream().map(Member::id).toList())
+        .entrySet()
+        .stream()
         .filter(each -> each.getValue().isNearlyFull())
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());

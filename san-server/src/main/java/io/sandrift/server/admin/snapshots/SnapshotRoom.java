@@ -19,11 +19,11 @@ public final class SnapshotRoom {
   private static final int LEAST_FREE_PERCENT = 5;
 
   private final HostedLineages volumes;
-  private final UsageQuery shares;
+  private final UsageQuery usageQuery;
 
-  public SnapshotRoom(HostedLineages volumes, UsageQuery shares) {
+  public SnapshotRoom(HostedLineages volumes, UsageQuery usageQuery) {
     this.volumes = volumes;
-    this.shares = shares;
+    this.usageQuery = usageQuery;
   }
 
   /**
@@ -32,7 +32,7 @@ public final class SnapshotRoom {
   public void require(Volume volume) {
     volumes
         .mapOf(volume.lineage())
-        .map(map -> shares.spaceAt(map.servers()))
+        .map(map -> usageQuery.spaceAt(map.servers()))
         .orElse(Map.of())
         .forEach((server, space) -> require(volume, server, space));
   }

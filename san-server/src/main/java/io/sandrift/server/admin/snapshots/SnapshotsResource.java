@@ -36,7 +36,7 @@ public final class SnapshotsResource implements AdminResource {
 
   private final Snapshots snapshots;
   private final SnapshotRoom room;
-  private final LineageLookup families;
+  private final LineageLookup lineageLookup;
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
   private final Mounts mounts;
@@ -46,7 +46,7 @@ public final class SnapshotsResource implements AdminResource {
   public SnapshotsResource(
       Snapshots snapshots,
       SnapshotRoom room,
-      LineageLookup families,
+      LineageLookup lineageLookup,
       SnapshotSizes sizes,
       ServedVolumes served,
       Mounts mounts,
@@ -54,7 +54,7 @@ public final class SnapshotsResource implements AdminResource {
       ZooKeeperStatus coordination) {
     this.room = room;
     this.snapshots = snapshots;
-    this.families = families;
+    this.lineageLookup = lineageLookup;
     this.sizes = sizes;
     this.served = served;
     this.mounts = mounts;
@@ -80,7 +80,10 @@ public final class SnapshotsResource implements AdminResource {
   private void list(Exchange exchange) {
     coordination.require();
     List<Snapshot> found =
-        exchange.parameter("volume").map(families::snapshotsOf).orElseGet(families::snapshots);
+        exchange
+            .parameter("volume")
+            .map(lineageLookup::snapshotsOf)
+            .orElseGet(lineageLookup::snapshots);
     exchange.answer(exchange.page().of("snapshots", found, Snapshot::key, views(exchange)::of));
   }
 
@@ -122,12 +125,12 @@ public final class SnapshotsResource implements AdminResource {
 
   private void changesUntilNow(Exchange exchange) {
     coordination.require();
-    Volume volume = families.volume(exchange.path("name"));
+    Volume volume = lineageLookup.volume(exchange.path("name"));
     answer(exchange, snapshots.changesUntilNow(since(exchange, volume), volume, offset(exchange)));
   }
 
   private @Nullable SnapshotName since(Exchange exchange, Volume to) {
-    Optional<Snapshot> since = exchange.parameter("since").map(families::snapshot);
+    Optional<Snapshot> since = exchange.parameter("since").map(lineageLookup::snapshot);
     if (since.isPresent() && !since.get().volume().lineage().equals(to.lineage())) {
       throw new Problem(
           422,
@@ -187,7 +190,7 @@ public final class SnapshotsResource implements AdminResource {
 
   private Snapshot find(Exchange exchange) {
     coordination.require();
-    return families.snapshot(exchange.path("snapshot"));
+    return lineageLookup.snapshot(exchange.path("snapshot"));
   }
 
   /** The snapshot that the path names, if its target may go. */
@@ -206,7 +209,7 @@ public final class SnapshotsResource implements AdminResource {
 
   /** As it is now, without sizes. */
   private ObjectNode brief(SnapshotName name) {
-    return new SnapshotAnswers(served, null).of(families.snapshot(name.toString()));
+    return new SnapshotAnswers(served, null).of(lineageLookup.snapshot(name.toString()));
   }
 
   private static List<SnapshotName> names(RequestBody body) {

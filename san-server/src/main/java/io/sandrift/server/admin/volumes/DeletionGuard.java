@@ -24,13 +24,13 @@ public final class DeletionGuard {
     void requireNone(SnapshotName snapshot, String override);
   }
 
-  private final UsageQuery shares;
-  private final LineageLookup families;
+  private final UsageQuery usageQuery;
+  private final LineageLookup lineageLookup;
   private final SnapshotMounts mounts;
 
-  DeletionGuard(UsageQuery shares, LineageLookup families, SnapshotMounts mounts) {
-    this.shares = shares;
-    this.families = families;
+  DeletionGuard(UsageQuery usageQuery, LineageLookup lineageLookup, SnapshotMounts mounts) {
+    this.usageQuery = usageQuery;
+    this.lineageLookup = lineageLookup;
     this.mounts = mounts;
   }
 
@@ -44,7 +44,7 @@ public final class DeletionGuard {
     if (!mayDisconnect) {
       requireUnmounted(volume);
     }
-    List<Snapshot> snapshots = families.of(volume).snapshotsOf(volume);
+    List<Snapshot> snapshots = lineageLookup.of(volume).snapshotsOf(volume);
     if (!mayDeleteSnapshots && !snapshots.isEmpty()) {
       throw new Problem(
           409,
@@ -58,7 +58,7 @@ public final class DeletionGuard {
   }
 
   private void requireUnmounted(Volume volume) {
-    UsageQuery.Share total = UsageQuery.total(shares.of(volume.id()).values());
+    UsageQuery.Share total = UsageQuery.total(usageQuery.of(volume.id()).values());
     if (!total.missing().isEmpty()) {
       throw new Problem(
           409,

@@ -44,7 +44,7 @@ public final class RecoveryResource implements AdminResource {
   private final RedundancyQuery redundancies;
   private final ServerStatus status;
   private final ZooKeeperStatus coordination;
-  private final LineageLookup families;
+  private final LineageLookup lineageLookup;
 
   public RecoveryResource(
       VolumeCatalog catalog,
@@ -52,13 +52,13 @@ public final class RecoveryResource implements AdminResource {
       RedundancyQuery redundancies,
       ServerStatus status,
       ZooKeeperStatus coordination,
-      LineageLookup families) {
+      LineageLookup lineageLookup) {
     this.catalog = catalog;
     this.maps = maps;
     this.redundancies = redundancies;
     this.status = status;
     this.coordination = coordination;
-    this.families = families;
+    this.lineageLookup = lineageLookup;
   }
 
   @Override
@@ -166,7 +166,7 @@ public final class RecoveryResource implements AdminResource {
               .put("outcome", step.outcome());
       step.better().ifPresent(server -> element.put("leftFor", server.value()));
     }
-    return Views.withRelatives(view, volume, families.of(volume));
+    return Views.withRelatives(view, volume, lineageLookup.of(volume));
   }
 
   private static ServerId server(String name) {

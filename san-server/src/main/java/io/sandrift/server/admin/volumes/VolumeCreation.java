@@ -30,19 +30,19 @@ public final class VolumeCreation {
   private final VolumeCatalog catalog;
   private final ReplicaAdmission admission;
   private final VolumeAccess access;
-  private final LineageLookup families;
+  private final LineageLookup lineageLookup;
   private final Clones clones;
 
   VolumeCreation(
       VolumeCatalog catalog,
       ReplicaAdmission admission,
       VolumeAccess access,
-      LineageLookup families,
+      LineageLookup lineageLookup,
       Clones clones) {
     this.catalog = catalog;
     this.admission = admission;
     this.access = access;
-    this.families = families;
+    this.lineageLookup = lineageLookup;
     this.clones = clones;
   }
 
@@ -68,7 +68,7 @@ public final class VolumeCreation {
   }
 
   private VolumeCatalog.Creation cloned(RequestBody body, Caller caller) {
-    Snapshot from = families.snapshot(body.text("from"));
+    Snapshot from = lineageLookup.snapshot(body.text("from"));
     VolumeSpec parent = from.volume().spec();
     VolumeSpec spec =
         spec(body, VolumeProperties.write(parent).put("sizeBytes", from.point().sizeBytes()));
@@ -128,7 +128,7 @@ public final class VolumeCreation {
   }
 
   private boolean isCloneOf(Volume volume, Snapshot from) {
-    NamedLineage family = families.of(volume);
+    NamedLineage family = lineageLookup.of(volume);
     return family.originOf(volume).flatMap(family::nameOf).equals(Optional.of(from.name()));
   }
 

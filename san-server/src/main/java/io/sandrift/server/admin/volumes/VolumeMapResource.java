@@ -31,20 +31,20 @@ public final class VolumeMapResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final PartitionMaps maps;
-  private final UsageQuery shares;
+  private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
   private final ZooKeeperStatus coordination;
 
   public VolumeMapResource(
       VolumeCatalog catalog,
       PartitionMaps maps,
-      UsageQuery shares,
+      UsageQuery usageQuery,
       ZooKeeperStatus coordination,
       RedundancyQuery redundancies) {
     this.redundancies = Objects.requireNonNull(redundancies);
     this.catalog = Objects.requireNonNull(catalog);
     this.maps = Objects.requireNonNull(maps);
-    this.shares = Objects.requireNonNull(shares);
+    this.usageQuery = Objects.requireNonNull(usageQuery);
     this.coordination = Objects.requireNonNull(coordination);
   }
 
@@ -58,7 +58,7 @@ public final class VolumeMapResource implements AdminResource {
     Volume volume = VolumesResource.find(exchange, catalog);
     PartitionMap map = find(volume, maps);
     RedundancyQuery.Survey survey = redundancies.survey(List.of(volume));
-    Map<ServerId, UsageQuery.Share> held = shares.of(volume.id());
+    Map<ServerId, UsageQuery.Share> held = usageQuery.of(volume.id());
     exchange.answer(view(survey.of(volume, map), map, held));
   }
 
@@ -78,7 +78,7 @@ public final class VolumeMapResource implements AdminResource {
   }
 
   private ObjectNode view(
-      Redundancy redundancy, PartitionMap map, Map<ServerId, UsageQuery.Share> shares) {
+      Redundancy redundancy, PartitionMap map, Map<ServerId, UsageQuery.Share> usageQuery) {
     Volume volume = redundancy.volume();
     ObjectNode view =
         JsonNodeFactory.instance
@@ -88,7 +88,7 @@ public final class VolumeMapResource implements AdminResource {
     view.set("redundancy", Views.redundancy(redundancy, redundancies.advice(redundancy)));
     Map<ServerId, Integer> counts = new TreeMap<>();
     map.servers().forEach(server -> counts.put(server, 0));
-    shares.forEach(
+    usageQuery.forEach(
         (server, share) -> {
           if (share.allocatedBytes() > 0) {
             counts.put(server, 0);
@@ -99,7 +99,7 @@ public final class VolumeMapResource implements AdminResource {
     counts.forEach(
         (server, partitions) ->
             servers.add(
-                server(volume, server, partitions, shares.get(server))
+                server(volume, server, partitions, usageQuery.get(server))
                     .put("copies", copiesAt(server, map))));
     ArrayNode partitions = view.putArray("partitions");
     redundancy.partitions().forEach(each -> partitions.add(partition(each)));

@@ -50,7 +50,7 @@ final class VolumeSelection {
   private final String serviceClass;
   private final Optional<ServerId> server;
   private final List<Redundancy.State> states;
-  private final UsageQuery shares;
+  private final UsageQuery usageQuery;
   private final RedundancyQuery redundancies;
 
   /** Made when first needed. */
@@ -59,8 +59,8 @@ final class VolumeSelection {
   /**
    * @throws IllegalArgumentException if a parameter is invalid
    */
-  VolumeSelection(Exchange exchange, UsageQuery shares, RedundancyQuery redundancies) {
-    this.shares = shares;
+  VolumeSelection(Exchange exchange, UsageQuery usageQuery, RedundancyQuery redundancies) {
+    this.usageQuery = usageQuery;
     this.redundancies = redundancies;
     request = ListRequest.of(exchange);
     sort = Sort.parse(request.sort(), Column.values());
@@ -142,7 +142,7 @@ final class VolumeSelection {
   }
 
   private ToLongFunction<Volume> figure(UsageQuery.Figure figure) {
-    Map<VolumeId, Long> values = shares.ofAll(figure);
+    Map<VolumeId, Long> values = usageQuery.ofAll(figure);
     return volume -> values.getOrDefault(volume.id(), 0L);
   }
 

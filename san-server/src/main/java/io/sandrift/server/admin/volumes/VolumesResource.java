@@ -50,12 +50,12 @@ public final class VolumesResource implements AdminResource {
 
   private final VolumeCatalog catalog;
   private final ServedVolumes served;
-  private final UsageQuery shares;
+  private final UsageQuery usageQuery;
   private final ZooKeeperStatus coordination;
   private final VolumeAccess access;
   private final ReplicaAdmission admission;
   private final RedundancyQuery redundancies;
-  private final LineageLookup families;
+  private final LineageLookup lineageLookup;
   private final VolumeCreation creations;
   private final DeletionGuard deletions;
   private final ServiceClasses classes;
@@ -73,25 +73,25 @@ public final class VolumesResource implements AdminResource {
   public VolumesResource(
       VolumeCatalog catalog,
       ServedVolumes served,
-      UsageQuery shares,
+      UsageQuery usageQuery,
       ZooKeeperStatus coordination,
       VolumeAccess access,
       ReplicaAdmission admission,
       RedundancyQuery redundancies,
-      LineageLookup families,
+      LineageLookup lineageLookup,
       VolumeCreation.Clones clones,
       DeletionGuard.SnapshotMounts mounts,
       ServiceClasses classes) {
-    this.deletions = new DeletionGuard(shares, families, mounts);
+    this.deletions = new DeletionGuard(usageQuery, lineageLookup, mounts);
     this.classes = classes;
-    this.families = Objects.requireNonNull(families);
-    this.creations = new VolumeCreation(catalog, admission, access, families, clones);
+    this.lineageLookup = Objects.requireNonNull(lineageLookup);
+    this.creations = new VolumeCreation(catalog, admission, access, lineageLookup, clones);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.admission = Objects.requireNonNull(admission);
     this.access = Objects.requireNonNull(access);
     this.catalog = Objects.requireNonNull(catalog);
     this.served = Objects.requireNonNull(served);
-    this.shares = Objects.requireNonNull(shares);
+    this.usageQuery = Objects.requireNonNull(usageQuery);
     this.coordination = Objects.requireNonNull(coordination);
   }
 
@@ -144,15 +144,15 @@ public final class VolumesResource implements AdminResource {
   private void list(Exchange exchange) {
     coordination.require();
     VolumeSelection selection =
-        ListRequest.checked(() -> new VolumeSelection(exchange, shares, redundancies));
+        ListRequest.checked(() -> new VolumeSelection(exchange, usageQuery, redundancies));
     List<Volume> volumes = catalog.list();
-    Function<Volume, NamedLineage> familyOf = families.ofAll(volumes);
+    Function<Volume, NamedLineage> familyOf = lineageLookup.ofAll(volumes);
     List<Volume> matching = selection.matching(volumes);
     Slice<Volume> page = selection.page(matching, familyOf);
     RedundancyQuery.Survey survey = redundancies.survey(page.elements());
     Function<Volume, ObjectNode> moreOf = more.of(page.elements());
     Map<VolumeId, UsageQuery.Share> totals =
-        shares.totals(page.elements().stream().map(Volume::id).toList());
+        usageQuery.totals(page.elements().stream().map(Volume::id).toList());
     exchange.answer(
         ListRequest.answer(
             "volumes",
@@ -248,7 +248,7 @@ public final class VolumesResource implements AdminResource {
     if (to.replicas() >= from.replicas() && to.minInSync() >= from.minInSync()) {
       return;
     }
-    NamedLineage family = families.of(volume);
+    NamedLineage family = lineageLookup.of(volume);
     VolumeName oldest = family.oldest();
     if (oldest.equals(volume.name())) {
       return;
@@ -286,9 +286,9 @@ public final class VolumesResource implements AdminResource {
   private ObjectNode view(Volume volume) {
     return view(
             volume,
-            families.of(volume),
+            lineageLookup.of(volume),
             redundancies.survey(List.of(volume)),
-            UsageQuery.total(shares.of(volume.id()).values()))
+            UsageQuery.total(usageQuery.of(volume.id()).values()))
         .setAll(more.of(List.of(volume)).apply(volume));
   }
 

@@ -62,7 +62,7 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private final AdaptiveRules rules;
   private final RandomGenerator random;
-  private final Candidates census = new Candidates();
+  private final Candidates candidates = new Candidates();
   private final PendingLoad ledger = new PendingLoad();
   private final Map<ServerId, ServerTrack> tracks = new HashMap<>();
   private final MovesUnderWay underWay = new MovesUnderWay();
@@ -85,8 +85,8 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    census.take(load, request.service());
-    List<ServerLoad> all = census.candidates(request.refused());
+    candidates.take(load, request.service());
+    List<ServerLoad> all = candidates.candidates(request.refused());
     if (all.isEmpty()) {
       return Optional.empty();
     }
@@ -132,7 +132,7 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   private double arriving(ServerLoad server, AllocationRequest request) {
     double share = request.locality().getOrDefault(server.server(), 0.0);
-    return census.expectedAt(server, request.expectedPressure()) * rules.withForwarding(share);
+    return candidates.expectedAt(server, request.expectedPressure()) * rules.withForwarding(share);
   }
 
   private double score(ServerLoad server, AllocationRequest request, Instant now) {
@@ -141,7 +141,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     return ledger.predicted(server, now)
         + arriving
         - rules.locality() * share * arriving
-        + rules.crowd() * census.crowd(server, ledger.sessions(server, now))
+        + rules.crowd() * candidates.crowd(server, ledger.sessions(server, now))
         + (request.siblings().contains(server.server()) ? rules.sibling() : 0);
   }
 

@@ -30,7 +30,7 @@ public final class Guarantees {
   /** From this predicted pressure on, a server's remaining capacity is kept for its guarantees. */
   private static final double BUSY = 0.6;
 
-  private final Candidates census = new Candidates();
+  private final Candidates candidates = new Candidates();
 
   /** Minimums that were placed from here and aren't in a sample yet. */
   private final PendingLoad placed = new PendingLoad();
@@ -46,8 +46,8 @@ public final class Guarantees {
       int minIops,
       SystemLoad load,
       Instant now) {
-    census.take(load, request.service());
-    List<ServerLoad> all = census.candidates(request.refused());
+    candidates.take(load, request.service());
+    List<ServerLoad> all = candidates.candidates(request.refused());
     List<ServerLoad> fit =
         minIops > 0
             ? withRoomFor(minIops, all, now)
@@ -73,7 +73,7 @@ public final class Guarantees {
   private List<ServerLoad> withRoomFor(int minIops, List<ServerLoad> all, Instant now) {
     List<ServerLoad> calm = preferably(all, server -> server.predicted() < BUSY);
     ToDoubleFunction<ServerLoad> burden =
-        server -> (guaranteed(server) + placed.pending(server, now)) / census.capacity(server);
+        server -> (guaranteed(server) + placed.pending(server, now)) / candidates.capacity(server);
     double least = calm.stream().mapToDouble(burden).min().orElse(0);
     return preferably(calm, server -> burden.applyAsDouble(server) < least + minIops / 2.0);
   }

@@ -32,7 +32,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
 
   private final int choices;
   private final RandomGenerator random;
-  private final Candidates census = new Candidates();
+  private final Candidates candidates = new Candidates();
   private final PendingLoad ledger = new PendingLoad();
 
   LeastLoadedPolicy(int choices, RandomGenerator random) {
@@ -47,8 +47,9 @@ final class LeastLoadedPolicy implements AllocationPolicy {
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    census.take(load, request.service());
-    List<ServerLoad> drawn = Candidates.some(census.candidates(request.refused()), choices, random);
+    candidates.take(load, request.service());
+    List<ServerLoad> drawn =
+        Candidates.some(candidates.candidates(request.refused()), choices, random);
     if (drawn.isEmpty()) {
       return Optional.empty();
     }
@@ -59,7 +60,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
     for (ServerLoad server : drawn) {
       double predicted = ledger.predicted(server, now);
       // Idle servers all have zero pressure, so the number of sessions breaks the tie.
-      double crowd = census.crowd(server, ledger.sessions(server, now));
+      double crowd = candidates.crowd(server, ledger.sessions(server, now));
       numbers.put("predicted." + server.server(), predicted);
       if (predicted < lowest || (predicted == lowest && crowd < fewest)) {
         best = server;
@@ -67,7 +68,7 @@ final class LeastLoadedPolicy implements AllocationPolicy {
         fewest = crowd;
       }
     }
-    ledger.add(best.server(), census.expectedAt(best, request.expectedPressure()), now);
+    ledger.add(best.server(), candidates.expectedAt(best, request.expectedPressure()), now);
     String reason =
         drawn.size() == 1
             ? best.server() + " was drawn alone"

@@ -60,7 +60,7 @@ final class MasterPolicy implements AllocationPolicy {
   private final double[] byMetric;
   private final double sum;
   private final RandomGenerator random;
-  private final Candidates census = new Candidates();
+  private final Candidates candidates = new Candidates();
   private final PendingLoad ledger = new PendingLoad();
 
   MasterPolicy(PolicyValues weights, RandomGenerator random) {
@@ -104,11 +104,11 @@ final class MasterPolicy implements AllocationPolicy {
 
   @Override
   public Optional<Allocation> allocate(AllocationRequest request, SystemLoad load, Instant now) {
-    census.take(load, request.service());
+    candidates.take(load, request.service());
     double lowest = Double.POSITIVE_INFINITY;
     double second = Double.POSITIVE_INFINITY;
     List<ServerLoad> equals = new ArrayList<>();
-    for (ServerLoad gossiped : census.candidates(request.refused())) {
+    for (ServerLoad gossiped : candidates.candidates(request.refused())) {
       ServerLoad server = fresher(gossiped, request.reachedLoad());
       if (!server.admits(request.service())) {
         continue;
@@ -134,7 +134,7 @@ final class MasterPolicy implements AllocationPolicy {
     if (Double.isFinite(second)) {
       numbers.put("score.next", second);
     }
-    ledger.add(best.server(), census.expectedAt(best, request.expectedPressure()), now);
+    ledger.add(best.server(), candidates.expectedAt(best, request.expectedPressure()), now);
     String reason =
         Double.isFinite(second)
             ? String.format(
@@ -154,7 +154,7 @@ final class MasterPolicy implements AllocationPolicy {
     }
     ServerId id = server.server();
     return score / sum
-        + census.expectedAt(server, request.expectedPressure())
+        + candidates.expectedAt(server, request.expectedPressure())
         + (request.siblings().contains(id) ? sibling : 0)
         - locality * request.locality().getOrDefault(id, 0.0);
   }
@@ -165,7 +165,7 @@ final class MasterPolicy implements AllocationPolicy {
     return switch (index) {
       case 0 -> ledger.predicted(server, now);
       case 1 -> part(server, Part.LATENCY);
-      case 2 -> census.crowd(server, ledger.sessions(server, now));
+      case 2 -> candidates.crowd(server, ledger.sessions(server, now));
       case 3 -> sample == null ? 0 : sample.cpu();
       case 4 -> part(server, Part.NETWORK);
       case 5 -> part(server, Part.STORAGE);

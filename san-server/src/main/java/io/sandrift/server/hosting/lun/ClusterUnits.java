@@ -67,7 +67,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   private final UnitRegister register;
   private final ClusterMembers members;
   private final MembershipLease lease;
-  private final UnitBroadcast spreading;
+  private final UnitBroadcast broadcast;
   private final ClusterUptime power;
   private final Duration renewal;
   private final Duration changeLimit;
@@ -131,7 +131,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
     this.members = members;
     this.nanoClock = nanoClock;
     this.lease = new MembershipLease(sessionTimeout, nanoClock);
-    this.spreading = new UnitBroadcast(self, peers, members, thread, nanoClock);
+    this.broadcast = new UnitBroadcast(self, peers, members, thread, nanoClock);
     this.power = new ClusterUptime(self, peers, members);
     power.serve();
     this.renewal = sessionTimeout.dividedBy(8);
@@ -187,7 +187,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
                     new SharedUnit(self.value(), process, this, lease::current),
                     fence,
                     register,
-                    spreading,
+                    broadcast,
                     power,
                     lease,
                     thread,

@@ -58,7 +58,7 @@ final class UnitAgreement {
   private final VolumeId volume;
   private final UnitName name;
   private final UnitRegister register;
-  private final UnitBroadcast spreading;
+  private final UnitBroadcast broadcast;
   private final ClusterUptime power;
   private final MembershipLease lease;
   private final Worker thread;
@@ -86,7 +86,7 @@ final class UnitAgreement {
       SharedUnit unit,
       LoginFence fence,
       UnitRegister register,
-      UnitBroadcast spreading,
+      UnitBroadcast broadcast,
       ClusterUptime power,
       MembershipLease lease,
       Worker thread,
@@ -97,7 +97,7 @@ final class UnitAgreement {
     this.unit = unit;
     this.fence = fence;
     this.register = register;
-    this.spreading = spreading;
+    this.broadcast = broadcast;
     this.power = power;
     this.lease = lease;
     this.thread = thread;
@@ -311,7 +311,7 @@ final class UnitAgreement {
     // A primary that has lost only ZooKeeper continues the requests that it has admitted,
     // unless it is told.
     Set<ServerId> alsoTo = state.abortsTasks() ? fence.primaries() : Set.of();
-    return spreading
+    return broadcast
         .takeOver(volume, state.revision(), content, alsoTo, changedAt, until)
         .thenCombine(quiet, (told, done) -> told)
         .thenComposeAsync(
@@ -329,7 +329,7 @@ final class UnitAgreement {
                 return losePower(state, until);
               }
               unit.settle(state.revision());
-              return spreading
+              return broadcast
                   .settle(volume, state.revision(), changedAt, until)
                   .<Void>thenApply(done -> null);
             },
@@ -348,7 +348,7 @@ final class UnitAgreement {
             revoked ->
                 CompletableFuture.allOf(
                     fence.shutOutRevoked(),
-                    spreading.fence(volume, state.revision(), changedAt, until)),
+                    broadcast.fence(volume, state.revision(), changedAt, until)),
             thread)
         .orTimeout(limitNanos, TimeUnit.NANOSECONDS);
   }

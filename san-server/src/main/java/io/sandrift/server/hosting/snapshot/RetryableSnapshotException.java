@@ -48,10 +48,11 @@ final class RetryableSnapshotException extends RuntimeException {
         pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {
       try {
         return attempt.get();
-      } catch (RetryableSnapshotException setback) {
+      } catch (RetryableSnapshotException retryable) {
         if (System.nanoTime() - deadline > 0) {
           throw new CatalogException(
-              failure + ": " + setback.getMessage() + "; see 'sandrift cluster status'", setback);
+              failure + ": " + retryable.getMessage() + "; see 'sandrift cluster status'",
+              retryable);
         }
       }
       try {

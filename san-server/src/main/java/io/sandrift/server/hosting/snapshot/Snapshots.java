@@ -229,10 +229,10 @@ public final class Snapshots implements AutoCloseable {
       List<Lineage> finished = unlessBusy(() -> lineages.finish(taking));
       LOG.info("Snapshots {} are taken", names);
       return names.stream().map(name -> pointAmong(finished, name)).toList();
-    } catch (RetryableSnapshotException setback) {
-      LOG.debug("A cut for {} has failed: {}", names, setback.getMessage());
+    } catch (RetryableSnapshotException retryable) {
+      LOG.debug("A cut for {} has failed: {}", names, retryable.getMessage());
       lineages.abandon(taking);
-      throw setback;
+      throw retryable;
     } finally {
       ids.forEach(beingCut::remove);
     }

@@ -44,7 +44,7 @@ public final class AccessLists implements AutoCloseable {
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final CuratorFramework zookeeper;
-  private final SecretCipher seal;
+  private final SecretCipher cipher;
   private final CopyPasses passes;
   private final AccessList unlisted;
   private final ZnodeWatch watch;
@@ -61,7 +61,7 @@ public final class AccessLists implements AutoCloseable {
    */
   public AccessLists(CuratorFramework zookeeper, byte[] clusterSecret, boolean isOpen) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
-    this.seal = new SecretCipher(clusterSecret);
+    this.cipher = new SecretCipher(clusterSecret);
     this.passes = new CopyPasses(clusterSecret, InstantSource.system());
     this.unlisted = isOpen ? AccessList.OPEN : AccessList.CLOSED;
     this.watch = new ZnodeWatch(zookeeper, List.of(ROOT), new Reader());
@@ -161,7 +161,7 @@ public final class AccessLists implements AutoCloseable {
     try {
       List<ChapCredentials> initiators = new ArrayList<>();
       for (Map.Entry<String, String> user : users.entrySet()) {
-        String secret = seal.open(user.getValue(), purpose(volume, user.getKey(), false));
+        String secret = cipher.open(user.getValue(), purpose(volume, user.getKey(), false));
         initiators.add(new ChapCredentials(user.getKey(), ChapSecret.of(secret)));
       }
       AccessList.Mutual mutual = list.mutual();
@@ -171,7 +171,8 @@ public final class AccessLists implements AutoCloseable {
               ? null
               : new ChapCredentials(
                   mutual.name(),
-                  ChapSecret.of(seal.open(mutual.sealed(), purpose(volume, mutual.name(), true)))),
+                  ChapSecret.of(
+                      cipher.open(mutual.sealed(), purpose(volume, mutual.name(), true)))),
           list.tied());
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       log.error(
@@ -237,7 +238,7 @@ public final class AccessLists implements AutoCloseable {
   private String sealed(VolumeId volume, String name, String secret, boolean isTarget) {
     ChapSecret checked = new ChapCredentials(name, ChapSecret.of(secret)).secret();
     requireOthersDiffer(checked, isTarget);
-    return seal.seal(secret, purpose(volume, name, isTarget));
+    return cipher.seal(secret, purpose(volume, name, isTarget));
   }
 
   /** The volume was deleted. */
@@ -262,11 +263,12 @@ public final class AccessLists implements AutoCloseable {
             if (isTarget) {
               for (Map.Entry<String, String> user : list.chapUsers().entrySet()) {
                 refuseSame(
-                    secret, seal.open(user.getValue(), purpose(volume, user.getKey(), false)));
+                    secret, cipher.open(user.getValue(), purpose(volume, user.getKey(), false)));
               }
             } else if (list.mutual() != null) {
               AccessList.Mutual mutual = list.mutual();
-              refuseSame(secret, seal.open(mutual.sealed(), purpose(volume, mutual.name(), true)));
+              refuseSame(
+                  secret, cipher.open(mutual.sealed(), purpose(volume, mutual.name(), true)));
             }
           } catch (GeneralSecurityException e) {
             log.warn("A CHAP secret of volume {} can't be read: {}", volume, e.toString());

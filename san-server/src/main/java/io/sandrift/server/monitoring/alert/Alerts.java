@@ -40,7 +40,7 @@ public final class Alerts implements AutoCloseable {
   private final Supplier<Optional<Instant>> zookeeperAwaySince;
   private final AuditTrail trail;
   private final InstantSource clock;
-  private final AlertStateZnode board;
+  private final AlertStateZnode znode;
   private final Map<String, Debounce> debounces = new HashMap<>();
 
   /** The ids of the events that the audit log has; null until it was read. */
@@ -59,14 +59,14 @@ public final class Alerts implements AutoCloseable {
     this.zookeeperAwaySince = zookeeperAwaySince;
     this.trail = trail;
     this.clock = clock;
-    this.board = new AlertStateZnode(zookeeper);
+    this.znode = new AlertStateZnode(zookeeper);
   }
 
   /**
    * @param onNews called on Curator's thread when {@link #copyEvents} has work; must not block
    */
   public void start(Runnable onNews) {
-    board.start(onNews);
+    znode.start(onNews);
   }
 
   /**
@@ -80,7 +80,7 @@ public final class Alerts implements AutoCloseable {
                 .map(Instant::toEpochMilli)
                 .map(since -> Alert.of(AWAY, "", since, since))
                 .stream(),
-            board.known().alerts().stream()
+            znode.known().alerts().stream()
                 .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
         .toList();
   }
@@ -90,7 +90,7 @@ public final class Alerts implements AutoCloseable {
    * thread; doesn't block.
    */
   public List<String> goneSince(Instant since) {
-    return board.known().servers().entrySet().stream()
+    return znode.known().servers().entrySet().stream()
         .filter(
             each ->
                 each.getValue().state() == AlertState.State.RUNNING
@@ -118,13 +118,13 @@ public final class Alerts implements AutoCloseable {
   private void report(String server, List<Finding> findings) throws Exception {
     long now = clock.millis();
     Debounce debounce = debounces.computeIfAbsent(server, Debounce::new);
-    board.change(
+    znode.change(
         old -> old.withAlerts(server, debounce.next(old.alertsOf(server), findings, now), now));
   }
 
   /** Reports the servers that have joined or left. */
   public void reportMembers() throws Exception {
-    board.change(
+    znode.change(
         old -> {
           List<Member> members = membership.members();
           AlertState next = old.withMembers(members, clock.millis());
@@ -140,12 +140,12 @@ public final class Alerts implements AutoCloseable {
 
   /** Reports that ZooKeeper was unavailable until now. */
   public void reportOutage(Instant since) throws Exception {
-    board.change(old -> old.withOutage(self.value(), since.toEpochMilli(), clock.millis()));
+    znode.change(old -> old.withOutage(self.value(), since.toEpochMilli(), clock.millis()));
   }
 
   /** Reports that this server stops, so that it doesn't count as lost. On any thread. */
   public void reportStop(Member member) throws Exception {
-    board.change(old -> old.withStopped(member, clock.millis()));
+    znode.change(old -> old.withStopped(member, clock.millis()));
   }
 
   /** Copies new events to the audit log. May be called on a thread of its own. */
@@ -157,7 +157,7 @@ public final class Alerts implements AutoCloseable {
                 trail.newest(
                     AuditQuery.newest(
                         3 * AlertState.EVENTS_KEPT, AuditKind.SERVER, AuditKind.ALERT)));
-    List<JsonNode> events = board.known().events();
+    List<JsonNode> events = znode.known().events();
     events.stream()
         .filter(event -> !before.contains(event.path("id").asText()))
         .forEach(trail::record);
@@ -170,6 +170,6 @@ public final class Alerts implements AutoCloseable {
 
   @Override
   public void close() {
-    board.close();
+    znode.close();
   }
 }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 final class LeaseRenewals {
 
   private final ServerId self;
-  private final ReplicaEnvironment around;
+  private final ReplicaEnvironment environment;
   private final Leases leases;
   private final Map<PartitionId, Replica> replicas;
 
@@ -39,12 +39,15 @@ final class LeaseRenewals {
    * @param replicas all of this server; maintained by the caller
    */
   LeaseRenewals(
-      ServerId self, ReplicaEnvironment around, Leases leases, Map<PartitionId, Replica> replicas) {
+      ServerId self,
+      ReplicaEnvironment environment,
+      Leases leases,
+      Map<PartitionId, Replica> replicas) {
     this.self = self;
-    this.around = around;
+    this.environment = environment;
     this.leases = leases;
     this.replicas = replicas;
-    this.renewAt = around.now();
+    this.renewAt = environment.now();
   }
 
   /** Renewals from this number on are still to be asked for. */
@@ -61,7 +64,7 @@ final class LeaseRenewals {
    */
   void tick(boolean isWell) {
     this.isWell = isWell;
-    long now = around.now();
+    long now = environment.now();
     if (isWell && now - renewAt >= 0) {
       renewAt = now + Leases.RENEW;
       Set<ServerId> others = new TreeSet<>();
@@ -89,7 +92,7 @@ final class LeaseRenewals {
     if (all == null) {
       all = new LinkedHashSet<>();
       due.put(server, all);
-      around.afterBatch(() -> renew(server, Objects.requireNonNull(due.remove(server))));
+      environment.afterBatch(() -> renew(server, Objects.requireNonNull(due.remove(server))));
     }
     all.add(waiting);
   }
@@ -104,8 +107,8 @@ final class LeaseRenewals {
       return;
     }
     long number = next++;
-    long askedAt = around.now();
-    around.send(
+    long askedAt = environment.now();
+    environment.send(
         server,
         leases.ask(server),
         answer -> {
@@ -127,18 +130,18 @@ final class LeaseRenewals {
   }
 
   private static void unreachable(Replica replica, ServerId server, long askedAt) {
-    PrimaryRole leading = replica.leading();
-    SecondaryLink member = leading == null ? null : leading.membership().member(server);
-    if (leading != null && member != null && !member.hasGrantedAfter(askedAt)) {
-      leading.lost(member);
+    PrimaryRole primaryRole = replica.leading();
+    SecondaryLink member = primaryRole == null ? null : primaryRole.membership().member(server);
+    if (primaryRole != null && member != null && !member.hasGrantedAfter(askedAt)) {
+      primaryRole.lost(member);
     }
   }
 
   private static void renewed(Replica replica, ServerId server, Answer.Granted granted) {
-    PrimaryRole leading = replica.leading();
-    if (leading != null && leading.membership().member(server) != null) {
-      leading.membership().heard(server, granted.process());
-      leading.changed();
+    PrimaryRole primaryRole = replica.leading();
+    if (primaryRole != null && primaryRole.membership().member(server) != null) {
+      primaryRole.membership().heard(server, granted.process());
+      primaryRole.changed();
     }
   }
 }

@@ -17,7 +17,7 @@ final class MarkClearing {
   static final Answer KEEP_MARKS = Answer.Standing.UNSURE;
 
   private final Replica replica;
-  private final PrimaryRole leading;
+  private final PrimaryRole primaryRole;
   private final ReplicaSet membership;
   private final ReplicatedWrites writes;
 
@@ -36,9 +36,9 @@ final class MarkClearing {
   private long clearedAt;
 
   MarkClearing(
-      Replica replica, PrimaryRole leading, ReplicaSet membership, ReplicatedWrites writes) {
+      Replica replica, PrimaryRole primaryRole, ReplicaSet membership, ReplicatedWrites writes) {
     this.replica = replica;
-    this.leading = leading;
+    this.primaryRole = primaryRole;
     this.membership = membership;
     this.writes = writes;
     this.next = replica.now() + replica.clearEvery();
@@ -85,14 +85,14 @@ final class MarkClearing {
   /** On a volume that nobody flushes, this is where a failed sync shows. */
   private void answered(SecondaryLink member, Answer answer) {
     if (answer != Answer.Plain.DONE && answer != KEEP_MARKS) {
-      leading.lost(member);
+      primaryRole.lost(member);
     }
     ended(answer == Answer.Plain.DONE);
   }
 
   private void doneHere(boolean isDone) {
     if (!isDone) {
-      leading.stepDown();
+      primaryRole.stepDown();
     }
     ended(isDone);
   }
@@ -100,7 +100,7 @@ final class MarkClearing {
   private void ended(boolean isDone) {
     hasFailed |= !isDone;
     awaited--;
-    if (awaited > 0 || leading.isOver()) {
+    if (awaited > 0 || primaryRole.isOver()) {
       return;
     }
     if (hasFailed || step == Step.DROP) {

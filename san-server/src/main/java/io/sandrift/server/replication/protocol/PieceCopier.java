@@ -34,13 +34,14 @@ final class PieceCopier {
   }
 
   private final Replica replica;
-  private final PrimaryRole leading;
+  private final PrimaryRole primaryRole;
   private final RangeLocks ranges;
   private final ReplicatedWrites writes;
 
-  PieceCopier(Replica replica, PrimaryRole leading, RangeLocks ranges, ReplicatedWrites writes) {
+  PieceCopier(
+      Replica replica, PrimaryRole primaryRole, RangeLocks ranges, ReplicatedWrites writes) {
     this.replica = replica;
-    this.leading = leading;
+    this.primaryRole = primaryRole;
     this.ranges = ranges;
     this.writes = writes;
   }
@@ -141,7 +142,7 @@ final class PieceCopier {
     private void hasRead(@Nullable Content content) {
       if (content == null && member.isCounted && !member.isLost) {
         // This copy has failed, and the other one has all that was acknowledged.
-        leading.stepDown();
+        primaryRole.stepDown();
         then.ended(Result.FAILED, null);
       } else if (content == null || member.isClosed()) {
         member.hasFailed = true;
@@ -173,7 +174,7 @@ final class PieceCopier {
     }
 
     private void fail() {
-      leading.lost(member);
+      primaryRole.lost(member);
       then.ended(Result.FAILED, null);
     }
   }

@@ -61,7 +61,7 @@ public final class PrimaryRole {
   private final ReplicatedWrites writes;
   private final PieceCopier copier;
   private final ReplicaJoin joining;
-  private final LeaseCheck assurance;
+  private final LeaseCheck leaseCheck;
   private final MarkClearing clearing;
   private List<Runnable> flushes = new ArrayList<>();
 
@@ -87,7 +87,7 @@ public final class PrimaryRole {
     this.writes = new ReplicatedWrites(replica, membership.members(), this::lost);
     this.copier = new PieceCopier(replica, this, ranges, writes);
     this.joining = new ReplicaJoin(replica, this, ranges, writes, copier, isResumed);
-    this.assurance = new LeaseCheck(replica, membership.members());
+    this.leaseCheck = new LeaseCheck(replica, membership.members());
     this.clearing = new MarkClearing(replica, this, membership, writes);
     settled.forEach(
         (server, unfinished) -> joining.begin(membership.open(server, true), unfinished));
@@ -149,7 +149,7 @@ public final class PrimaryRole {
     }
     Request request = admit(since, reply);
     if (request != null) {
-      assurance.whenSure(() -> request.end(RequestOutcome.DONE));
+      leaseCheck.whenSure(() -> request.end(RequestOutcome.DONE));
     }
   }
 
@@ -196,7 +196,7 @@ public final class PrimaryRole {
   /** Has {@link #mayAnswer} go by the members and leases as they are now. */
   void publishLease() {
     long now = replica.now();
-    sureUntil = isOver ? now : assurance.sureUntil(now);
+    sureUntil = isOver ? now : leaseCheck.sureUntil(now);
   }
 
   /** Whether a request would be let in now. */
@@ -245,7 +245,7 @@ public final class PrimaryRole {
           boolean isDone = id != null && replica.ids().contains(id);
           if (isDone || !replica.ids().reachesBackTo(first)) {
             ranges.release(hold);
-            assurance.whenSure(
+            leaseCheck.whenSure(
                 () -> request.end(isDone ? RequestOutcome.DONE : RequestOutcome.UNKNOWN));
             return;
           }
@@ -294,7 +294,7 @@ public final class PrimaryRole {
     if (there == null) {
       fail(request, RequestOutcome.FAILED);
     } else {
-      assurance.whenSure(() -> request.end(RequestOutcome.MISCOMPARE));
+      leaseCheck.whenSure(() -> request.end(RequestOutcome.MISCOMPARE));
     }
   }
 
@@ -378,7 +378,7 @@ public final class PrimaryRole {
   /** The members' answers to the write are as good as a confirmation, where there are no leases. */
   private void acknowledge(Request request) {
     if (replica.hasLeases()) {
-      assurance.whenSure(() -> request.end(RequestOutcome.DONE));
+      leaseCheck.whenSure(() -> request.end(RequestOutcome.DONE));
     } else {
       request.end(RequestOutcome.DONE);
     }
@@ -401,7 +401,7 @@ public final class PrimaryRole {
         && replica.rules().has(SafetyRule.FLUSHES_WAIT_FOR_ADDITIONS)) {
       flushes.add(() -> flush(request, epoch));
     } else {
-      long renewal = assurance.askFromNow();
+      long renewal = leaseCheck.askFromNow();
       replica.copy().sync(isDone -> flushed(request, renewal, isDone));
     }
   }
@@ -410,7 +410,7 @@ public final class PrimaryRole {
     if (!isDone) {
       fail(request, RequestOutcome.FAILED);
     } else if (replica.rules().has(SafetyRule.FLUSHES_ARE_CONFIRMED)) {
-      assurance.whenSure(renewal, () -> request.end(RequestOutcome.DONE));
+      leaseCheck.whenSure(renewal, () -> request.end(RequestOutcome.DONE));
     } else {
       request.end(RequestOutcome.DONE);
     }
@@ -585,7 +585,7 @@ public final class PrimaryRole {
       return;
     }
     publishLease();
-    assurance.check();
+    leaseCheck.check();
     if (!flushes.isEmpty()) {
       List<Runnable> waiting = flushes;
       flushes = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 final class RangeComparison {
   private final Replica replica;
-  private final PrimaryRole leading;
+  private final PrimaryRole primaryRole;
   private final PieceCopier copier;
   private final Range range;
   private final Consumer<Answer> reply;
@@ -29,12 +29,12 @@ final class RangeComparison {
    */
   RangeComparison(
       Replica replica,
-      PrimaryRole leading,
+      PrimaryRole primaryRole,
       PieceCopier copier,
       Range range,
       Consumer<Answer> reply) {
     this.replica = replica;
-    this.leading = leading;
+    this.primaryRole = primaryRole;
     this.copier = copier;
     this.range = range;
     this.reply = reply;
@@ -58,7 +58,7 @@ final class RangeComparison {
   }
 
   private void gather(Runnable then) {
-    leading.membership().members().stream()
+    primaryRole.membership().members().stream()
         .filter(member -> member.isCounted)
         .forEach(members::add);
     Countdown left = new Countdown(then);
@@ -93,7 +93,7 @@ final class RangeComparison {
   }
 
   private boolean areAllWhole() {
-    return !leading.isOver()
+    return !primaryRole.isOver()
         && members.stream()
             .allMatch(
                 member ->
@@ -156,7 +156,7 @@ final class RangeComparison {
     differences.forEach(difference -> replica.store().mark(difference.range()));
     Answer compared = new Answer.Compared(differences);
     if (differences.stream().anyMatch(difference -> difference.server().equals(replica.self()))) {
-      leading.stepDown();
+      primaryRole.stepDown();
       reply.accept(compared);
     } else {
       repairs.replaceAll((member, pieces) -> pieces.stream().distinct().toList());

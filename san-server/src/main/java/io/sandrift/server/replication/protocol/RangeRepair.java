@@ -13,7 +13,7 @@ final class RangeRepair {
   private static final int STEP_BYTES = 64 << 10;
 
   private final Replica replica;
-  private final PrimaryRole leading;
+  private final PrimaryRole primaryRole;
   private final ReplicatedWrites writes;
   private final Range range;
   private final long view;
@@ -26,13 +26,13 @@ final class RangeRepair {
    */
   RangeRepair(
       Replica replica,
-      PrimaryRole leading,
+      PrimaryRole primaryRole,
       ReplicatedWrites writes,
       Range range,
       long view,
       Reply reply) {
     this.replica = replica;
-    this.leading = leading;
+    this.primaryRole = primaryRole;
     this.writes = writes;
     this.range = range;
     this.view = view;
@@ -60,16 +60,16 @@ final class RangeRepair {
                 reply.end(
                     RequestOutcome
                         .DONE); // not damaged data but a failing store: the next read will report
-                                // it
+                // it
               } else {
-                gather(part, own, List.copyOf(leading.membership().members()).iterator(), true);
+                gather(part, own, List.copyOf(primaryRole.membership().members()).iterator(), true);
               }
             });
   }
 
   private void gather(
       Range part, SalvagedRange soFar, Iterator<SecondaryLink> members, boolean haveAllTold) {
-    if (leading.isOver()) {
+    if (primaryRole.isOver()) {
       reply.end(RequestOutcome.MOVED);
       return;
     }

@@ -55,7 +55,7 @@ public final class Replica {
   private boolean knowsIds;
 
   private @Nullable Takeover takeover;
-  private volatile @Nullable PrimaryRole leading;
+  private volatile @Nullable PrimaryRole primaryRole;
   private boolean isClosed;
 
   /**
@@ -92,8 +92,8 @@ public final class Replica {
   /** To be called several times a second. */
   public void tick() {
     long now = now();
-    if (leading != null) {
-      leading.tick(now);
+    if (primaryRole != null) {
+      primaryRole.tick(now);
     } else if (takeover != null) {
       takeover.tick(now);
     } else if (!hasPromised(now - headStartOfOthers()) && candidacy.mayLead(now)) {
@@ -124,7 +124,7 @@ public final class Replica {
 
   /** A primary saves its own changes before it acts on them. Adding a member needn't wait. */
   private boolean mustSaveFirst(PartitionEntry newer) {
-    return leading != null
+    return primaryRole != null
         && newer.epoch() > entry.epoch()
         && newer.primary().equals(self())
         && !(newer.inSync().size() > entry.inSync().size() && newer.epoch() == entry.epoch() + 1)
@@ -138,9 +138,9 @@ public final class Replica {
     PartitionEntry before = entry;
     entry = newer;
     FollowedPrimary following = secondary.following();
-    if (leading != null) {
+    if (primaryRole != null) {
       if (newer.primary().equals(self())) {
-        leading.adopt(before, newer);
+        primaryRole.adopt(before, newer);
       } else {
         leadNoMore(newer.primary() + " leads");
       }
@@ -195,7 +195,7 @@ public final class Replica {
 
   public CloseReadiness readiness() {
     // A new replica would not know of a failed sync, and could record the copy as sure.
-    if (copy.hasFailed() || takeover != null || (leading != null && !leading.isIdle())) {
+    if (copy.hasFailed() || takeover != null || (primaryRole != null && !primaryRole.isIdle())) {
       return CloseReadiness.BUSY;
     }
     if (store.marks().isEmpty()) {
@@ -203,7 +203,7 @@ public final class Replica {
     }
     boolean canBeCleared =
         entry.inSync().size() == entry.replicas().size()
-            && (leading != null || secondary.following() != null);
+            && (primaryRole != null || secondary.following() != null);
     if (canBeCleared) {
       return CloseReadiness.MARKED;
     }
@@ -219,8 +219,8 @@ public final class Replica {
   public boolean isStarting() {
     FollowedPrimary following = secondary.following();
     boolean isLinked =
-        leading != null
-            ? leading.membership().members().stream()
+        primaryRole != null
+            ? primaryRole.membership().members().stream()
                 .allMatch(member -> !member.isCounted || member.step == SecondaryLink.Step.COMPLETE)
             : following != null && following.isWhole;
     return !isLinked && isSureMember() && now() - openedAt < STARTING;
@@ -228,8 +228,8 @@ public final class Replica {
 
   /** Has the marks of all copies cleared now, if this server leads. */
   public void clearMarks() {
-    if (leading != null) {
-      leading.clearMarks();
+    if (primaryRole != null) {
+      primaryRole.clearMarks();
     }
   }
 
@@ -274,14 +274,14 @@ public final class Replica {
       ids.beginAt(entry.epoch());
     }
     become(Role.LEADING, "");
-    leading = new PrimaryRole(this, settled, isResumed);
+    primaryRole = new PrimaryRole(this, settled, isResumed);
   }
 
   /** Another replica leads, or is about to. */
   void leadNoMore(String reason) {
-    PrimaryRole old = leading;
+    PrimaryRole old = primaryRole;
     if (old != null) {
-      leading = null;
+      primaryRole = null;
       promise();
       become(Role.OUT, reason);
       old.end();
@@ -290,7 +290,7 @@ public final class Replica {
 
   /** Gives the lead to another member, once all that is under way has ended; false if none can. */
   public boolean handOver() {
-    return leading != null && leading.handOver();
+    return primaryRole != null && primaryRole.handOver();
   }
 
   /**
@@ -307,7 +307,7 @@ public final class Replica {
   }
 
   boolean mayFollow() {
-    return !isClosed && leading == null && takeover == null;
+    return !isClosed && primaryRole == null && takeover == null;
   }
 
   void follow(ServerId primary) {
@@ -341,14 +341,14 @@ public final class Replica {
 
   /** Another server says something. */
   void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
-    if (message instanceof Message.AskComparison comparison && leading != null) {
-      leading.compare(comparison.range(), reply);
+    if (message instanceof Message.AskComparison comparison && primaryRole != null) {
+      primaryRole.compare(comparison.range(), reply);
     } else if (message instanceof Message.AskComparison) {
       reply.accept(Answer.Plain.REFUSED);
     } else if (!(message instanceof Message.AskMending ask)) {
       secondary.handle(from, message, reply);
-    } else if (leading != null) {
-      leading.mend(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
+    } else if (primaryRole != null) {
+      primaryRole.mend(ask.range(), ask.view(), outcome -> reply.accept(Answer.Plain.DONE));
     } else {
       reply.accept(Answer.Plain.REFUSED);
     }
@@ -361,8 +361,8 @@ public final class Replica {
    */
   public void mend(Range range, long view, Runnable then) {
     FollowedPrimary following = secondary.following();
-    if (leading != null) {
-      leading.mend(range, view, outcome -> then.run());
+    if (primaryRole != null) {
+      primaryRole.mend(range, view, outcome -> then.run());
     } else if (following != null) {
       around()
           .send(
@@ -381,8 +381,8 @@ public final class Replica {
    */
   public void compare(Range range, Consumer<Answer> then) {
     FollowedPrimary following = secondary.following();
-    if (leading != null) {
-      leading.compare(range, then);
+    if (primaryRole != null) {
+      primaryRole.compare(range, then);
     } else if (following != null
         && following.isWhole
         && around().knowsDigests(following.primary.server())) {
@@ -394,8 +394,8 @@ public final class Replica {
 
   /** Makes durable what was acknowledged; every member of the set is asked. */
   public void flush(long epoch, Reply reply) {
-    if (leading != null) {
-      leading.flush(epoch, reply);
+    if (primaryRole != null) {
+      primaryRole.flush(epoch, reply);
     } else {
       secondary.flush(epoch, reply);
     }
@@ -403,7 +403,7 @@ public final class Replica {
 
   /** The primary's side, for requests; null if this server doesn't lead. On any thread. */
   public @Nullable PrimaryRole leading() {
-    return leading;
+    return primaryRole;
   }
 
   Answer standing(long epoch) {

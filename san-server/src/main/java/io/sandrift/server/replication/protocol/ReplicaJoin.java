@@ -23,7 +23,7 @@ final class ReplicaJoin {
   private static final long PATIENCE_WITH_RESUMING = Duration.ofSeconds(3).toNanos();
 
   private final Replica replica;
-  private final PrimaryRole leading;
+  private final PrimaryRole primaryRole;
   private final RangeLocks ranges;
   private final ReplicatedWrites writes;
   private final PieceCopier copier;
@@ -31,13 +31,13 @@ final class ReplicaJoin {
 
   ReplicaJoin(
       Replica replica,
-      PrimaryRole leading,
+      PrimaryRole primaryRole,
       RangeLocks ranges,
       ReplicatedWrites writes,
       PieceCopier copier,
       boolean isResumed) {
     this.replica = replica;
-    this.leading = leading;
+    this.primaryRole = primaryRole;
     this.ranges = ranges;
     this.writes = writes;
     this.copier = copier;
@@ -62,7 +62,7 @@ final class ReplicaJoin {
           if (answer instanceof Answer.Opened opened) {
             opened(member, opened, unfinished);
           } else {
-            leading.lost(member);
+            primaryRole.lost(member);
           }
         });
   }
@@ -70,12 +70,12 @@ final class ReplicaJoin {
   private void opened(SecondaryLink member, Answer.Opened opened, List<Range> unfinished) {
     if (member.isCounted && (opened.record().isNone() || opened.record().isUnsure())) {
       // It was whole when it settled, and has lost power since.
-      leading.lost(member);
+      primaryRole.lost(member);
       return;
     }
     if (member.isCounted && isResumed && !differing(opened).isEmpty()) {
       // It may have a write that never reached the primary's own copy.
-      leading.lost(member);
+      primaryRole.lost(member);
       return;
     }
     member.process = opened.process();
@@ -111,7 +111,7 @@ final class ReplicaJoin {
 
   /** Has a join that stands try again. */
   void tick() {
-    for (SecondaryLink member : List.copyOf(leading.membership().members())) {
+    for (SecondaryLink member : List.copyOf(primaryRole.membership().members())) {
       if (member.backlog.isStanding()) {
         goOn(member);
       }
@@ -196,14 +196,14 @@ final class ReplicaJoin {
             member.isSynced = true;
             goOn(member);
           } else {
-            leading.lost(member);
+            primaryRole.lost(member);
           }
         });
   }
 
   private void complete(SecondaryLink member) {
     member.step = SecondaryLink.Step.COMPLETING;
-    leading.changed();
+    primaryRole.changed();
     member.ask(
         new Message.Complete(
             replica.partition(), member.link, replica.entry(), replica.ids().known()),
@@ -211,9 +211,9 @@ final class ReplicaJoin {
         answer -> {
           if (answer == Answer.Plain.DONE) {
             member.step = SecondaryLink.Step.COMPLETE;
-            leading.completed();
+            primaryRole.completed();
           } else {
-            leading.lost(member);
+            primaryRole.lost(member);
           }
         });
   }

@@ -40,7 +40,7 @@ final class ReplicaSet {
   private static final long GRACE = Duration.ofMillis(250).toNanos();
 
   private final Replica replica;
-  private final PrimaryRole leading;
+  private final PrimaryRole primaryRole;
   private final Map<ServerId, SecondaryLink> members = new TreeMap<>();
   private final Map<ServerId, Long> restUntil = new HashMap<>();
   private long links;
@@ -50,9 +50,9 @@ final class ReplicaSet {
   /** The entry with other replicas that is asked for; void once another change has come first. */
   private @Nullable PartitionEntry placed;
 
-  ReplicaSet(Replica replica, PrimaryRole leading) {
+  ReplicaSet(Replica replica, PrimaryRole primaryRole) {
     this.replica = replica;
-    this.leading = leading;
+    this.primaryRole = primaryRole;
     this.changeFrom = replica.now();
   }
 
@@ -91,7 +91,7 @@ final class ReplicaSet {
   /** A member of the set, or one that wants to join, gets a new link. */
   SecondaryLink open(ServerId server, boolean isCounted) {
     SecondaryLink member =
-        new SecondaryLink(server, new LinkId(leading.since(), ++links), isCounted, replica);
+        new SecondaryLink(server, new LinkId(primaryRole.since(), ++links), isCounted, replica);
     members.put(server, member);
     return member;
   }
@@ -139,7 +139,7 @@ final class ReplicaSet {
           && !members.containsKey(server)
           && !replica.entry().inSync().contains(server)
           && now - restUntil.getOrDefault(server, now) >= 0) {
-        leading.join(open(server, false));
+        primaryRole.join(open(server, false));
       }
     }
     change();
@@ -162,7 +162,7 @@ final class ReplicaSet {
 
   /** Brings the entry nearer to what is the case. */
   void change() {
-    if (isChanging || leading.isOver() || replica.now() - changeFrom < 0) {
+    if (isChanging || primaryRole.isOver() || replica.now() - changeFrom < 0) {
       return;
     }
     PartitionEntry to = wanted(replica.entry());
@@ -170,7 +170,7 @@ final class ReplicaSet {
       return;
     }
     isChanging = true;
-    leading.publishLease();
+    primaryRole.publishLease();
     replica
         .around()
         .change(
@@ -255,6 +255,6 @@ final class ReplicaSet {
     member.isCounted = false;
     restUntil.put(member.server, replica.now() + (member.hasFailed ? REST_AFTER_FAILURE : REST));
     member.close();
-    leading.closed(member);
+    primaryRole.closed(member);
   }
 }

@@ -26,10 +26,17 @@ public final class Replicas {
   public Replicas(
       ServerId self,
       long process,
-      ReplicaEnvironment around,
+      ReplicaEnvironment environment,
       boolean hasLeases,
       Duration unsureWait) {
-    this(self, process, around, hasLeases, unsureWait, Duration.ofMinutes(1), SafetyRule.Book.ALL);
+    this(
+        self,
+        process,
+        environment,
+        hasLeases,
+        unsureWait,
+        Duration.ofMinutes(1),
+        SafetyRule.Book.ALL);
   }
 
   /**
@@ -41,23 +48,23 @@ public final class Replicas {
   Replicas(
       ServerId self,
       long process,
-      ReplicaEnvironment around,
+      ReplicaEnvironment environment,
       boolean hasLeases,
       Duration unsureWait,
       Duration clearEvery,
       SafetyRule.Book rules) {
     Leases leases = new Leases(process, rules);
-    LeaseRenewals renewals = new LeaseRenewals(self, around, leases, replicas);
+    LeaseRenewals renewals = new LeaseRenewals(self, environment, leases, replicas);
     this.host =
         new ReplicaHost(
             self,
             process,
-            around,
+            environment,
             leases,
             renewals,
             hasLeases,
             clearEvery.toNanos(),
-            around.now(),
+            environment.now(),
             unsureWait.toNanos(),
             rules);
   }

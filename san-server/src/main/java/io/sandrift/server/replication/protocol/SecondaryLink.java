@@ -56,7 +56,7 @@ final class SecondaryLink {
 
   final ServerId server;
   final LinkId link;
-  private final ReplicaEnvironment around;
+  private final ReplicaEnvironment environment;
 
   /** The oldest first, which is mostly the next to be answered. */
   private final Queue<Question> questions = new ArrayDeque<>(2);
@@ -99,7 +99,7 @@ final class SecondaryLink {
     this.server = server;
     this.link = link;
     this.isCounted = isCounted;
-    this.around = primary.around();
+    this.environment = primary.around();
     this.backlog = new JoinBacklog(primary.store());
   }
 
@@ -108,9 +108,9 @@ final class SecondaryLink {
    * @param then gets REFUSED if the link is closed before the answer
    */
   void ask(Message message, long patience, Consumer<Answer> then) {
-    Question question = new Question(around.now() + patience, then);
+    Question question = new Question(environment.now() + patience, then);
     questions.add(question);
-    around.send(server, message, question);
+    environment.send(server, message, question);
   }
 
   /** Whether it is out of the set and gets its backlog, so that it may miss a write for now. */

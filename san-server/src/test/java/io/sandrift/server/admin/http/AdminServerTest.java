@@ -299,7 +299,7 @@ class AdminServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/%zz HTTP/1.1", "/v1 HTTP/1.1\r\nHost: other"})
-  void whatIsRefusedBeforeItsRouteIsKnownIsAProblemToo(String line) throws Exception {
+  void aRequestRefusedBeforeRoutingGetsAProblemAnswer(String line) throws Exception {
     try (Socket socket = new Socket("127.0.0.1", server.port())) {
       socket.setSoTimeout(40_000);
       String request = "GET " + line + "\r\nHost: localhost\r\nConnection: close\r\n\r\n";
@@ -470,12 +470,13 @@ class AdminServerTest {
   private static List<AdminResource> resources(
       FakeVolumes volumes, FakePeers peers, CatalogMirror mirror) {
     FakeServer status = new FakeServer();
-    UsageQuery shares = new UsageQuery(status, volumes, volumes::list, new PeerQuestions(peers));
+    UsageQuery usageQuery =
+        new UsageQuery(status, volumes, volumes::list, new PeerQuestions(peers));
     return List.of(
         new VolumesResource(
             volumes,
             volumes,
-            shares,
+            usageQuery,
             ZooKeeperStatus.ALWAYS,
             VolumeAccess.NONE,
             new ReplicaAdmission(status, volumes, server -> false, List::of, "auto"),

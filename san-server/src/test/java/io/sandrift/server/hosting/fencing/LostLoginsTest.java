@@ -160,7 +160,7 @@ class LostLoginsTest {
   }
 
   @Test
-  void whoIsNewOrComesFromALivingServerHasLostNothing() throws Exception {
+  void aNewLoginOrOneFromALiveServerHasLostNothing() throws Exception {
     assertThat(lost.wasLost(volume.id(), "new").get()).isFalse();
     assertThat(wasLost()).isFalse();
   }

@@ -30,14 +30,14 @@ class UnresponsiveServersTest implements PeerCalls {
   private final Map<ServerId, Reason> failures = new HashMap<>();
   private final List<ServerId> asked = new ArrayList<>();
   private long now;
-  private final UnresponsiveServers rollCall = new UnresponsiveServers(SELF, this, () -> now);
+  private final UnresponsiveServers unresponsive = new UnresponsiveServers(SELF, this, () -> now);
 
   @ParameterizedTest
   @CsvSource({"UNREACHABLE, true", "NO_ANSWER, true", "UNKNOWN_TOPIC, false"})
   void onlyAServerThatSaysNothingIsSilent(Reason reason, boolean isSilent) {
     failures.put(C, reason);
 
-    assertThat(rollCall.silent(ALL)).isEqualTo(isSilent ? Set.of(C) : Set.of());
+    assertThat(unresponsive.silent(ALL)).isEqualTo(isSilent ? Set.of(C) : Set.of());
   }
 
   @Test
@@ -45,51 +45,51 @@ class UnresponsiveServersTest implements PeerCalls {
     failures.put(B, Reason.NO_ANSWER);
     failures.put(C, Reason.UNREACHABLE);
 
-    assertThat(rollCall.silent(ALL)).isEmpty();
+    assertThat(unresponsive.silent(ALL)).isEmpty();
   }
 
   @Test
   void theOnlyOtherServerCanBeSilent() {
     failures.put(B, Reason.UNREACHABLE);
 
-    assertThat(rollCall.silent(Set.of(SELF, B))).containsExactly(B);
+    assertThat(unresponsive.silent(Set.of(SELF, B))).containsExactly(B);
   }
 
   @Test
   void questionsInARowAreAskedOnce() {
-    rollCall.silent(ALL);
-    rollCall.silent(ALL);
+    unresponsive.silent(ALL);
+    unresponsive.silent(ALL);
 
     assertThat(asked).containsExactlyInAnyOrder(B, C);
   }
 
   @Test
   void aDeathAfterAnAnswerIsNoticed() {
-    rollCall.silent(ALL);
+    unresponsive.silent(ALL);
     failures.put(C, Reason.UNREACHABLE);
     now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
 
-    assertThat(rollCall.silent(ALL)).containsExactly(C);
+    assertThat(unresponsive.silent(ALL)).containsExactly(C);
   }
 
   @Test
   void aSilentServerIsNotWaitedForAgainAtOnce() {
     failures.put(C, Reason.NO_ANSWER);
-    rollCall.silent(ALL);
+    unresponsive.silent(ALL);
     now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
 
-    assertThat(rollCall.silent(ALL)).containsExactly(C);
+    assertThat(unresponsive.silent(ALL)).containsExactly(C);
     assertThat(Collections.frequency(asked, C)).isOne();
   }
 
   @Test
   void returningServerIsNoLongerSilent() {
     failures.put(C, Reason.UNREACHABLE);
-    rollCall.silent(ALL);
+    unresponsive.silent(ALL);
     failures.clear();
     now += UnresponsiveServers.ANSWER_HOLDS.toNanos();
 
-    assertThat(rollCall.silent(ALL)).isEmpty();
+    assertThat(unresponsive.silent(ALL)).isEmpty();
   }
 
   @Override

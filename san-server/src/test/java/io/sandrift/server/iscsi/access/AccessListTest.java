@@ -123,12 +123,12 @@ class AccessListTest {
 
   @Test
   void aSealedSecretIsReadByTheSameClusterForTheSamePurposeOnly() throws Exception {
-    SecretCipher seal = new SecretCipher("the cluster's secret".getBytes(StandardCharsets.UTF_8));
-    String sealed = seal.seal("a CHAP secret", "volume/user");
+    SecretCipher cipher = new SecretCipher("the cluster's secret".getBytes(StandardCharsets.UTF_8));
+    String sealed = cipher.seal("a CHAP secret", "volume/user");
     assertThat(sealed).doesNotContain("CHAP");
-    assertThat(seal.seal("a CHAP secret", "volume/user")).isNotEqualTo(sealed);
-    assertThat(seal.open(sealed, "volume/user")).isEqualTo("a CHAP secret");
-    assertThatThrownBy(() -> seal.open(sealed, "other/user"))
+    assertThat(cipher.seal("a CHAP secret", "volume/user")).isNotEqualTo(sealed);
+    assertThat(cipher.open(sealed, "volume/user")).isEqualTo("a CHAP secret");
+    assertThatThrownBy(() -> cipher.open(sealed, "other/user"))
         .isInstanceOf(GeneralSecurityException.class);
     SecretCipher stranger = new SecretCipher("another secret".getBytes(StandardCharsets.UTF_8));
     assertThatThrownBy(() -> stranger.open(sealed, "volume/user"))

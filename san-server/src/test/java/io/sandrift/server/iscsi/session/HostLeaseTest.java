@@ -46,7 +46,7 @@ class HostLeaseTest implements HostLease.Connection {
   }
 
   @Test
-  void whatArrivesAfterASilenceExtendsNothing() {
+  void dataAfterASilenceDoNotExtendTheLease() {
     pass(7);
     lease.heard();
     lease.heard();

@@ -47,7 +47,7 @@ class CopyOnWriteLedgerTest {
   }
 
   @Test
-  void whatAStopHasSavedDoesNotHideLaterMarks() throws IOException {
+  void marksSavedAtAStopDoNotHideLaterMarks() throws IOException {
     ledger.closeAfterStore();
     open();
     Durably.mark(partition(), 301);

@@ -166,8 +166,8 @@ final class Check {
   private void onlyThePrimaryAnswers(PartitionId partition) {
     ServerId primary = world.entry(partition).primary();
     for (SimulatedServer server : world.servers()) {
-      PrimaryRole leading = server.leading(partition);
-      if (leading != null && !server.id.equals(primary) && leading.mayAnswer()) {
+      PrimaryRole primaryRole = server.leading(partition);
+      if (primaryRole != null && !server.id.equals(primary) && primaryRole.mayAnswer()) {
         fail("%s may answer reads of %d, which %s leads", server.id, partition.number(), primary);
       }
     }

@@ -36,7 +36,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   /** By the partition's number. */
   private final List<SimulatedCopy> copies = new ArrayList<>();
 
-  private final List<SimulatedLifecycle> custodies = new ArrayList<>();
+  private final List<SimulatedLifecycle> lifecycles = new ArrayList<>();
   private final List<Runnable> missed = new ArrayList<>();
   private Replicas replicas;
   private long run;
@@ -76,12 +76,12 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   /** Null unless it runs, and believes that it leads. */
   PrimaryRole leading(PartitionId partition) {
-    Replica replica = isUp ? custodies.get(partition.number()).replica() : null;
+    Replica replica = isUp ? lifecycles.get(partition.number()).replica() : null;
     return replica == null ? null : replica.leading();
   }
 
   void hear(PartitionId partition, PartitionEntry entry) {
-    custodies.get(partition.number()).follow(entry);
+    lifecycles.get(partition.number()).follow(entry);
   }
 
   /** As a closing that is called off after that time. */
@@ -99,7 +99,7 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   void reopenAfter(PartitionId partition, long time) {
-    run(run, () -> custodies.get(partition.number()).reopenAfter(world, time));
+    run(run, () -> lifecycles.get(partition.number()).reopenAfter(world, time));
   }
 
   /** Whether this process has answered all that clients have asked of it. */
@@ -157,11 +157,11 @@ final class SimulatedServer implements ReplicaEnvironment {
     replicas =
         new Replicas(id, run, this, hasLeases, world.unsureWait, Duration.ofSeconds(2), rules);
     flushes = 0;
-    custodies.clear();
+    lifecycles.clear();
     for (SimulatedCopy copy : copies) {
       copy.opened();
       PartitionEntry entry = world.entry(copy.partition);
-      custodies.add(new SimulatedLifecycle(this, copy.partition, entry));
+      lifecycles.add(new SimulatedLifecycle(this, copy.partition, entry));
       hear(copy.partition, entry);
     }
     tick(run);
