@@ -9,12 +9,12 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of a volume's units: the one thing that goes from {@linkplain Stage stage} to stage
- * and from server to server, and comes back with its answer. One thread at a time has it.
+ * One operation on a volume's stripe units. It passes from {@linkplain Stage stage} to stage and
+ * from server to server, and returns with its result. One thread at a time owns it.
  *
  * <p>Addresses are a stripe unit's index in the volume and an offset in bytes within that unit.
- * Bytes never written, or zeroed, read as zeros. Overlapping requests that are under way at once
- * take effect in some order, each byte from one of them.
+ * Bytes never written, or zeroed, read as zeros. Overlapping concurrent requests take effect in
+ * some order, each byte from one of them.
  *
  * <p>The buffer is borrowed: the caller keeps it unchanged and retained until the request ends,
  * then releases it. Its reader and writer indices are neither used nor moved.
@@ -27,7 +27,7 @@ public class BlockRequest {
   /** See {@link #deadlineNanos}. */
   public static final long NO_DEADLINE = Long.MIN_VALUE;
 
-  /** What is asked for. */
+  /** The kind of request. */
   public enum Operation {
     /** Reads into the buffer. */
     READ,
@@ -161,7 +161,10 @@ public class BlockRequest {
     return buffer;
   }
 
-  /** It will go on on another thread, while its own may still use the buffer for other requests. */
+  /**
+   * Called before the request continues on another thread, while this thread may still use the
+   * buffer for other requests.
+   */
   public final void leaveThread() {
     buffer = buffer.duplicate();
   }
@@ -224,7 +227,7 @@ public class BlockRequest {
     this.viewNumber = viewNumber;
   }
 
-  /** What it reads and where it writes, as its partition's owner has decided. */
+  /** The view of the lineage that the request reads and writes, as the primary has decided. */
   public final View view() {
     return view;
   }
@@ -243,8 +246,8 @@ public class BlockRequest {
   }
 
   /**
-   * Whose it is: the gate by which its nexus, at one epoch, came in at this server. Null before
-   * that, and for what a server asks of its own store.
+   * The gate through which the request's nexus entered this server, at one epoch. Null before that,
+   * and for a server's requests to its own store.
    */
   public final @Nullable NexusGate nexus() {
     return nexus;

@@ -33,7 +33,7 @@ public interface ExtentUsage {
     return unit;
   }
 
-  /** What each partition takes, by its number. Blocks. */
+  /** The bytes that each partition takes, by its number. Blocks. */
   long[] bytesByPartition(StripeLayout layout);
 
   /** Frees all layers of a unit. Blocks. */

@@ -11,22 +11,22 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface HostedLineage {
 
-  /** As it is now. */
+  /** The lineage's current carrier volume. */
   Volume volume();
 
-  /** Its gates. */
+  /** The gates through which requests reach the lineage's partitions here. */
   LineageGates owned();
 
-  /** What this server's store has of it, whether the map places that here or not. */
+  /** The lineage's space in this server's store, whether the map places it here or not. */
   ExtentUsage extents();
 
-  /** The newest map that this server has heard of. */
+  /** The newest map that this server knows. */
   PartitionMap map();
 
   /** Looks for a newer map in ZooKeeper, and takes it up. */
   CompletableFuture<PartitionMap> refresh();
 
-  /** The same, but fails unless what the map doesn't place here may be freed. */
+  /** Refreshes the map, and fails unless data that it doesn't place here may be freed. */
   default CompletableFuture<?> refreshBeforeFreeing() {
     return refresh();
   }

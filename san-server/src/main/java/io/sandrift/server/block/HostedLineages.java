@@ -35,7 +35,9 @@ public interface HostedLineages {
         .or(() -> known().find(id).map(closed -> closed.map().unpack()));
   }
 
-  /** The same volume as it is now, since it may have grown; as it was if it isn't open any more. */
+  /**
+   * The lineage's current state, since it may have grown; the argument if it isn't open any more.
+   */
   default HostedLineage current(HostedLineage volume) {
     return hosted(volume.volume().id()).orElse(volume);
   }

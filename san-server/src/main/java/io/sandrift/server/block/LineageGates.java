@@ -196,7 +196,7 @@ public final class LineageGates {
     return gate.isOpen() || gate.isLed;
   }
 
-  /** What passed through a partition since this server's start. */
+  /** A partition's traffic since this server's start. */
   public PartitionTraffic traffic(int partition) {
     PartitionGate gate = partitions.get(partition);
     return new PartitionTraffic(
@@ -208,7 +208,7 @@ public final class LineageGates {
     nexuses.close(gate);
   }
 
-  /** What the partitions that are served here have done; those without any request are left out. */
+  /** The activity of the partitions that are served here, without those that had no request. */
   public List<PartitionActivity> activity() {
     List<PartitionActivity> activity = new ArrayList<>();
     for (int i = 0; i < partitions.count(); i++) {

@@ -21,7 +21,7 @@ public interface NexusEpochs {
   /** The valid logins, as of a moment after this call. */
   CompletableFuture<ValidLogins> logins(Volume volume);
 
-  /** Those of a lineage's nexuses that are yet to hear of lost writes. */
+  /** The lineage's nexuses that must still be told of lost writes. */
   default OwedNotices notices(Volume volume) {
     return OwedNotices.NONE;
   }

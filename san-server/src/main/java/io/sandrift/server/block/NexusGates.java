@@ -192,7 +192,7 @@ final class NexusGates {
         .whenComplete((read, failure) -> endReading());
   }
 
-  /** What was forgotten before the reading began had logged in before it, too. */
+  /** A nexus that was forgotten before the reading began had also logged in before it. */
   private synchronized void dropCovered(long floorBefore) {
     ValidLogins valid = Objects.requireNonNull(logins);
     left.entrySet().removeIf(last -> !valid.allows(last.getKey(), last.getValue() - 1));

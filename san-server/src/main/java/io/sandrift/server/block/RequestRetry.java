@@ -21,7 +21,7 @@ class RequestRetry implements EndListener {
   private static final long FIRST_PAUSE_MILLIS = 10;
   private static final long LONGEST_PAUSE_MILLIS = 500;
 
-  /** Where a takeover is waited for, which takes less than two seconds. */
+  /** The longest pause while a takeover is awaited, which takes less than two seconds. */
   private static final long LONGEST_PAUSE_WITH_REPLICAS_MILLIS = 80;
 
   /** A lease with less time left is renewed first. */

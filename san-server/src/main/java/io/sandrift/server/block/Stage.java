@@ -23,9 +23,12 @@ public interface Stage {
    */
   void submit(BlockRequest request);
 
-  /** Its only user has gone: a stage that repeats requests does so no more. */
+  /** Called when the stage's only user has gone; the stage stops repeating requests. */
   default void abandon() {}
 
-  /** Its only user has asked for the disk's size, as a host does that has just found the disk. */
+  /**
+   * Called when the stage's only user has asked for the disk's size, as a host does that has just
+   * found the disk.
+   */
   default void sizeWasRead() {}
 }

@@ -47,12 +47,12 @@ public final class StripedDevice {
     return new StripedDevice(layout, length, request -> request.end(IoStatus.UNAVAILABLE));
   }
 
-  /** The same volume, grown when this is grown, by another way to its units. */
+  /** The same volume through another stage. It grows when this device grows. */
   public StripedDevice by(Stage other) {
     return new StripedDevice(layout, length, other, isReadOnly);
   }
 
-  /** The same bytes as a medium that can't be changed, by whatever way. */
+  /** A read-only view of this device. */
   public StripedDevice readOnly() {
     return new StripedDevice(layout, length, stage, true);
   }

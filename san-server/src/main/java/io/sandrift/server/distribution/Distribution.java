@@ -392,7 +392,7 @@ public final class Distribution
   }
 
   private LoginRoute here(DistributionMessages.Who who, Assignment why) {
-    // Its own reservation keeps the decision until the session begins.
+    // The session's own reservation keeps the decision until the session begins.
     locator.expect(
         new DistributionMessages.Reservation(who, 0, 0, 0, why),
         clock.instant().plus(limits.arrival()));
@@ -649,16 +649,16 @@ public final class Distribution
   }
 
   /**
-   * What was decided lately, by all servers that answer, the newest first.
+   * The recent decisions of all servers that answer, the newest first.
    *
-   * @param session about which; empty for all, and for who became intake or master
+   * @param session the session's id; empty for all, including elections of intakes and masters
    */
   public CompletableFuture<List<Assignment>> assignments(String session, int most) {
     List<Assignment> ofServers = session.isEmpty() ? designations(most) : List.of();
     return directory.assignments(new DistributionMessages.Which(session, most), ofServers);
   }
 
-  /** Who became intake or master lately, the newest first. */
+  /** The recent elections of intakes and masters, the newest first. */
   public List<Assignment> designations(int most) {
     return designations.newest(most);
   }

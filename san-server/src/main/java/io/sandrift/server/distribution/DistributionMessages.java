@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What servers say to each other about clients, as JSON. Fields that a newer version added are
- * ignored; those that an older one lacks are null or 0.
+ * The topics and JSON records of client distribution. Fields that a newer version added are
+ * ignored; fields that an older version lacks are null or 0.
  */
 final class DistributionMessages {
 

@@ -52,10 +52,10 @@ final class ServedSessions {
   }
 
   /**
-   * What there is to tell of one session, or of all, the eldest first.
+   * Describes one session, or all of them, the oldest first.
    *
-   * @param id whose; empty for all
-   * @param movingTo where a session is being moved to, or null
+   * @param id the session's id; empty for all
+   * @param movingTo gives a session's destination, or null if it isn't moving
    */
   List<SessionInfo> list(String id, Function<String, @Nullable ServerId> movingTo) {
     Stream<Served> wanted =

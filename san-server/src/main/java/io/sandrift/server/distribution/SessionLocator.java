@@ -188,7 +188,7 @@ final class SessionLocator {
     return id;
   }
 
-  /** What stays the same when an initiator draws a new ISID. */
+  /** The part of a session's identity that stays when an initiator draws a new ISID. */
   private static String client(DistributionMessages.Who who) {
     return who.initiator() + " " + who.target();
   }

@@ -127,7 +127,7 @@ public final class Disconnects {
   public SortedSet<ServerId> end(
       Volume volume, List<Session> sessions, List<ServerId> silent, Runnable close) {
     if (sessions.isEmpty() && !revocations.hasLogins(volume.lineage())) {
-      // Nobody takes over a closed volume, so its primary may stay away without harm.
+      // A closed volume has no takeovers, so it does no harm if its primary doesn't answer.
       return new TreeSet<>();
     }
     List<LunSpec> disks = targets.disksOf(volume.id());
@@ -158,7 +158,8 @@ public final class Disconnects {
   }
 
   /**
-   * Its nexus has one of these names, depending on whether the volume was multipath at its login.
+   * The possible names of a session's nexus. They depend on whether the volume was multipath at the
+   * login.
    */
   private static Stream<String> nexuses(Session session) {
     String port = session.initiator().toLowerCase(Locale.ROOT) + ",i,0x" + session.isid();

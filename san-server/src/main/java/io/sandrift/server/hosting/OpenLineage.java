@@ -116,7 +116,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     return volume;
   }
 
-  /** Its branches and points, as far as this server knows them. */
+  /** The lineage's branches and points, as far as this server knows them. */
   Lineage lineage() {
     return owned.lineageGate().lineage();
   }
@@ -143,7 +143,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     }
   }
 
-  /** It has another carrier now. */
+  /** Takes up a changed carrier volume. */
   void become(Volume changed) {
     volume = changed;
     replicas.become(changed);

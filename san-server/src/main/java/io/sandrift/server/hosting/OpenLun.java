@@ -24,10 +24,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class OpenLun implements AutoCloseable {
 
   /**
-   * What one nexus uses.
+   * One nexus's access to the disk.
    *
-   * @param device its way to the disk's bytes
-   * @param release ends its way; run once its I/O has ended
+   * @param device reaches the disk's bytes
+   * @param release ends the access; run once the nexus's I/O has ended
    */
   record NexusDevice(StripedDevice device, OpenLineage.Way way, Runnable release) {}
 

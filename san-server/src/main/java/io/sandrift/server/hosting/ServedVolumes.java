@@ -57,7 +57,7 @@ public interface ServedVolumes {
   record Served(
       boolean online, List<String> urls, long allocatedBytes, int sessions, double localShare) {
 
-    /** Of a volume that isn't served here. */
+    /** The answer for a volume that isn't served here. */
     public static final Served NOT = new Served(false, List.of(), 0, 0, 1);
 
     public Served {

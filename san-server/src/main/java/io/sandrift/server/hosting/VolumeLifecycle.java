@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * What happens to a volume at this server: it comes online, is opened and closed, changes while it
- * is in use, has snapshots published, is rolled back, and goes. On {@link CatalogFollower}'s
+ * Takes a volume through its states at this server: online, opened and closed, changed while in
+ * use, with published snapshots, rolled back, and deleted. Runs on {@link CatalogFollower}'s
  * thread.
  */
 final class VolumeLifecycle {
@@ -175,7 +175,7 @@ final class VolumeLifecycle {
     }
   }
 
-  /** It was deleted: neither it nor its snapshots are served any more. */
+  /** Stops serving a deleted volume and its snapshots. */
   void end(Volume volume) {
     online.snapshotsOf(volume.id()).forEach(this::unpublish);
     Optional<PublishedLun> disk = online.find(volume.id());

@@ -145,7 +145,7 @@ public final class VolumeOpener {
     replication.openBy(opener);
   }
 
-  /** Those of the lineages that have logins at any server, or lost ones. Blocks on ZooKeeper. */
+  /** Selects the lineages that have logins at any server, or lost logins. Blocks on ZooKeeper. */
   List<VolumeId> withLogins(Collection<VolumeId> ids) {
     return Znodes.read(zookeeper, ids.stream().map(NexusEpochZnodes::path).toList()).stream()
         .filter(znode -> znode.getStat().getNumChildren() > 0)

@@ -449,7 +449,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * The same nexus has logged in elsewhere, or what it has logged in to is gone; from any thread.
+   * Ends the connection because its nexus has logged in elsewhere, or its target is gone. From any
+   * thread.
    */
   private void fenced(ChannelHandlerContext ctx) {
     ctx.executor()

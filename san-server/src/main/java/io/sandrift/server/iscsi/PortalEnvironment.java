@@ -115,9 +115,7 @@ final class PortalEnvironment implements LoginEnvironment {
     return new TargetLookup.Undecided(decision.thenApply(route -> answer(route, query, target)));
   }
 
-  /**
-   * What the session that comes of this login is called; null when the distribution said nothing.
-   */
+  /** The id of the session that this login begins; null if distribution gave none. */
   @Nullable String sessionId() {
     return sessionId;
   }
@@ -174,7 +172,7 @@ final class PortalEnvironment implements LoginEnvironment {
         + (asked.targetName() == null ? " for discovery " : " to " + asked.targetName() + " ");
   }
 
-  /** What the log lines about this login have in common with other servers'. */
+  /** The trace id that this login's log lines share with those of other servers. */
   Trace trace() {
     return trace;
   }

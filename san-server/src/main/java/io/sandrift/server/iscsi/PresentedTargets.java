@@ -18,8 +18,8 @@ public final class PresentedTargets {
       name -> CompletableFuture.completedFuture(null);
 
   /**
-   * Has logins to unknown targets wait for a search: this server may not have heard of a new one
-   * yet, and initiators take "not found" for final.
+   * Makes logins to unknown targets wait for a search: this server may not know a new target yet,
+   * and initiators take "not found" for final.
    *
    * @param byName doesn't block; completes soon, and never fails
    */

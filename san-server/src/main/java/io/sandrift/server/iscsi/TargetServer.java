@@ -277,7 +277,7 @@ public final class TargetServer implements AutoCloseable {
     eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
   }
 
-  /** What all connections have in flight; those to and from other servers count here, too. */
+  /** The memory budget of all connections, including those to and from other servers. */
   public DataInFlight dataInFlight() {
     return dataInFlight;
   }

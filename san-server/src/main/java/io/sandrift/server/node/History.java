@@ -98,7 +98,7 @@ record History(
         .toList();
   }
 
-  /** Of space, and of a restored ZooKeeper. */
+  /** Warnings about space, and about a restored ZooKeeper. */
   List<String> warnings() {
     return Stream.concat(
             alerts.open().stream()

@@ -17,7 +17,7 @@ record NodeStoreRoom(ExtentStore store) implements StoreRoom {
     return store.usageOnDisk().free();
   }
 
-  /** What new replicas may take. */
+  /** The bytes that new replicas may take. */
   long roomForReplicas() {
     try {
       return unreservedBytes();

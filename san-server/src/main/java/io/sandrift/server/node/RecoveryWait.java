@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server does in place of its start while ZooKeeper is empty or old: it serves no volume,
- * hands in its copy of the catalog, and answers the admin API until the catalog is recovered.
+ * Replaces the start while ZooKeeper is empty or old. The server serves no volume, hands in its
+ * copy of the catalog, and answers the admin API until the catalog is recovered.
  */
 final class RecoveryWait {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryWait.class);

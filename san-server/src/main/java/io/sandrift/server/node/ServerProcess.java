@@ -33,7 +33,7 @@ public final class ServerProcess {
   private final Node node;
   private final Greeting greeting;
 
-  /** Those in the banner that may come online only after it. Guarded by this. */
+  /** The banner's volumes that may come online only after it was printed. Guarded by this. */
   private final Set<VolumeId> inBanner = new HashSet<>();
 
   /** Volumes are announced once the portals are open; null before. Guarded by this. */

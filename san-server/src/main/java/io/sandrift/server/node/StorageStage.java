@@ -93,7 +93,7 @@ record StorageStage(
     return directory.serverId();
   }
 
-  /** What ZooKeeper has agreed to, which may be less than what was asked for. */
+  /** The session timeout that ZooKeeper has agreed to, which may be less than the setting. */
   Duration sessionTimeout() throws SetupException {
     try {
       return Duration.ofMillis(zookeeper.getZookeeperClient().getZooKeeper().getSessionTimeout());

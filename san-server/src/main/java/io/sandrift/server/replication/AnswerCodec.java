@@ -18,7 +18,7 @@ import java.util.List;
 final class AnswerCodec {
   private static final byte[] DONE = new byte[0];
 
-  /** Those without fields, by their kind. */
+  /** The answers without fields, by their kind. */
   private static final List<Answer> BARE =
       List.of(
           Answer.Plain.REFUSED,

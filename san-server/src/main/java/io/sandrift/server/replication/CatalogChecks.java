@@ -18,6 +18,6 @@ public interface CatalogChecks {
   /** Whether enough servers have checked ZooKeeper for this map's sets to be changed. */
   boolean mayChange(PartitionMap map);
 
-  /** The same as {@link #save}, but fails unless data may be freed by this map. */
+  /** Saves like {@link #save}, but fails unless data may be freed by this map. */
   CompletableFuture<?> beforeFreeing(PartitionMap map);
 }

@@ -55,7 +55,7 @@ final class ConnectivityCheck {
     List<ServerId> others = new ArrayList<>(servers.get());
     others.remove(self);
     if (others.size() < 2) {
-      // Of two servers neither can tell which is cut off.
+      // With only two servers, neither can tell which one is cut off.
       over.complete(null);
       return over;
     }

@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * What this server's disk has of one volume, as its replicas share it.
+ * One lineage's data and ledger on this server's disk, as its replicas share them.
  *
- * @param syncs one flush of the volume serves all its partitions
+ * @param syncs one flush of the lineage serves all its partitions
  */
 record LineageStorage(
     StripeLayout layout,

@@ -18,7 +18,7 @@ record Payload(View view, ByteBuf buffer, int index, int length) implements Cont
     return of(view, Unpooled.EMPTY_BUFFER);
   }
 
-  /** What is readable of a buffer. */
+  /** Wraps the readable bytes of a buffer. */
   static Payload of(View view, ByteBuf buffer) {
     return new Payload(view, buffer, buffer.readerIndex(), buffer.readableBytes());
   }

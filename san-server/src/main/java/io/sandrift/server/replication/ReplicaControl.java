@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What others ask of this server's replicas. Safe for all threads; doesn't block. A wish that can't
- * be met now is dropped: look at the map, and repeat it.
+ * Commands to this server's replicas. Safe for all threads; doesn't block. A command that can't be
+ * carried out now is dropped: check the map, and repeat it.
  */
 public interface ReplicaControl {
 

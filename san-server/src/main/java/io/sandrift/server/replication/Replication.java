@@ -326,7 +326,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   }
 
   /**
-   * Has a damaged range mended from the other copies, if there are any.
+   * Repairs a damaged range from the other replicas, if there are any.
    *
    * @return completes when that was tried; never, if this server stops meanwhile
    */

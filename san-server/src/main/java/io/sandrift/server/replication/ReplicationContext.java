@@ -7,7 +7,7 @@ import io.sandrift.volume.partition.EntryChanges;
 import java.util.function.Consumer;
 
 /**
- * What all replicated volumes of a server share.
+ * The parts that all replicated volumes of a server share.
  *
  * @param suspect told of each server that has fallen out of a set
  * @param changed told when a map or the role of a replica has changed

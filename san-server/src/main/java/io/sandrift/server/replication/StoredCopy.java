@@ -54,7 +54,7 @@ final class StoredCopy implements LocalCopy {
     this.loop = loop;
   }
 
-  /** What a request covers of this partition. */
+  /** The range of this partition that a request covers. */
   Range rangeOf(BlockRequest request) {
     return rangeOf(request.unit(), request.offset(), request.length());
   }

@@ -106,7 +106,7 @@ final class WireFields {
     return new Range(in.readLong(), in.readInt());
   }
 
-  /** Its depth, then the chain from its root on. */
+  /** Writes a view's depth, then its chain from the root on. */
   static void putView(ByteBuf out, View view) {
     putChain(out.writeByte(view.depth()), view);
   }

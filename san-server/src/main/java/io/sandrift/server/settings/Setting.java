@@ -27,7 +27,7 @@ public final class Setting<T> {
   }
 
   /**
-   * Its name in the YAML file, where the dots may also be nesting: {@code limits.login-timeout}.
+   * The name in the YAML file, where the dots may also be nesting: {@code limits.login-timeout}.
    */
   public String key() {
     return key;
@@ -43,7 +43,7 @@ public final class Setting<T> {
     return "--" + key.replace('.', '-');
   }
 
-  /** What its value is when nobody sets it. */
+  /** The value if no source sets one. */
   public T defaultValue() {
     return defaultValue;
   }
@@ -58,17 +58,17 @@ public final class Setting<T> {
     return type.print().apply(value);
   }
 
-  /** What is accepted, in words. */
+  /** The accepted values, in words. */
   public String range() {
     return type.range();
   }
 
-  /** What it counts, or the kind of value. */
+  /** The unit, or the kind of value. */
   public String unit() {
     return type.unit();
   }
 
-  /** What it is for. */
+  /** The description. */
   public String sentence() {
     return sentence;
   }

@@ -30,9 +30,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Collects settings from a YAML file, the environment and flags. Each source is read as text, all
- * mistakes are gathered, and {@link #conclude} reports them together, so that nobody mends them one
- * start at a time. Used by one thread.
+ * Collects settings from a YAML file, the environment and flags. Each source is read as text.
+ * {@link #conclude} reports all mistakes together, so that users need not fix them one start at a
+ * time. Used by one thread.
  */
 public final class SettingsReader {
 
@@ -81,7 +81,10 @@ public final class SettingsReader {
     return this;
   }
 
-  /** It comes with what is copied from a page, and looks like the space that YAML wants there. */
+  /**
+   * A no-break space comes with text copied from a web page, and looks like the space that YAML
+   * needs.
+   */
   private void nameNoBreakSpace(String text, String source) {
     long before = text.lines().takeWhile(line -> line.indexOf('\u00a0') < 0).count();
     if (before < text.lines().count()) {

@@ -28,7 +28,7 @@ import org.rocksdb.RocksDBException;
  */
 final class HistoryRestorer {
 
-  /** What a layer lacks, has with other bytes, and has too much. */
+  /** A layer's missing, differing and surplus blocks. */
   private record Difference(
       LayerKey key, PieceHistory.Content wanted, int missing, int wrong, int surplus) {}
 
@@ -126,7 +126,8 @@ final class HistoryRestorer {
       records.merges().unpin(unit);
     }
     if (wanted.keySet().stream().anyMatch(records.merges()::isRefused)) {
-      // Its branch is being folded. A new copy brings the same data in an older layer.
+      // The layer's branch is being folded. A new copy brings the same data in an older
+      // layer.
       throw new IoStatusException(IoStatus.MEDIUM_ERROR);
     }
   }
@@ -160,7 +161,8 @@ final class HistoryRestorer {
       }
       return unequal;
     } catch (IOException e) {
-      return BlockMasks.touched(piece, run.offset(), run.length()); // writing them may mend them
+      return BlockMasks.touched(
+          piece, run.offset(), run.length()); // Writing the blocks may repair them.
     } finally {
       found.release();
     }

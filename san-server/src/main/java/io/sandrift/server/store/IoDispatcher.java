@@ -35,7 +35,10 @@ final class IoDispatcher {
    */
   private static final long SLOW_WRITE_NANOS = 1_000_000;
 
-  /** What a copy may take for each byte on top of that: 1 GB/s, far below what memory does. */
+  /**
+   * The time that a copy may take for each byte on top of that: 1 GB/s, far below the speed of
+   * memory.
+   */
   private static final long NANOS_PER_BYTE = 1;
 
   private static final int WINDOW = 64;

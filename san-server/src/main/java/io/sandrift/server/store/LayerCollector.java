@@ -52,7 +52,7 @@ final class LayerCollector {
   private LiveViews views = new LiveViews(List.of());
 
   /**
-   * What the present sweep has met: work that it did, pending blocks, units that it had to skip.
+   * The findings of the present sweep: work that it did, pending blocks, units that it had to skip.
    */
   private boolean hasWorked;
 
@@ -162,7 +162,7 @@ final class LayerCollector {
       if (plans.isEmpty()) {
         records.layered().collected(unit, layers);
       }
-      // What a pending block hides is needed again after a power cut.
+      // The data under a pending block are needed again after a power cut.
       needsFlush |= plans.removeIf(plan -> layers.isPending(plan.piece(), synced));
       if (!plans.isEmpty()) {
         begin(unit, layers, plans);

@@ -75,7 +75,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     return records;
   }
 
-  /** Those of whole units. */
+  /** The slots for whole units. */
   SlotPool slots() {
     return records.slots().homes();
   }

@@ -243,7 +243,7 @@ final class StoreOpener {
     }
     try {
       for (Path file : extentFiles()) {
-        // Those too whose last volume is gone, and with it the word that there are such slots.
+        // Also empty the files that the index no longer lists.
         if (!lengths.containsKey(String.valueOf(file.getFileName()))) {
           CheckedFiles.empty(layer, file);
         }

@@ -33,7 +33,10 @@ final class StoreSpace {
   private final List<SlotPool> pools = new CopyOnWriteArrayList<>();
   private final AtomicLong slotBytes = new AtomicLong();
 
-  /** What was still to be reclaimed when a wait last ran out. Nobody waits for that again. */
+  /**
+   * The bytes still to be reclaimed when a wait last timed out. Later calls don't wait for these
+   * again.
+   */
   private volatile long stalledBytes;
 
   StoreSpace(FileLayer layer, Path directory, StoreOptions options) {
@@ -116,7 +119,7 @@ final class StoreSpace {
     } while (isBeingFreed() && isFull(pool));
   }
 
-  /** What the file system has only set aside for the store's files is room too. */
+  /** Space that the file system has only preallocated for the store's files counts as free. */
   private boolean hasRoom(long now) {
     if (disk.hasRoom(now)) {
       return true;

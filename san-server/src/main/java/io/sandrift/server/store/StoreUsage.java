@@ -9,7 +9,7 @@ package io.sandrift.server.store;
  */
 public record StoreUsage(long capacity, long allocated, long reclaiming) {
 
-  /** What new extents can still take, now or once it is reclaimed. */
+  /** The bytes that new extents can still take, now or after reclaiming. */
   public long free() {
     return Math.max(0, capacity - allocated);
   }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * What one volume's units consist of, kept alike in the index and in memory. Memory caches each
+ * The records of one volume's units, kept equal in the index and in memory. Memory caches each
  * unit's home and whether it has layer records; the records are read when they are needed. Safe for
- * all threads; callers hold the unit's lock, and alone if they change it.
+ * all threads; callers hold the unit's lock, exclusively if they change it.
  */
 final class UnitRecords {
 

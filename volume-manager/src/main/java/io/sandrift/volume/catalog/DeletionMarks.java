@@ -50,7 +50,8 @@ public final class DeletionMarks {
   static final String MARKS = "/sandrift/deleted";
 
   /**
-   * What is kept by a volume's id beside its own znode. A map is left if an older server deleted.
+   * The znodes that are named by a volume's id. A map is left over if an older server deleted the
+   * volume.
    */
   private static final List<String> BY_ID =
       List.of(
@@ -62,7 +63,7 @@ public final class DeletionMarks {
   /** How long leftovers are reckoned with at a server that is away. */
   static final Duration LEFTOVERS_LIMIT = Duration.ofDays(30);
 
-  /** Of a mark's deletion, a transaction holds 80 bytes; ZooKeeper takes a million. */
+  /** Deleting a mark takes 80 bytes of a transaction; ZooKeeper accepts a million. */
   private static final int AT_ONCE = 500;
 
   private static final Logger log = LoggerFactory.getLogger(DeletionMarks.class);
@@ -78,7 +79,7 @@ public final class DeletionMarks {
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
 
-  /** What {@link #sweep} has read; each mark is read once. */
+  /** The marks that {@link #sweep} has read; each is read once. */
   private final Map<String, Mark> marks = new HashMap<>();
 
   private long listedAt;
@@ -109,7 +110,7 @@ public final class DeletionMarks {
         });
   }
 
-  /** Those of the volumes that are deleted. */
+  /** Selects the deleted volumes. */
   public Set<VolumeId> among(Set<VolumeId> volumes) {
     return asking(
         () -> {

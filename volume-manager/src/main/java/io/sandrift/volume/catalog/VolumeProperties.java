@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  */
 public final class VolumeProperties {
 
-  /** Those that may change while a volume is in use. */
+  /** The properties that may change while a volume is in use. */
   public static final List<VolumeProperty> LIVE = of(LiveProperties.class);
 
-  /** Those of them that make up {@link Limits}, in its order. */
+  /** The live properties that make up {@link Limits}, in its order. */
   public static final List<VolumeProperty> LIMITS =
       LIVE.stream().filter(VolumeProperty::isLimit).toList();
 
@@ -33,7 +33,7 @@ public final class VolumeProperties {
   public static final List<VolumeProperty> ALL =
       Stream.concat(LIVE.stream(), FIXED.stream()).toList();
 
-  /** Those that a request may change: the live ones, and the service class. */
+  /** The properties that a request may change: the live ones, and the service class. */
   public static final List<VolumeProperty> CHANGEABLE =
       ALL.stream()
           .filter(each -> LIVE.contains(each) || each.field().equals("serviceClass"))

@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  */
 public final class LineageRules {
 
-  /** Of one volume. */
+  /** The limit for one volume. */
   public static final int MAX_SNAPSHOTS = 512;
 
   /** Points and branches of one lineage. With the longest names they still fit into a znode. */
@@ -166,7 +166,7 @@ public final class LineageRules {
         parent);
   }
 
-  /** What a clone is: as it was asked to be, but laid out and replicated as its parent. */
+  /** A clone's properties: as requested, but with its parent's layout and replicas. */
   static VolumeSpec cloneSpec(VolumeSpec asked, Volume parent, Point origin) {
     long size = asked.live().sizeBytes();
     FixedProperties layout = parent.fixed();

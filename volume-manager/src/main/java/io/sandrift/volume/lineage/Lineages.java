@@ -80,7 +80,7 @@ public final class Lineages {
     return StoredLineage.decode(znode).lineage();
   }
 
-  /** Those that have a znode. */
+  /** The lineages that have a znode. */
   public List<Lineage> all() {
     return znodes.all();
   }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 public record PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId> inSync) {
 
   /**
-   * What a loss adds to the epoch. Counted there, it is kept by every version and every format that
-   * keeps epochs.
+   * A loss of writes adds this to the epoch. So every version and format that keeps epochs keeps
+   * the count.
    */
   private static final long LOSS = 1_000_000_000;
 

@@ -107,7 +107,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
         .toList();
   }
 
-  /** What is still to be copied for so many copies; one that isn't begun is estimated. */
+  /** The bytes still to be copied for so many replicas; a replica that isn't begun is estimated. */
   long bytesToCopy(int wanted) {
     int notBegun = Math.max(0, Math.min(wanted, reports.size()) - copies() - joining().size());
     return said(entry.primary()).map(Report.Replica::bytesToCopy).orElse(0L)

@@ -20,7 +20,7 @@ public final class RedundancyWords {
 
   private RedundancyWords() {}
 
-  /** What it has, and what is being done. */
+  /** Describes the volume's replicas, and the work in progress. */
   public static String summary(Redundancy volume) {
     return switch (volume.state()) {
       case WHOLE -> "every partition has " + volume.wanted() + " copies in sync";
@@ -41,7 +41,7 @@ public final class RedundancyWords {
     };
   }
 
-  /** What one more loss would mean. */
+  /** Describes the effect of one more loss. */
   public static String nextLoss(Redundancy volume) {
     Set<ServerId> servers = volume.whoseLossMeans(volume.nextLoss());
     if (servers.isEmpty()) {

@@ -26,10 +26,10 @@ public record Report(
     @Nullable Fault fault,
     Set<String> withoutRoom) {
 
-  /** Of a server at which all is as the map says. */
+  /** The report of a server whose replicas all agree with the map. */
   public static final Report NOTHING = new Report(Map.of(), 0, 0);
 
-  /** What keeps a running server from serving its copies. */
+  /** The reason why a running server can't serve its replicas. */
   public enum Fault {
     DISK_FAILED,
     NOT_OPENED

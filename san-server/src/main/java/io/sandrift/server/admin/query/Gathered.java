@@ -42,7 +42,7 @@ public record Gathered(List<JsonNode> views, ArrayNode missing) {
     return new Gathered(views, missing);
   }
 
-  /** What is in the views, where those are lists. */
+  /** The elements of all answers, if those are lists. */
   public List<JsonNode> elements() {
     List<JsonNode> elements = new ArrayList<>();
     views.forEach(list -> list.forEach(elements::add));

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What this server says of its replicas: nothing, while all is well. Doesn't block. */
+/** Reports this server's replicas that are in trouble; empty while all is well. Doesn't block. */
 public final class LocalReplicaReports implements Supplier<Map<String, Report>> {
 
   private final ServerId self;

@@ -97,7 +97,7 @@ public final class RedundancyQuery {
     return isRemoved.test(server);
   }
 
-  /** What an administrator can do for a volume; empty if there is no need. */
+  /** Advice for the administrator; empty if the volume needs none. */
   public Optional<String> advice(Redundancy volume) {
     return RedundancyWords.advice(volume, rebuildAfter, isRemoved);
   }
@@ -167,7 +167,7 @@ public final class RedundancyQuery {
     return new Survey(question);
   }
 
-  /** Of all volumes, the worst first; of none while this server is starting. */
+  /** The redundancy of all volumes, the worst first; empty while this server is starting. */
   public List<Redundancy> all() {
     try {
       return survey().all();
@@ -237,7 +237,7 @@ public final class RedundancyQuery {
           zones.put(member.id(), member.zone());
         }
         if (!PeerVersions.knows(member, ReplicaControl.PROTOCOL)) {
-          // It has no replicas, and wouldn't understand the question.
+          // An older server has no replicas, and wouldn't understand the question.
           answers.put(member.id(), Map.of());
         } else if (!member.id().equals(self)) {
           asked.add(member.id());
@@ -247,7 +247,7 @@ public final class RedundancyQuery {
       answers.put(self, reports(question));
     }
 
-    /** Of all volumes that are placed, the worst first, then by name. */
+    /** The redundancy of all placed volumes, the worst first, then by name. */
     public List<Redundancy> all() {
       List<Redundancy> all = assessAll();
       assessments.keep(all);

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.Member;
 import java.util.List;
 import java.util.Optional;
 
-/** What this server says of itself. Safe to call from any thread. */
+/** This server's own status. Safe for all threads. */
 public interface ServerStatus {
 
   /** This server as the others see it. */
@@ -19,19 +19,17 @@ public interface ServerStatus {
   /** The store's space. */
   StoreSpace store();
 
-  /**
-   * The blocks here that are damaged and could not be mended, in words; empty if there are none.
-   */
+  /** Describes the damaged blocks here that could not be repaired; empty if there are none. */
   default Optional<String> damage() {
     return Optional.empty();
   }
 
-  /** What keeps this server from serving now, each in a sentence; empty when it serves. */
+  /** The reasons why this server doesn't serve now, a sentence each; empty when it serves. */
   default List<String> obstacles() {
     return List.of();
   }
 
-  /** What restricts this server while it still serves. */
+  /** Conditions that restrict this server while it still serves. */
   default List<String> warnings() {
     return List.of();
   }

@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * What each server has of volumes and in its store, asked of that server. A server that doesn't
- * answer within {@link #PATIENCE} is left out, with the reason in words.
+ * Asks each server for its share of volumes, and for its store's usage. A server that doesn't
+ * answer within {@link #PATIENCE} is left out, with the reason.
  */
 public final class UsageQuery {
 
@@ -104,7 +104,7 @@ public final class UsageQuery {
     return shares;
   }
 
-  /** What all members together have of each of these volumes, as far as they answer. */
+  /** The usage of each of these volumes, summed over the servers that answer. */
   public Map<VolumeId, Share> totals(Collection<VolumeId> volumes) {
     ObjectNode question = JsonNodeFactory.instance.objectNode();
     var ids = question.putArray("ids");

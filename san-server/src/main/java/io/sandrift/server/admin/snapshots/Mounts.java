@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Who has a target mounted, at any server. Safe for all threads that may wait. */
+/**
+ * Finds the sessions that have a target mounted, at any server. Safe for all threads that may wait.
+ */
 public final class Mounts {
 
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);

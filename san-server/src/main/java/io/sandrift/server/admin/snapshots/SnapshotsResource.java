@@ -207,7 +207,7 @@ public final class SnapshotsResource implements AdminResource {
     return new SnapshotAnswers(served, hasSizes ? sizes.round() : null);
   }
 
-  /** As it is now, without sizes. */
+  /** Describes the snapshot's current state, without sizes. */
   private ObjectNode brief(SnapshotName name) {
     return new SnapshotAnswers(served, null).of(lineageLookup.snapshot(name.toString()));
   }

@@ -60,7 +60,7 @@ public final class LineageLookup {
     return ofListed.apply(volumes);
   }
 
-  /** It has a member even if the last was deleted just now. */
+  /** The result has a member even if the last volume was deleted just now. */
   private NamedLineage family(Volume volume, Lineage lineage) {
     List<Volume> members = membersOf.apply(lineage.id());
     return new NamedLineage(lineage, members.isEmpty() ? List.of(volume) : members);

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What volumes used in the last second, asked of all servers. Blocks for a second at most. */
+/** Asks all servers for the volumes' traffic of the last second. Blocks for a second at most. */
 public final class VolumeUse {
 
   private static final String TOPIC = "admin.traffic";

@@ -45,7 +45,7 @@ public final class VolumesResource implements AdminResource {
   /** After so long a new volume is opened, so that it doesn't wait behind a rebuild of others. */
   private static final Duration TURN_LIMIT = Duration.ofSeconds(2);
 
-  /** Of the relatives in a refusal. */
+  /** The most relatives that a refusal names. */
   private static final int MOST_NAMED = 10;
 
   private final VolumeCatalog catalog;
@@ -125,7 +125,10 @@ public final class VolumesResource implements AdminResource {
         .delete("/v1/volumes/{name}", Role.ADMIN, this::delete);
   }
 
-  /** What a volume can be asked to be is described in the catalog, for the commands as well. */
+  /**
+   * Adds the volume properties to the API description. The catalog declares them, for the commands
+   * as well.
+   */
   @Override
   public void describe(ObjectNode part) {
     ObjectNode schemas = part.withObject("/components/schemas");

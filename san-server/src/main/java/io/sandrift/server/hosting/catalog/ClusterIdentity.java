@@ -13,7 +13,7 @@ import org.apache.curator.framework.CuratorFramework;
  * @param recoveredMillis when the last recovery was; 0 if there was none
  */
 public record ClusterIdentity(UUID id, long generation, long recoveredMillis) {
-  /** Of a disk or a ZooKeeper that has none yet. */
+  /** The identity of a disk or a ZooKeeper that has none yet. */
   public static final ClusterIdentity NONE = new ClusterIdentity(new UUID(0, 0), 0, 0);
 
   static final int BYTES = 36;

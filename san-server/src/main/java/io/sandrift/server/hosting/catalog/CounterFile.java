@@ -20,7 +20,7 @@ final class CounterFile {
    * @param sent the last value that it may have taken
    */
   record State(ClusterIdentity identity, long confirmed, long sent) {
-    /** Of a new disk, and of one whose file is damaged. */
+    /** The state of a new disk, and of a disk whose file is damaged. */
     static final State NONE = new State(ClusterIdentity.NONE, 0, 0);
   }
 

@@ -37,7 +37,7 @@ public record SavedCatalog(
     Map<ServerId, Long> counters,
     NavigableMap<String, SavedZnode> znodes,
     List<String> removed) {
-  /** Of a server that has no copy. */
+  /** The copy of a server that has saved none. */
   public static final SavedCatalog NONE =
       new SavedCatalog(
           ClusterIdentity.NONE, 0, 0, Map.of(), Collections.emptyNavigableMap(), List.of());

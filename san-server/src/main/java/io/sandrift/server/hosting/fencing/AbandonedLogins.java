@@ -56,10 +56,10 @@ public final class AbandonedLogins {
   private record TargetId(VolumeId lineage, NexusScope scope) {}
 
   /**
-   * What is kept of a reading of all logins.
+   * The remembered part of a reading of all logins.
    *
-   * @param membersChange ZooKeeper's number of the last change of members before it
-   * @param places where the target can have logins as long as the members stay the same
+   * @param membersChange ZooKeeper's number of the last change of members before the reading
+   * @param places the servers where the target can have logins as long as the members stay the same
    */
   private record Reading(long membersChange, Set<LoginRecord> places) {}
 
@@ -238,7 +238,7 @@ public final class AbandonedLogins {
         place, asked -> lost.isLost(asked).exceptionally(silent -> true));
   }
 
-  /** Those that are lost, or those that aren't; all answers are in. */
+  /** Selects the lost logins, or the others, once all servers have answered. */
   private static List<LoginRecord> places(
       Map<LoginRecord, CompletableFuture<Boolean>> areLost, boolean isLost) {
     return areLost.entrySet().stream()
@@ -255,7 +255,7 @@ public final class AbandonedLogins {
       return completedFuture(null);
     }
     if (place.isLost() && NexusEpochZnodes.isOverdue(login, Instant.now())) {
-      // Nobody came back for it; each later login would pay for it.
+      // No host has resumed this login, and it would slow down each later one.
       return LoginZnodes.delete(zookeeper, login);
     }
     return isLost(place, areLost)

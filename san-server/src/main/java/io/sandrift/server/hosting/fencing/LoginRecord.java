@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * What a nexus's znode holds.
+ * The content of a nexus's znode.
  *
  * @param server where the nexus logged in last
  * @param isLost whether that login was ended without the process that served it
@@ -19,7 +19,7 @@ record LoginRecord(ServerId server, boolean isLost) {
     return new LoginRecord(new ServerId(text.replace(LOST, "")), text.endsWith(LOST));
   }
 
-  /** What the znode holds once the login is lost. To write it takes the nexus's next epoch. */
+  /** The znode's content for a lost login. Writing it takes the nexus's next epoch. */
   byte[] encodeAsLost() {
     return (server.value() + LOST).getBytes(UTF_8);
   }

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
  */
 public record NexusScope(String suffix) {
 
-  /** Of a lineage's first volume, whose nexuses earlier versions know by their bare names. */
+  /**
+   * The scope of a lineage's first volume, whose nexuses earlier versions know by their bare names.
+   */
   static final NexusScope FIRST = new NexusScope("");
 
   /** No bare name ends so: an initiator port's ends with its ISID, or with a portal group. */
@@ -35,12 +37,12 @@ public record NexusScope(String suffix) {
     return found.find() ? new NexusScope(found.group()) : FIRST;
   }
 
-  /** What the lineage calls a nexus of this target. */
+  /** The name, within the lineage, of a nexus of this target. */
   public String name(String nexus) {
     return nexus + suffix;
   }
 
-  /** What it calls a server's own way to this target. */
+  /** The name of a server's own nexus to this target. */
   public String ownWay(ServerId server) {
     return name("server/" + server);
   }

@@ -87,7 +87,7 @@ final class Isolation {
         && !volume.stream().allMatch(this::leadsAlone);
   }
 
-  /** Those with a replica here; all of them for a server that only forwards. */
+  /** Selects the partitions with a replica here; all partitions for a server that only forwards. */
   private List<PartitionEntry> deciding(List<PartitionEntry> replicated) {
     List<PartitionEntry> own =
         replicated.stream().filter(entry -> entry.replicas().contains(self)).toList();

@@ -372,7 +372,7 @@ public final class ClusterUnits implements UnitChanges, AutoCloseable {
   }
 
   private void listed(Map<ServerId, Long> listed) {
-    // Whoever has gone may have written a state and told nobody.
+    // A server that has left may have written a state without announcing it.
     boolean isAnyGone = !listed.entrySet().containsAll(lastMembers.entrySet());
     lastMembers = listed;
     power.learn();

@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * What one server tells another of a unit, big-endian: 1 kind | 16 volume id | 8 revision | state.
+ * A message between servers about a unit, big-endian: 1 kind | 16 volume id | 8 revision | state.
  * Its answer is one byte, an {@link Answer}.
  *
- * @param content the state as it is kept, with {@link Kind#TAKE_OVER}; else empty
+ * @param content the stored state, with {@link Kind#TAKE_OVER}; else empty
  */
 record UnitMessage(Kind kind, VolumeId volume, long revision, byte[] content) {
 

@@ -42,10 +42,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What users do with snapshots, at any server for the whole cluster. Safe for all threads; blocks.
+ * Takes, deletes, clones and rolls back snapshots, at any server for the whole cluster. Safe for
+ * all threads; blocks.
  *
- * <p>Methods throw {@link LineageException} for what can't be so, and {@link CatalogException} when
- * ZooKeeper or a server doesn't answer.
+ * <p>Methods throw {@link LineageException} for an invalid request, and {@link CatalogException}
+ * when ZooKeeper or a server doesn't answer.
  */
 public final class Snapshots implements AutoCloseable {
 
@@ -248,7 +249,7 @@ public final class Snapshots implements AutoCloseable {
     return point(its, volume, name);
   }
 
-  /** Its space is freed in the background. */
+  /** Deletes a snapshot. Its space is freed in the background. */
   public void delete(SnapshotName name) {
     lineages.delete(name);
   }

@@ -120,10 +120,10 @@ public final class AccessLists implements AutoCloseable {
   }
 
   /**
-   * What an initiator of the volume must prove. Doesn't block.
+   * The authentication that an initiator of the volume must pass. Doesn't block.
    *
    * @param initiator its name
-   * @param usual what it must prove if the volume has no CHAP users of its own
+   * @param usual applies if the volume has no CHAP users of its own
    * @return null if the secrets can't be read: nobody may log in then
    */
   public @Nullable Authentication authentication(
@@ -139,8 +139,8 @@ public final class AccessLists implements AutoCloseable {
   }
 
   /**
-   * What users of this name prove themselves with, volume by volume: for an initiator that proves
-   * itself before it says which volume it wants. Doesn't block.
+   * The credentials of the CHAP users of this name, one for each volume. Needed for an initiator
+   * that authenticates before it names its volume. Doesn't block.
    */
   public List<Authentication.Chap> chapUsers(String name) {
     List<Authentication.Chap> found = new ArrayList<>();

@@ -53,7 +53,7 @@ public final class ClassLimits implements AutoCloseable {
     return table.cached(serviceClass).map(Stored::limits).orElse(Limits.NONE);
   }
 
-  /** What is in force for a volume: its own limits, completed by its class's. From memory. */
+  /** A volume's effective limits: its own, completed by its class's. From memory. */
   public Limits inForce(Volume volume) {
     return volume.live().limits().orElse(of(volume.fixed().serviceClass()));
   }

@@ -101,7 +101,7 @@ final class MountedVolume {
     return sessions.isEmpty() ? 0 : limits.minIops();
   }
 
-  /** It is kept while its limiter is awake, so that logging in again earns no new burst. */
+  /** A volume is kept while its limiter is awake, so that logging in again earns no new burst. */
   synchronized boolean isUnused() {
     return sessions.isEmpty() && (limiter == null || !limiter.isAwake());
   }

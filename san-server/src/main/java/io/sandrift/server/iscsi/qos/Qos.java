@@ -71,7 +71,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
         .substring(VolumeName.TARGET_PREFIX.length());
   }
 
-  /** What is in force for a volume or a published snapshot. */
+  /** The effective limits of a volume or a published snapshot. */
   public Limits limitsOf(String name) {
     int colon = name.indexOf(':');
     if (colon >= 0) {
@@ -81,7 +81,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
     return volumes.apply(new VolumeName(name)).map(classes::inForce).orElse(Limits.NONE);
   }
 
-  /** What a volume's sessions here did in the last second. */
+  /** The traffic of a volume's sessions here in the last second. */
   public Traffic useOf(String name) {
     MountedVolume volume = mounted.get(name);
     return volume == null ? Traffic.NONE : volume.rates();
@@ -142,7 +142,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
 
   @Override
   public void removed(Volume volume) {
-    // Its sessions end, and then it is forgotten.
+    // The volume's sessions end, and then it is forgotten.
   }
 
   private void applyLimits() {

@@ -583,7 +583,7 @@ public final class Session {
 
   private void deliver(InitiatorPdu pdu) {
     if (!(pdu instanceof ScsiCommand || pdu instanceof DataOut)) {
-      // Its answer tells of the window: it may have taken a place there, but holds none, and there
+      // The answer announces the command window. The request holds no place there, and there
       // may be room for more data than when the last command ended.
       updateWindow();
     }
@@ -750,7 +750,7 @@ public final class Session {
             statSn++,
             window.expCmdSn(),
             window.maxCmdSn(),
-            // Who leaves because we ask may come back at once.
+            // An initiator that leaves at our request may come back at once.
             isLogoutRequested ? 0 : parameters.defaultTime2Wait(),
             parameters.defaultTime2Retain()));
   }
@@ -809,7 +809,8 @@ public final class Session {
   private void dataDigestError(PduFault fault) {
     reject(Reject.DATA_DIGEST_ERROR, fault.header());
     if (Opcode.ofFirstByte(fault.header()[0]) != Opcode.DATA_OUT) {
-      // Its CmdSN is lost, and at error recovery level 0 nothing fills the gap: a new session does.
+      // The PDU's CmdSN is lost. At error recovery level 0, only a new session fills that
+      // gap.
       transmitter.flush();
       close("the data of a request did not match their digest");
       return;

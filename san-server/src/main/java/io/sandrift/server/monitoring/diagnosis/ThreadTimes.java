@@ -24,7 +24,7 @@ record ThreadTimes(long runningNanos, long waitingNanos) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ThreadTimes.class);
 
-  /** Of the threads that commands pass, by name; empty on other systems. */
+  /** The times of the threads that commands pass, by name; empty on systems other than Linux. */
   static Map<String, ThreadTimes> read() {
     Map<String, ThreadTimes> threads = new HashMap<>();
     try (Stream<Path> tasks = Files.list(Path.of("/proc/self/task"))) {

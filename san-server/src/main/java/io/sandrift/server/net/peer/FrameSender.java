@@ -30,7 +30,7 @@ final class FrameSender {
   private final Runnable onFlushed;
   private final CRC32C crc = new CRC32C();
 
-  /** What is readable of them has not been written to the channel; null between turns. */
+  /** The readable bytes have not been written to the channel yet; null between turns. */
   private @Nullable ByteBuf headers;
 
   /** Data that this turn has left to the channel. */

@@ -130,7 +130,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     end(why, state == State.OPEN);
   }
 
-  /** The same for one whose end is no news. */
+  /** Closes a connection whose end is expected, without logging it. */
   void closeQuietly(String why) {
     end(why, false);
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public record PeerVersions(int oldest, int newest) {
 
-  /** What this server speaks: all that servers of the neighbouring versions do. */
+  /** The versions that this server speaks, including those of the neighbouring releases. */
   public static final PeerVersions OURS = new PeerVersions(1, 3);
 
   /** The version of the {@link Handshake}'s own frames. */

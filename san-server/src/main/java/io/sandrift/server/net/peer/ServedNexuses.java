@@ -88,7 +88,8 @@ final class ServedNexuses {
     if (volume == null
         || handles.size() >= MAX_HANDLES
         || volume.isUndecided(open.login().nexus(), open.login().epoch())) {
-      // It starts, has not heard of the volume yet, or has to read its logins first.
+      // This server is starting, doesn't know the volume yet, or has to read its logins
+      // first.
       sender.send(AnswerFrame.of(open.id(), IoStatus.UNAVAILABLE));
       return;
     }
@@ -130,7 +131,7 @@ final class ServedNexuses {
     }
   }
 
-  /** What opens for a client's login is worth a line; a server's own ways aren't. */
+  /** A nexus that opens for a client's login is logged; a server's own nexus isn't. */
   private static LoggingEventBuilder line(OpenFrame open) {
     Trace trace = open.login().trace();
     return trace.isNone() ? LOG.atDebug() : trace.on(LOG.atInfo());

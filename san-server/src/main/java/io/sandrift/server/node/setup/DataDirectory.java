@@ -25,7 +25,9 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final int FORMAT = 1;
 
-  /** What a start writes to the extent index and the ZooKeeper inside, and some more. */
+  /**
+   * Room for the writes of a start to the extent index and the embedded ZooKeeper, with a margin.
+   */
   private static final long LEAST_FREE_BYTES = 8L << 20;
 
   private static final String STORE = "store";
@@ -117,7 +119,7 @@ public final class DataDirectory implements AutoCloseable {
     return serverId;
   }
 
-  /** What tells this directory from every other server's. */
+  /** The id that distinguishes this directory from every other server's. */
   public UUID dataId() {
     return dataId;
   }
@@ -139,7 +141,7 @@ public final class DataDirectory implements AutoCloseable {
     return store().resolve("ledger");
   }
 
-  /** Where the admin API writes changes down. */
+  /** The directory of the audit log. */
   public Path audit() {
     return path.resolve("audit");
   }

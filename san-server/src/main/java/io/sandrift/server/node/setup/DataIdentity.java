@@ -42,7 +42,7 @@ public final class DataIdentity {
         zookeeper.create().creatingParentsIfNeeded().forPath(path, ours);
         return Optional.empty();
       } catch (KeeperException.NodeExistsException e) {
-        // It has been here before.
+        // This server has been in the cluster before.
       }
       String known = new String(zookeeper.getData().forPath(path), StandardCharsets.US_ASCII);
       if (known.equals(dataId.toString())) {

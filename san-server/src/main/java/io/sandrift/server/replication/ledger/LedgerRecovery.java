@@ -15,13 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the ledger at a start, and draws the conclusions from a power cut and from damage. Each
- * conclusion is durable before its evidence is mended, so a start may be cut short anywhere. Used
- * once, by one thread.
+ * Reads the ledger at a start, and accounts for a power cut and for damage. Each result is durable
+ * before its evidence is repaired, so a start may be cut short anywhere. Used once, by one thread.
  */
 final class LedgerRecovery {
 
-  /** Of a replica whose marks are lost: the next join compares all pieces, whoever leads. */
+  /**
+   * The record of a replica whose marks are lost: the next join compares all pieces, whichever
+   * replica is primary.
+   */
   static final ReplicaRecord MARKS_LOST = new ReplicaRecord(1, Long.MAX_VALUE, true);
 
   /** Bounds the memory of a start that has to change every record. */

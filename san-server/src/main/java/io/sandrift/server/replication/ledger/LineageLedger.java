@@ -16,7 +16,7 @@ public final class LineageLedger {
   private final LedgerWriter writer;
   private final CleanFlag flag;
 
-  /** Those that are in use, or have marks. Guarded by this. */
+  /** The partitions that are in use, or have marks. Guarded by this. */
   private final Map<Integer, StoredPartition> partitions = new TreeMap<>();
 
   /** The records of all others. */
@@ -25,7 +25,8 @@ public final class LineageLedger {
   private volatile int count;
   private volatile boolean isRetired;
 
-  // What its partitions have given up and is yet to be erased. Owned by the ledger's thread.
+  // Rows that the partitions have released, and that are yet to be erased. Owned by the
+  // ledger's thread.
   private final List<Integer> recordRows = new ArrayList<>();
   private final ArrayList<Integer> regionRows = new ArrayList<>();
   private final List<Integer> flagRows = new ArrayList<>();
@@ -115,7 +116,7 @@ public final class LineageLedger {
     return partition;
   }
 
-  /** Nobody uses its partitions until {@link #setPartitions}. */
+  /** The partitions stay unused until {@link #setPartitions}. */
   synchronized void release() {
     count = 0;
   }

@@ -8,7 +8,7 @@ interface TableChange {
   /** Puts the changed rows. This commit serves all current waiters. */
   void stage(LedgerTable table) throws IOException;
 
-  /** What was staged is durable. */
+  /** Called when the staged change is durable. */
   void committed();
 
   /** Staging or the commit has failed; both will be tried again. */

@@ -21,10 +21,11 @@ public sealed interface Answer {
   }
 
   /**
-   * To {@link Message.AskLease}: a lease on all partitions where the receiver follows the sender.
+   * Answers {@link Message.AskLease} with a lease on all partitions where the receiver follows the
+   * sender.
    *
-   * @param process tells this process of the answering server from others
-   * @param left the links that it has left, until the other one has heard of that
+   * @param process distinguishes this process of the answering server from its others
+   * @param left the links that it has left, until the primary has confirmed that
    */
   record Granted(long process, Map<PartitionId, LinkId> left) implements Answer {}
 

@@ -95,13 +95,13 @@ final class Candidacy {
                   && (answer == Answer.Standing.UNSURE || answer == Answer.Standing.NONE)) {
                 noBetter.add(server);
               } else if (answer == Answer.Standing.SURE) {
-                // It will take over once it reaches ZooKeeper.
+                // This replica will take over once it reaches ZooKeeper.
                 waitFrom(replica.now());
               }
             });
   }
 
-  /** What this replica says when another member asks. */
+  /** This replica's answer when another member asks whether it may lead. */
   Answer standing(long asked) {
     ReplicaRecord record = replica.copy().record();
     if (asked != replica.entry().epoch()) {

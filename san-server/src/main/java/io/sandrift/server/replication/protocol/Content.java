@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-/** What is read or written. Replicas hand it on and never look at it. */
+/** The data of a read or write. Replicas pass it on and never look at it. */
 public interface Content {
 
   /** Of a {@linkplain LocalCopy#readToCopy copy}: whether no further part follows. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * is behind was put back from a copy.
  */
 public final class Freshness {
-  /** What servers go by. */
+  /** The rules that servers use. */
   public static final Freshness RULES = new Freshness(SafetyRule.Book.ALL);
 
   /** The record of a copy of unknown age. The next join compares all its pieces. */

@@ -19,10 +19,10 @@ final class JoinBacklog {
   private final LocalCopy source;
   private final BitSet pieces = new BitSet();
 
-  /** Those that may be empty at the source, and haven't been tried yet. */
+  /** Pieces that may be empty at the source, and haven't been tried yet. */
   private BitSet mayFree = new BitSet();
 
-  /** Those that the other copy may have already, and that haven't been tried yet. */
+  /** Pieces that the joining replica may have already, and that haven't been tried yet. */
   private BitSet mayBeEqual = new BitSet();
 
   private int nextToFree;

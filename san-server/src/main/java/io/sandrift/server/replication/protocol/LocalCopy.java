@@ -87,7 +87,10 @@ public interface LocalCopy {
   /** The number of the piece that holds a byte. */
   int pieceAt(long offset);
 
-  /** What is copied for a piece: that piece, and perhaps neighbours that are freed with it. */
+  /**
+   * The range that is copied for a piece: that piece, and perhaps neighbours that are freed with
+   * it.
+   */
   Range piece(int number);
 
   /** The pieces that were changed since the marks were last cleared. */

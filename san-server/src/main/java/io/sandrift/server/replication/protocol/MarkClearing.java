@@ -21,7 +21,7 @@ final class MarkClearing {
   private final ReplicaSet membership;
   private final ReplicatedWrites writes;
 
-  /** What all do now; null between two clearings. */
+  /** The step that all replicas are in; null between two clearings. */
   private @Nullable Step step;
 
   private int awaited;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What servers say to each other about replicas. Each is answered with an {@link Answer}. */
+/** A message between servers about replicas. Each is answered with an {@link Answer}. */
 public sealed interface Message {
 
   /**
@@ -64,7 +64,7 @@ public sealed interface Message {
   record AskSalvage(PartitionId partition, LinkId link, Range range, long view)
       implements OfPartition {}
 
-  /** The sender has found damage in its copy, and asks the primary to mend the range. */
+  /** The sender has found damage in its replica, and asks the primary to repair the range. */
   record AskMending(PartitionId partition, Range range, long view) implements OfPartition {}
 
   /** The primary holds the piece, and asks for the receiver's {@link LocalCopy#digestHistory}. */
@@ -96,7 +96,7 @@ public sealed interface Message {
   record Release(PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole)
       implements OfPartition {}
 
-  /** What does the receiver's disk say of its copy? Asked by one that may have lost writes. */
+  /** Asks for the receiver's record of its replica. Sent by a replica that may have lost writes. */
   record AskStanding(PartitionId partition, PartitionEntry entry) implements OfPartition {}
 
   /**

@@ -26,7 +26,7 @@ public final class PrimaryRole {
     /** Returns null if what is there isn't what was expected. */
     @Nullable Content of(Content there);
 
-    /** What is there is read in this view. */
+    /** The view in which the existing data are read. */
     default View view() {
       return View.PLAIN;
     }
@@ -128,22 +128,25 @@ public final class PrimaryRole {
     return membership;
   }
 
-  /** Whether a request that was routed by this epoch is meant for this reign. On any thread. */
+  /**
+   * Whether a request that was routed by this epoch is meant for this primary's term. On any
+   * thread.
+   */
   public boolean covers(long epoch) {
-    return epoch >= since || !replica.rules().has(SafetyRule.REQUESTS_BELONG_TO_A_REIGN);
+    return epoch >= since || !replica.rules().has(SafetyRule.REQUESTS_BELONG_TO_A_TERM);
   }
 
   /**
-   * Whether what was read from the local copy during this reign may be answered now; else see
-   * {@link #confirm}. On any thread.
+   * Whether data read from the local replica during this term may be answered now; else see {@link
+   * #confirm}. On any thread.
    */
   public boolean mayAnswer() {
     return sureUntil - replica.now() > 0 || !replica.rules().has(SafetyRule.READS_NEED_THE_LEASE);
   }
 
-  /** Replies DONE once what was read from the local copy during this reign may be answered. */
+  /** Replies DONE once data read from the local replica during this term may be answered. */
   public void confirm(Reply reply) {
-    if (isOver && !replica.rules().has(SafetyRule.READS_END_WITH_THEIR_REIGN)) {
+    if (isOver && !replica.rules().has(SafetyRule.READS_END_WITH_THEIR_TERM)) {
       reply.end(RequestOutcome.DONE);
       return;
     }
@@ -253,7 +256,9 @@ public final class PrimaryRole {
         });
   }
 
-  /** Reads a range that is held, and mends it if need be. Ends the request if no copy has it. */
+  /**
+   * Reads a locked range, and repairs it if necessary. Ends the request if no replica has the data.
+   */
   private void read(
       Request request, RangeLocks.Hold hold, View view, Consumer<@Nullable Content> then) {
     Reply mended =
@@ -384,7 +389,7 @@ public final class PrimaryRole {
     }
   }
 
-  /** What was acknowledged before becomes durable here; the sender asks the other members, too. */
+  /** Makes all acknowledged writes durable here; the sender asks the other members, too. */
   void flush(long epoch, Reply reply) {
     Request request = admit(epoch, reply);
     if (request != null) {
@@ -499,7 +504,10 @@ public final class PrimaryRole {
     return replica.entry().inSync().stream().filter(this::mayLead).findFirst().orElse(null);
   }
 
-  /** A member of the set that this reign hasn't evened out yet. It can lead, though only alone. */
+  /**
+   * An in-sync replica not yet resynchronized since the takeover. It can become primary, but only
+   * alone.
+   */
   private @Nullable ServerId stillSettling() {
     for (ServerId server : replica.entry().inSync()) {
       SecondaryLink member = membership.member(server);

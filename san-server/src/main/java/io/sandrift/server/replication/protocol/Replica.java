@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replica {
 
-  /** What this server is in the set. */
+  /** This server's role in the set. */
   public enum Role {
-    /** It has just started, or waits for a primary. */
+    /** The replica has just started, or waits for a primary. */
     OUT,
-    /** It carries out what its primary sends, in the set or on the way into it. */
+    /**
+     * The replica carries out its primary's requests, as a member of the set or while joining it.
+     */
     FOLLOWING,
     TAKING_OVER,
     LEADING
@@ -79,7 +81,10 @@ public final class Replica {
     }
   }
 
-  /** What must not be: a restarted primary that goes on where it was. */
+  /**
+   * Lets a restarted primary continue at its old epoch. Only a simulation without the safety rule
+   * does this.
+   */
   private void goOn() {
     if (entry.primary().equals(self()) && candidacy.mayLead(now())) {
       Map<ServerId, List<Range>> others = new HashMap<>();
@@ -355,7 +360,7 @@ public final class Replica {
   }
 
   /**
-   * Has the primary mend a range in all copies.
+   * Asks the primary to repair a range in all replicas.
    *
    * @param then run when that was tried
    */

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server's replicas need of the world: a clock, the other servers, and the entries in
- * ZooKeeper. Answers come later, on the thread that drives the replicas.
+ * The replicas' access to a clock, the other servers, and the entries in ZooKeeper. Answers come
+ * later, on the thread that drives the replicas.
  */
 public interface ReplicaEnvironment {
 

@@ -69,12 +69,12 @@ final class ReplicaJoin {
 
   private void opened(SecondaryLink member, Answer.Opened opened, List<Range> unfinished) {
     if (member.isCounted && (opened.record().isNone() || opened.record().isUnsure())) {
-      // It was whole when it settled, and has lost power since.
+      // The replica was complete when it settled, and has lost power since.
       primaryRole.lost(member);
       return;
     }
     if (member.isCounted && isResumed && !differing(opened).isEmpty()) {
-      // It may have a write that never reached the primary's own copy.
+      // The replica may have a write that never reached the primary's own.
       primaryRole.lost(member);
       return;
     }

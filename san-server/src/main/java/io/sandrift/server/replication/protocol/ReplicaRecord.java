@@ -11,7 +11,7 @@ package io.sandrift.server.replication.protocol;
  */
 public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
 
-  /** Of a store that knows nothing of the partition. */
+  /** The record of a store that knows nothing of the partition. */
   public static final ReplicaRecord NONE = new ReplicaRecord(0, 0, false);
 
   public boolean isNone() {

@@ -241,7 +241,10 @@ final class ReplicaSet {
     new ArrayList<>(members.values()).forEach(this::close);
   }
 
-  /** Those that aren't in the set begin anew: this server's copy lacks what they have. */
+  /**
+   * Restarts the joins of replicas outside the set, because this server's replica lacks data that
+   * they have.
+   */
   void closeJoining(Predicate<SecondaryLink> mayGoOn) {
     for (SecondaryLink member : new ArrayList<>(members.values())) {
       if (!member.isCounted && !mayGoOn.test(member)) {

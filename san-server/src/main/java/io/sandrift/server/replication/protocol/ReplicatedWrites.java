@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * own copy. So no read at the primary can show a write that may yet vanish.
  */
 final class ReplicatedWrites {
-  /** What becomes of a write for which some copy of the set has no space. */
+  /** Decides about a write for which a member of the set has no space. */
   interface WhenFull {
     /** That copy leaves the set. */
     WhenFull DROP_THE_COPY =

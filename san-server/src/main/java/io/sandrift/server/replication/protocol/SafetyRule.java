@@ -13,10 +13,10 @@ enum SafetyRule {
   /** So it acknowledges writes: the copies that answered may have lost them since, with power. */
   ACKNOWLEDGEMENTS_NEED_THE_LEASE,
   /**
-   * A read is answered by the same reign that began it: what a follower's copy holds isn't known to
-   * last.
+   * A read is answered in the term in which it began, because a secondary's data may still be
+   * overwritten by a resync.
    */
-  READS_END_WITH_THEIR_REIGN,
+  READS_END_WITH_THEIR_TERM,
   /** Without leases: a renewal that was asked for before a request came says nothing of it. */
   CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS,
 
@@ -28,11 +28,11 @@ enum SafetyRule {
   OVERLAPPING_WRITES_WAIT,
   /** Otherwise a copied piece lands on top of a newer write. */
   COPIES_HOLD_THEIR_RANGE,
-  /** What a shut link still brings is refused. */
+  /** Late messages on a closed link are refused. */
   OLDER_LINKS_ARE_REFUSED,
-  /** What a replaced primary still sends is refused. */
-  OLDER_REIGNS_ARE_REFUSED,
-  /** What was handed to the store before ends before a replica follows or leads. */
+  /** Late messages of a replaced primary are refused. */
+  OLDER_TERMS_ARE_REFUSED,
+  /** Earlier store operations end before a replica becomes secondary or primary. */
   COPIES_ARE_QUIET_FIRST,
   /** Otherwise a read shows a write that no other copy has yet. */
   THE_PRIMARY_WRITES_LAST,
@@ -66,9 +66,9 @@ enum SafetyRule {
   WRITES_THAT_A_JOIN_MISSES_ARE_COPIED,
   /** A write that failed for lack of space at one copy may have reached the others. */
   REFUSED_WRITES_ARE_TAKEN_BACK,
-  /** What was flushed before the join is on the new member's disk, too. */
+  /** Data flushed before the join are on the new member's disk, too. */
   JOINS_END_WITH_A_FLUSH,
-  /** What is flushed during the addition would not be on the new member's disk. */
+  /** Otherwise data flushed during the addition would not be on the new member's disk. */
   FLUSHES_WAIT_FOR_ADDITIONS,
   /** Any member of the set can become primary, so its copy must be complete. */
   MEMBERS_ARE_WHOLE,
@@ -94,14 +94,17 @@ enum SafetyRule {
   FAILED_SYNCS_ARE_RECORDED,
   /** A new disk is empty, whatever ZooKeeper says of its server. */
   EMPTY_DISKS_DONT_LEAD,
-  /** A request that was under way when its primary was replaced must not land in a later reign. */
-  REQUESTS_BELONG_TO_A_REIGN,
+  /** A request that was under way when its primary was replaced must not land in a later term. */
+  REQUESTS_BELONG_TO_A_TERM,
   /**
-   * Members confirm the reign that a flush was sent to. Otherwise the flush could miss the current
+   * Members confirm the term that a flush was sent to. Otherwise the flush could miss the current
    * primary.
    */
   FLUSHES_ARE_CONFIRMED,
-  /** What the old primary had sent to one member only is on all or none when the next one opens. */
+  /**
+   * A write that the old primary had sent to only one member is on all or none when the next
+   * primary opens.
+   */
   UNFINISHED_WRITES_ARE_SETTLED,
 
   /** A member whose primary dies while it evens out a takeover no longer knows what may differ. */
@@ -110,7 +113,7 @@ enum SafetyRule {
   /** Which rules a replica goes by. */
   static final class Book {
 
-    /** What servers go by. */
+    /** All rules, as servers use them. */
     static final Book ALL = new Book(EnumSet.noneOf(SafetyRule.class));
 
     private final Set<SafetyRule> leftOut;

@@ -28,9 +28,9 @@ final class SecondaryLink {
   enum Step {
     /** The link isn't accepted yet. */
     OPENING,
-    /** It gets every write, and the pieces that differ. */
+    /** The replica gets every write, and the pieces that differ. */
     COPYING,
-    /** It is whole, and becomes durable. */
+    /** The replica is complete, and is being flushed. */
     COMPLETING,
     COMPLETE
   }
@@ -72,7 +72,7 @@ final class SecondaryLink {
   /** Which run of the other server has accepted the link. */
   long process;
 
-  /** What it has promised; nothing before it has accepted the link. */
+  /** The lease that the member has granted; none before it has accepted the link. */
   @Nullable LeaseTerm lease;
 
   /**
@@ -127,7 +127,7 @@ final class SecondaryLink {
     return false;
   }
 
-  /** Its lease, which may be over; null while the member is lost, or not whole. */
+  /** The member's lease, which may be over; null while the member is lost or incomplete. */
   @Nullable LeaseTerm usableLease() {
     return isLost || step.compareTo(Step.COPYING) <= 0 ? null : lease;
   }
@@ -141,7 +141,7 @@ final class SecondaryLink {
     return isClosed;
   }
 
-  /** Whatever it was asked ends. */
+  /** Ends all requests to this member. */
   void close() {
     isClosed = true;
     List<Question> open = new ArrayList<>(questions);

@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a replica does for a primary: follows one link at a time, and carries out what it brings.
- */
+/** A replica as a secondary: follows one link at a time, and carries out the primary's requests. */
 final class SecondaryRole {
 
   private final Replica replica;
@@ -16,7 +14,8 @@ final class SecondaryRole {
   private @Nullable FollowedPrimary following;
 
   /**
-   * The newest link that was accepted, or is to be; or the reign that this server has had since.
+   * The newest link that was accepted, or is about to be; or this server's own later term as
+   * primary.
    */
   private LinkId newest = LinkId.NONE;
 
@@ -122,7 +121,10 @@ final class SecondaryRole {
         });
   }
 
-  /** What a failed sync has left in the cache alone must be written again, even if it is equal. */
+  /**
+   * Data that a failed sync has left only in the cache must be written again, even if they are
+   * equal.
+   */
   private void digestHistory(Message.AskHistoryDigest ask, Consumer<Answer> reply) {
     if (replica.store().isCacheTrusted()) {
       replica.store().digestHistory(ask.piece(), digested(ask.link(), reply));
@@ -227,7 +229,7 @@ final class SecondaryRole {
   }
 
   /**
-   * Makes writes durable, for a flush sent to all members. A flush sent before this reign may have
+   * Makes writes durable, for a flush sent to all members. A flush sent before this term may have
    * missed the current primary.
    */
   void flush(long epoch, Reply reply) {
@@ -256,7 +258,9 @@ final class SecondaryRole {
     }
   }
 
-  /** This server leads: whatever others still send is older. */
+  /**
+   * Notes that this server has become primary, so later messages of other primaries are outdated.
+   */
   void reigns(long since) {
     newest = new LinkId(since, 0);
   }
@@ -272,6 +276,6 @@ final class SecondaryRole {
             .has(
                 link.since() == newest.since()
                     ? SafetyRule.OLDER_LINKS_ARE_REFUSED
-                    : SafetyRule.OLDER_REIGNS_ARE_REFUSED);
+                    : SafetyRule.OLDER_TERMS_ARE_REFUSED);
   }
 }

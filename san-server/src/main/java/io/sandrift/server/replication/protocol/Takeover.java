@@ -55,7 +55,7 @@ final class Takeover {
     }
   }
 
-  /** Of a primary that keeps its set; see {@link Replica#resume}. */
+  /** The takeover of a primary that keeps its set; see {@link Replica#resume}. */
   static Takeover resuming(Replica replica) {
     Takeover takeover = new Takeover(replica, null, null);
     takeover.isResumed = true;

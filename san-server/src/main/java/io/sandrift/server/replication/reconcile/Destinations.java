@@ -61,7 +61,8 @@ final class Destinations {
   }
 
   /**
-   * What a server has free; 0 if it doesn't say. Asks it and waits, unless it has told lately.
+   * A server's free space; 0 if it doesn't answer. Asks and waits, unless the server has answered
+   * lately.
    *
    * @param underWay as for {@link #ask}
    */
@@ -120,8 +121,8 @@ final class Destinations {
       Answer answer = given.orElseGet(() -> new Answer(0, new BitSet()));
       int taken = answer.admitted().cardinality();
       long now = nanoTime.getAsLong();
-      // One that restarts, or is full, is soon asked again; one that hangs seldom, as all wait for
-      // it.
+      // A restarting or full server is soon asked again. A hung server is asked seldom,
+      // because all builds wait for it.
       long valid = answer.roomBytes() <= 0 ? BUSY_NANOS + 2 * (now - began) : ROOM_KNOWN_NANOS;
       heard.put(
           call.server(),

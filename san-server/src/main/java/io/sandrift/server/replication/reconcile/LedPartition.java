@@ -126,7 +126,7 @@ final class LedPartition {
         && (!servers.isPresent(server) || straggler.stalledNanos >= STALL_NANOS);
   }
 
-  /** What a replica lacks; empty if it isn't joining. */
+  /** The bytes that a joining replica lacks; empty if it isn't joining. */
   Optional<Long> bytesToCopy(ServerId server) {
     return Optional.ofNullable(toCopy.get(server));
   }
@@ -145,7 +145,7 @@ final class LedPartition {
     return seenAt - repeatAt < 0;
   }
 
-  /** Its move is broken off, for this reason. */
+  /** Breaks off the partition's move, for this reason. */
   void setBack(String reason) {
     setback = reason;
     setBackAt = seenAt;

@@ -111,7 +111,8 @@ final class Reconciliation {
     followVolumes();
     followServers();
     if (!servers.isPresent(self)) {
-      // Its session with ZooKeeper has ended: what it knows of the others can't be trusted.
+      // This server's ZooKeeper session has ended, so its view of the others can't be
+      // trusted.
       return false;
     }
     outlook =

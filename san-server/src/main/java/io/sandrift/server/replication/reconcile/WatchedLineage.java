@@ -89,7 +89,7 @@ final class WatchedLineage {
     unsettled.remove(partition);
   }
 
-  /** What a partition held lately. */
+  /** A partition's recent size. */
   long bytes(int partition, long now) {
     if (sizes == null || now - sizedAt >= SIZES_KNOWN_NANOS) {
       sizes = hosted.extents().bytesByPartition(hosted.layout());

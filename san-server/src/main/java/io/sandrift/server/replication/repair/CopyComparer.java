@@ -81,7 +81,7 @@ public final class CopyComparer implements AutoCloseable {
     return served != asked.get();
   }
 
-  /** Of the last pass; of the one under way once that has found a difference. */
+  /** The report of the last pass, or of the running pass once that has found a difference. */
   public ComparisonReport report() {
     return report;
   }

@@ -57,10 +57,10 @@ public final class RepartitionAgent implements AutoCloseable {
   private final Thread thread = new Thread(this::run, "repartition");
   private final PlanReports reports;
 
-  /** Of moves of plans that aren't over. Touched by the thread only. */
+  /** The failures of moves in unfinished plans. Used by the agent's thread only. */
   private final MoveFailures troubles = new MoveFailures(System::nanoTime);
 
-  /** What holds each plan up, by its id. */
+  /** The reason why each plan waits, by its id. */
   private final Map<Long, String> waiting = new ConcurrentHashMap<>();
 
   private volatile int mostAttempts = MAX_ATTEMPTS;

@@ -86,7 +86,7 @@ final class ReplicaMoves {
         .anyMatch(move -> move.from().equals(self) || orders.status(move).isPresent());
   }
 
-  /** What holds a move up; empty if nothing does. */
+  /** The reason why a move waits; empty if it doesn't. */
   Optional<String> obstacle(Move move) {
     return orders.status(move).map(MoveStatus::obstacle).filter(words -> !words.isEmpty());
   }

@@ -72,7 +72,7 @@ final class ReplicaPace implements JoinPace {
     planned = joins;
   }
 
-  /** What is copied for plans, or last was, in bytes each second. */
+  /** The current or last copy rate for plans, in bytes a second. */
   double movedPerSecond() {
     return movedPerSecond;
   }

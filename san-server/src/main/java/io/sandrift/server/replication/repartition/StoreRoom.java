@@ -5,10 +5,10 @@ import java.io.IOException;
 /** The capacity of this server's store. Safe for all threads. */
 public interface StoreRoom {
 
-  /** What it may hold in all, in bytes. */
+  /** The store's total capacity, in bytes. */
   long capacityBytes() throws IOException;
 
-  /** What new extents can still take, in bytes; space held in reserve isn't free. */
+  /** The bytes that new extents can still take; reserved space isn't free. */
   long freeBytes() throws IOException;
 
   /**

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockUnit {
 
-  // What commands that need their data whole, or copy, compare and repeat, may hold together.
+  // The memory shared by commands that need their data whole, or that copy, compare and
+  // repeat.
   private static final long MAX_HELD_BYTES = 64L << 20;
 
   private static final int LBPME_LBPRZ = 0xc0;

@@ -351,7 +351,7 @@ public final class CheckedFile implements ExtentFile {
     marks.mark(StaleChecksumMap.regionOf(position));
   }
 
-  /** What it doesn't cover of a damaged block stays lost. */
+  /** The part of a damaged block that the write doesn't cover stays lost. */
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     int limit = source.limit();
@@ -647,7 +647,7 @@ public final class CheckedFile implements ExtentFile {
   private void awaitWrites() {
     for (Object lock : locks) {
       synchronized (lock) {
-        // Whoever held it has ended.
+        // The previous holder has finished.
       }
     }
   }

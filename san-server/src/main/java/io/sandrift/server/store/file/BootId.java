@@ -7,7 +7,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What tells one boot of the machine from the next, and so a kill from a power cut. */
+/** Identifies a boot of the machine, and so tells a killed process from a power cut. */
 public final class BootId {
 
   private static final Logger LOG = LoggerFactory.getLogger(BootId.class);

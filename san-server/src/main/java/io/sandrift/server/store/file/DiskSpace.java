@@ -31,10 +31,10 @@ public final class DiskSpace {
   private final long reserveBytes;
   private final AtomicLong nextLook = new AtomicLong();
 
-  /** What there is beyond the reserve; less than 0 when that is in use itself. */
+  /** The free space beyond the reserve; negative if the reserve itself is in use. */
   private volatile long roomBytes;
 
-  /** What the log says. */
+  /** Whether the log's last message said that the disk is full. */
   private volatile boolean isSaidFull;
 
   public DiskSpace(FileLayer layer, Path directory, long reserveBytes, long now) {
@@ -57,7 +57,7 @@ public final class DiskSpace {
     return roomBytes(now) > -reserveBytes / 2;
   }
 
-  /** What {@link #hasRoom} has found last. */
+  /** The last result of {@link #hasRoom}. */
   public boolean hadRoom() {
     return roomBytes > 0;
   }

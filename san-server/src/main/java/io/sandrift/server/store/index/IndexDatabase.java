@@ -57,7 +57,7 @@ public final class IndexDatabase implements AutoCloseable {
   private static final long BLOCK_CACHE_BYTES = 16L * 1024 * 1024;
   private static final long WRITE_BUFFER_BYTES = 16L * 1024 * 1024;
 
-  /** What opening takes of the disk, beside what the log holds. */
+  /** The disk space that opening needs, besides the log's contents. */
   private static final long OPENING_BYTES = 1024 * 1024;
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -127,7 +127,7 @@ public final class Scrubber {
         now.endedMillis() == 0 ? null : Instant.ofEpochMilli(now.endedMillis()));
   }
 
-  /** What it has read since the start. */
+  /** The bytes read since the start. */
   public long readBytes() {
     return readBytes.get();
   }

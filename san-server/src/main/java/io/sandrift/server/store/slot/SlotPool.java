@@ -50,7 +50,7 @@ public final class SlotPool implements Closeable {
   private final AtomicReferenceArray<@Nullable CheckedFile> files =
       new AtomicReferenceArray<>(MAX_FILES);
 
-  /** Of each file that is open. */
+  /** One estimate for each open file. */
   private final AtomicReferenceArray<WritebackEstimate> dirtyRegions =
       new AtomicReferenceArray<>(MAX_FILES);
 
@@ -63,7 +63,7 @@ public final class SlotPool implements Closeable {
   /** Where the search for slots to clear goes on. Guarded by this. */
   private int nextFreed;
 
-  /** Those that read as zeros and may be taken. Guarded by this. */
+  /** The slots that read as zeros and may be taken. Guarded by this. */
   private final BitSet clean = new BitSet();
 
   /** No clean one is below it. Guarded by this. */

@@ -45,7 +45,7 @@ class SafetyRuleTest {
       case OVERLAPPING_WRITES_WAIT -> seed(rule, 13);
       case COPIES_HOLD_THEIR_RANGE -> seed(rule, 6);
       case OLDER_LINKS_ARE_REFUSED -> seed(rule, 477);
-      case OLDER_REIGNS_ARE_REFUSED -> seed(rule, 56);
+      case OLDER_TERMS_ARE_REFUSED -> seed(rule, 56);
       case COPIES_ARE_QUIET_FIRST -> seed(rule, 1002);
       case THE_PRIMARY_WRITES_LAST -> seed(rule, 23);
       case LOST_MEMBERS_ARE_TAKEN_OUT_FIRST -> seed(rule, 0);
@@ -70,11 +70,11 @@ class SafetyRuleTest {
       case FLUSHES_ARE_CONFIRMED -> seed(rule, 313);
       case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
           scene(2, SafetyRuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
-      case READS_END_WITH_THEIR_REIGN -> scene(2, SafetyRuleTest::aStaleReadOutlastsItsPrimary);
+      case READS_END_WITH_THEIR_TERM -> scene(2, SafetyRuleTest::aStaleReadOutlastsItsPrimary);
       case A_NEW_PROCESS_PROMISES -> scene(2, SafetyRuleTest::aSecondaryRestartsWithinItsLease);
       case LEASES_NAME_WHAT_WAS_LEFT -> scene(2, SafetyRuleTest::aReplacedPrimaryRenewsItsLease);
       case A_RESTART_IS_A_TAKEOVER -> scene(2, SafetyRuleTest::aPrimaryRestartsInTheMiddleOfAWrite);
-      case REQUESTS_BELONG_TO_A_REIGN ->
+      case REQUESTS_BELONG_TO_A_TERM ->
           scene(2, SafetyRuleTest::anOldAttemptArrivesWhenTheLeadIsBack);
       case MARKS_OF_BOTH_SIDES_COUNT -> scene(3, SafetyRuleTest::theOnlyCopyWithAWriteReturns);
       case UNFINISHED_WRITES_ARE_SETTLED ->

@@ -89,7 +89,7 @@ final class RepartitionRunCommand implements Runnable {
             ExitCode.USAGE,
             file + " has no plan; 'sandrift repartition plan --save FILE' writes one");
       }
-      // What is only for the reader isn't part of a plan.
+      // Fields that only inform the reader aren't part of a plan.
       plan.remove("expectedSeconds");
       plan.remove("expectedBytesPerSecond");
       return plan;

@@ -62,7 +62,7 @@ final class PropertyOptions {
         .toList();
   }
 
-  /** What the user has said of the properties, and nothing else. */
+  /** Only the properties that the user has given. */
   static ObjectNode asked(CommandSpec command) {
     ObjectNode asked = JsonNodeFactory.instance.objectNode();
     for (VolumeProperty property : VolumeProperties.ALL) {

@@ -36,7 +36,7 @@ import org.apache.zookeeper.data.Stat;
 /** A catalog in memory that can be read and changed by lineage. For one thread; no I/O. */
 final class CatalogDraft {
 
-  /** Of a name that is taken; the rest is for a suffix. */
+  /** The characters of a taken name that are kept; the rest is room for a suffix. */
   private static final int NAME_CHARACTERS_KEPT = 50;
 
   private final NavigableMap<String, SavedZnode> znodes;

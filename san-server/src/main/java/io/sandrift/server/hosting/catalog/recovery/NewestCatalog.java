@@ -110,7 +110,8 @@ final class NewestCatalog {
       }
       if (Collections.disjoint(draft.holders(lineage), ahead)
           && Collections.disjoint(second.holders(lineage), ahead)) {
-        // Its holders never heard of a deletion in the first history, and have used it since.
+        // The lineage's servers never learned of its deletion in the first history, and have
+        // used it since.
         draft.znodes().remove(ZooKeeperVolumeCatalog.deletedPath(lineage));
         draft.take(lineage, second);
       } else {
