@@ -75,9 +75,7 @@ public final class ClusterResource implements AdminResource {
   private void show(Exchange exchange) {
     List<String> problems = new ArrayList<>();
     int mostNames = ListRequest.mostNames(exchange);
-    if (coordination.awaySince().isEmpty()) {
-      redundancies.catchUp();
-    }
+
     List<Member> members = status.members();
     RedundancyQuery.Survey begun = redundancies.survey();
     Map<ServerId, PeerQuestions.Reply> stores = usageQuery.stores();
