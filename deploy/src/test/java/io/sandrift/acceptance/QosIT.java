@@ -96,9 +96,9 @@ class QosIT {
   void aMountedVolumeTakesTheLimitsOfItsNewClass() throws Exception {
     volume("demoted");
     read("demoted", 1, 1, 0);
-    sandrift(0, "volume limit --class bronze --max-iops 2k");
+    sandrift(0, "volume limit --class copper --max-iops 2k");
 
-    sandrift(0, "volume set demoted --service-class bronze");
+    sandrift(0, "volume set demoted --service-class copper");
 
     await()
         .atMost(PATIENCE)
@@ -110,7 +110,7 @@ class QosIT {
                   .contains("sandrift_volume_max_iops{volume=\"demoted\"} 2000");
               assertThat(
                       JSON.readTree(cluster.get(cluster.server(1), "/v1/policies"))
-                          .at("/volumeCounts/bronze")
+                          .at("/volumeCounts/copper")
                           .asInt())
                   .isEqualTo(1);
             });
