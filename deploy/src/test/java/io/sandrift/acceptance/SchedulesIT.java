@@ -65,7 +65,8 @@ class SchedulesIT {
   @Order(4)
   void mistakesAreExplained() {
     assertThat(run(2, "snapshot schedule db --every 1h")).contains("a --keep for each --every");
-    assertThat(run(2, "snapshot schedule db --every hourly --keep 1")).contains("such as 15m");
+    assertThat(run(2, "snapshot schedule db --every often --keep 1"))
+        .contains("no interval", "such as");
     assertThat(run(2, "snapshot schedule db --every 1h --keep 0")).contains("1 snapshot or more");
     assertThat(run(2, "snapshot schedule db --every 1h --keep 1 --every 60m --keep 2"))
         .contains("same interval");
