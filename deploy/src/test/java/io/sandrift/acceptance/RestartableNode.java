@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A server inside the test's process that keeps its ports across restarts, and whose start may wait
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RestartableNode implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
 
   final Path data;
   private final String id;
@@ -100,7 +103,17 @@ final class RestartableNode implements AutoCloseable {
         .atMost(LIMIT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(250))
-        .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
+        .ignoreExceptionsInstanceOf(TimeoutException.class)
+        .untilAsserted(() -> assertThat(attempt(command)).containsPattern(pattern));
+  }
+
+  /** A request that arrives just as the server restarts may get no answer, and is then repeated. */
+  private String attempt(String command) throws Exception {
+    try (Worker thread = new Worker("command-" + id)) {
+      return thread.submit(() -> run(command)).get(ATTEMPT_LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw new AssertionError(e.getCause().getMessage(), e.getCause());
+    }
   }
 
   /** Whether a command of qemu-io succeeds. */
