@@ -198,7 +198,6 @@ class ArchitectureTest {
                   "Worker",
                   "JscsiBlockDevice",
                   "AdminForwarder",
-                  "GossipBench",
                   "ServiceListener",
                   "RequestThreads",
                   "PeerQuestions",

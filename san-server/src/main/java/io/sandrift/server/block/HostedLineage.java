@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.Map;
@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface HostedLineage {
 
-  /** The lineage's current carrier volume. */
-  Volume volume();
+  /** The lineage's current name, size and number of replicas. */
+  LineageSpec spec();
 
   /** The gates through which requests reach the lineage's partitions here. */
   LineageGates owned();
@@ -32,7 +32,7 @@ public interface HostedLineage {
   }
 
   default StripeLayout layout() {
-    return new StripeLayout(volume().fixed().stripeUnitBytes(), volume().fixed().partitions());
+    return new StripeLayout(spec().stripeUnitBytes(), spec().partitions());
   }
 
   /**

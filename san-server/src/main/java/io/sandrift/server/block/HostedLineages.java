@@ -16,17 +16,13 @@ public interface HostedLineages {
 
   List<HostedLineage> allHosted();
 
-  default KnownLineages known() {
-    return KnownLineages.NONE;
-  }
+  KnownLineages known();
 
   /**
    * Opens a volume if it is closed, at its other servers too, and keeps it open for a while. Fails
    * if that isn't possible within seconds.
    */
-  default CompletableFuture<HostedLineage> open(VolumeId id) {
-    return CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
-  }
+  CompletableFuture<HostedLineage> open(VolumeId id);
 
   /** The newest map that this server has of a volume, open or closed. */
   default Optional<PartitionMap> mapOf(VolumeId id) {
@@ -39,6 +35,6 @@ public interface HostedLineages {
    * The lineage's current state, since it may have grown; the argument if it isn't open any more.
    */
   default HostedLineage current(HostedLineage volume) {
-    return hosted(volume.volume().id()).orElse(volume);
+    return hosted(volume.spec().id()).orElse(volume);
   }
 }

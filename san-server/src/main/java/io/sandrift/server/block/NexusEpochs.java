@@ -1,6 +1,6 @@
 package io.sandrift.server.block;
 
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -10,19 +10,19 @@ import java.util.concurrent.CompletableFuture;
 public interface NexusEpochs {
 
   /** Takes the next epoch: from now on this is the nexus's only valid login. */
-  CompletableFuture<Long> take(Volume volume, String nexus);
+  CompletableFuture<Long> take(LineageSpec volume, String nexus);
 
   /** Whether no newer epoch has been taken, as of a moment after this call. */
-  CompletableFuture<Boolean> isCurrent(Volume volume, String nexus, long epoch);
+  CompletableFuture<Boolean> isCurrent(LineageSpec volume, String nexus, long epoch);
 
   /** Ends the login of this epoch. If it is the last one, it can no longer be continued. */
-  void release(Volume volume, String nexus, long epoch);
+  void release(LineageSpec volume, String nexus, long epoch);
 
   /** The valid logins, as of a moment after this call. */
-  CompletableFuture<ValidLogins> logins(Volume volume);
+  CompletableFuture<ValidLogins> logins(LineageSpec volume);
 
   /** The lineage's nexuses that must still be told of lost writes. */
-  default OwedNotices notices(Volume volume) {
+  default OwedNotices notices(LineageSpec volume) {
     return OwedNotices.NONE;
   }
 }

@@ -89,7 +89,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     agreedWith = catalog.listVersion();
     List<Volume> volumes = catalog.list();
     try {
-      // A lineage opens with the carrier of all its volumes.
+      // A lineage opens with the spec of all its volumes.
       thread.submit(() -> volumes.forEach(hosted::count)).get();
       thread.submit(() -> volumes.forEach(this::update)).get();
     } catch (InterruptedException e) {

@@ -140,7 +140,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   public CompletableFuture<IoStatus> flush(VolumeId lineage) {
     return online
         .find(lineage)
-        .or(() -> online.known().find(lineage).flatMap(known -> online.find(known.volume().name())))
+        .or(() -> online.known().find(lineage).flatMap(known -> online.find(known.spec().name())))
         .filter(disk -> disk.opened().filter(OpenLun::use).isEmpty())
         .map(disk -> openDisk(disk).thenCompose(opened -> online.flush(lineage)))
         .orElseGet(() -> online.flush(lineage));

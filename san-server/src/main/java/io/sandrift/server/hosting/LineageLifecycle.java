@@ -3,10 +3,10 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.lineage.Carriers;
 import io.sandrift.volume.lineage.Lineage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ final class LineageLifecycle {
     return List.copyOf(members.getOrDefault(lineage, Map.of()).values());
   }
 
-  /** The volume counts for its lineage's carrier from now on, unless a newer version does. */
+  /** The volume counts for its lineage's spec from now on, unless a newer version does. */
   void count(Volume volume) {
     deserted.remove(volume.lineage());
     Map<VolumeId, Volume> its = members.computeIfAbsent(volume.lineage(), id -> new TreeMap<>());
@@ -76,7 +76,7 @@ final class LineageLifecycle {
     Volume before = its.get(volume.id());
     if (before == null || before.version() < volume.version()) {
       its.put(volume.id(), volume);
-      renewCarrier(volume.lineage());
+      renewSpec(volume.lineage());
     }
   }
 
@@ -100,7 +100,7 @@ final class LineageLifecycle {
       return open(id).lineage();
     }
     if (!online.known().contains(id)) {
-      opener.place(carrier(id));
+      opener.place(spec(id));
     }
     return online.known().lineage(id);
   }
@@ -115,7 +115,7 @@ final class LineageLifecycle {
       throw new CatalogException("this server knows no volume " + id);
     }
     try {
-      OpenLineage opened = opener.open(carrier(id));
+      OpenLineage opened = opener.open(spec(id));
       opened.keepFor(LEAST_OPEN);
       online.put(opened);
       return opened;
@@ -131,7 +131,7 @@ final class LineageLifecycle {
     OpenLineage opened = open(id);
     if (wasClosed) {
       opened.replicas().forEachReplica(Replica::resume);
-      log.debug("Volume '{}' is open", opened.volume().name());
+      log.debug("Volume '{}' is open", opened.spec().name());
     }
     return opened;
   }
@@ -149,7 +149,7 @@ final class LineageLifecycle {
     }
     online.removeLineage(id);
     opener.close(open);
-    log.debug("Volume '{}' is closed", open.volume().name());
+    log.debug("Volume '{}' is closed", open.spec().name());
     return true;
   }
 
@@ -171,7 +171,7 @@ final class LineageLifecycle {
       deserted.put(id, volume);
       endIfOver(volume);
     } else {
-      renewCarrier(id);
+      renewSpec(id);
       opener.forgetNexuses(volume);
     }
   }
@@ -203,11 +203,11 @@ final class LineageLifecycle {
     }
   }
 
-  private void renewCarrier(VolumeId id) {
-    online.lineage(id).ifPresent(open -> open.become(carrier(id)));
+  private void renewSpec(VolumeId id) {
+    online.lineage(id).ifPresent(open -> open.become(spec(id)));
   }
 
-  private Volume carrier(VolumeId id) {
-    return Carriers.of(volumesOf(id)).get(0);
+  private LineageSpec spec(VolumeId id) {
+    return LineageSpec.of(volumesOf(id));
   }
 }

@@ -6,10 +6,10 @@ import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
-import io.sandrift.volume.lineage.Carriers;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.util.List;
@@ -29,16 +29,10 @@ record MirroredLineages(CatalogMirror mirror, ExtentStore store) implements Know
         .map(
             map ->
                 new KnownLineage(
-                    carrier(members),
+                    LineageSpec.of(members),
                     map,
                     lineageOrPlain(id),
                     store.find(id).map(ExtentUsage.class::cast)));
-  }
-
-  private static Volume carrier(List<Volume> members) {
-    return members.size() == 1 && !members.get(0).isClone()
-        ? members.get(0)
-        : Carriers.of(members).get(0);
   }
 
   /** Background work leaves a plain lineage alone, which suits one that can't be read. */

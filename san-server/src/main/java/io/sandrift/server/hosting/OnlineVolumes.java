@@ -47,7 +47,7 @@ public final class OnlineVolumes implements HostedLineages {
   private final Set<VolumeId> unusable = new HashSet<>();
   private final KnownLineages known;
   private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
-      HostedLineages.super::open;
+      id -> CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
@@ -202,8 +202,8 @@ public final class OnlineVolumes implements HostedLineages {
   }
 
   synchronized void put(OpenLineage lineage) {
-    lineages.put(lineage.volume().id(), lineage);
-    unopened.remove(lineage.volume().id());
+    lineages.put(lineage.spec().id(), lineage);
+    unopened.remove(lineage.spec().id());
   }
 
   /** Records that a volume is online, or has changed. */
@@ -211,7 +211,7 @@ public final class OnlineVolumes implements HostedLineages {
     Volume volume = disk.volume();
     if (!disk.disk().isSnapshot()) {
       named.put(volume.name(), disk);
-      if (volumes.put(volume.id(), disk) == null) {}
+      volumes.put(volume.id(), disk);
 
     } else if (!contains(disk)) {
       snapshots.computeIfAbsent(volume.id(), id -> new ArrayList<>()).add(disk);

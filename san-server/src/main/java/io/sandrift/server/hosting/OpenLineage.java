@@ -16,7 +16,7 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerPrimary;
 import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
@@ -73,7 +73,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   private final PeerLinks links;
   private final NexusEpochs epochs;
   private final Duration patience;
-  private volatile Volume volume;
+  private volatile LineageSpec volume;
 
   /** The logins at this server, until nothing that they wrote can reach a primary any more. */
   private final Map<NexusLogin, Route> logins = new ConcurrentHashMap<>();
@@ -81,7 +81,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   private final AtomicLong keptUntilNanos = new AtomicLong(System.nanoTime());
 
   OpenLineage(
-      Volume volume,
+      LineageSpec volume,
       ServerId self,
       StripeLayout layout,
       LineageGates owned,
@@ -112,7 +112,7 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
   }
 
   @Override
-  public Volume volume() {
+  public LineageSpec spec() {
     return volume;
   }
 
@@ -143,8 +143,8 @@ final class OpenLineage implements ClosableLineage, AutoCloseable {
     }
   }
 
-  /** Takes up a changed carrier volume. */
-  void become(Volume changed) {
+  /** Takes up a changed name, size or number of replicas. */
+  void become(LineageSpec changed) {
     volume = changed;
     replicas.become(changed);
   }

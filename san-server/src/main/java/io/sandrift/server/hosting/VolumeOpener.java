@@ -12,6 +12,7 @@ import io.sandrift.server.replication.Replication;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
@@ -93,13 +94,13 @@ public final class VolumeOpener {
   }
 
   /**
-   * Opens the lineage of a carrier, placing its partitions first if nobody has yet, and serves this
-   * server's share of it to the others. Blocks on ZooKeeper.
+   * Opens a lineage, placing its partitions first if nobody has yet, and serves this server's share
+   * of it to the others. Blocks on ZooKeeper.
    */
-  OpenLineage open(Volume volume) throws StoreException {
+  OpenLineage open(LineageSpec volume) throws StoreException {
     PartitionMap map = place(volume);
-    int unitBytes = volume.fixed().stripeUnitBytes();
-    StripeLayout layout = new StripeLayout(unitBytes, volume.fixed().partitions());
+    int unitBytes = volume.stripeUnitBytes();
+    StripeLayout layout = new StripeLayout(unitBytes, volume.partitions());
     LineageStore replica = store.replica(volume.id(), unitBytes);
     LineageGates share = owned.get(volume.id());
     if (share == null) {
@@ -126,13 +127,13 @@ public final class VolumeOpener {
   }
 
   /** A lineage's map; places its partitions if nobody has yet. Blocks on ZooKeeper. */
-  PartitionMap place(Volume volume) {
+  PartitionMap place(LineageSpec volume) {
     return maps.findOrPlace(volume, () -> placement(volume));
   }
 
   /** Closes a lineage whose gates are retired. Blocks on the disk. */
   void close(OpenLineage lineage) throws InterruptedException {
-    VolumeId id = lineage.volume().id();
+    VolumeId id = lineage.spec().id();
     peers.withdraw(id);
     lineage.close();
     owned.remove(id);
@@ -188,9 +189,9 @@ public final class VolumeOpener {
     replication.delete(id);
   }
 
-  private List<PartitionEntry> placement(Volume volume) {
+  private List<PartitionEntry> placement(LineageSpec volume) {
     return new RendezvousPlacement(weights.get())
-        .place(volume.id(), volume.fixed().partitions()).stream()
+        .place(volume.id(), volume.partitions()).stream()
             .map(server -> PartitionEntry.first(List.of(server)))
             .toList();
   }

@@ -73,7 +73,7 @@ final class MeasuredNode implements MeasuredServer {
       for (PartitionActivity partition : volume.owned().activity()) {
         resources.add(
             new MeasuredResource(
-                volume.volume().id() + "/" + partition.partition(),
+                volume.spec().id() + "/" + partition.partition(),
                 partition.operations(),
                 partition.bytes(),
                 partition.underWay()));

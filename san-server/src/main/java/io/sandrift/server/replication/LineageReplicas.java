@@ -10,7 +10,7 @@ import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Reply;
 import io.sandrift.server.replication.protocol.RequestOutcome;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -51,7 +51,7 @@ public final class LineageReplicas {
   private final OwedNotices notices;
   private final BatchedTask noticeListings;
   private final Set<Reply> awaited = new HashSet<>();
-  private volatile Volume volume;
+  private volatile LineageSpec volume;
   private volatile int minInSync;
   private volatile @Nullable LineageMaps maps;
 
@@ -66,7 +66,7 @@ public final class LineageReplicas {
 
   LineageReplicas(
       ReplicationContext context,
-      Volume volume,
+      LineageSpec volume,
       PartitionMap map,
       LineageStorage store,
       LineageGates owned,
@@ -129,9 +129,9 @@ public final class LineageReplicas {
   }
 
   /** The volume's properties have changed. */
-  public void become(Volume changed) {
+  public void become(LineageSpec changed) {
     volume = changed;
-    minInSync = Math.min(changed.live().minInSync(), changed.live().replicas());
+    minInSync = Math.min(changed.minInSync(), changed.replicas());
   }
 
   /** Has the gates and the replicas take up a newer map. */
@@ -175,7 +175,7 @@ public final class LineageReplicas {
             .log("Volume '{}' goes on without its copies at {}", volume.name(), server);
       }
     }
-    if (behind.isEmpty() && !behindBefore.isEmpty() && volume.live().replicas() > 1) {
+    if (behind.isEmpty() && !behindBefore.isEmpty() && volume.replicas() > 1) {
       LOG.atLevel(unlessEmpty(Level.INFO))
           .log("Volume '{}': all copies are in sync", volume.name());
     }

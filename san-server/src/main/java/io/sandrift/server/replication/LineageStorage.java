@@ -8,7 +8,7 @@ import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.LineageStore;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,7 +28,7 @@ record LineageStorage(
     implements IdleSync.Disk {
 
   static LineageStorage of(
-      Volume volume,
+      LineageSpec volume,
       LineageStore extents,
       LineageLedger ledger,
       DiskWatch watch,
@@ -36,7 +36,7 @@ record LineageStorage(
       ReplicaLoop loop) {
     BatchedTask syncs = new BatchedTask(loop, then -> flush(extents, then));
     return new LineageStorage(
-        new StripeLayout(volume.fixed().stripeUnitBytes(), volume.fixed().partitions()),
+        new StripeLayout(volume.stripeUnitBytes(), volume.partitions()),
         extents,
         ledger,
         watch,

@@ -17,7 +17,7 @@ import io.sandrift.server.replication.protocol.Replicas;
 import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.partition.PartitionMap;
@@ -142,7 +142,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** Takes up a volume, or finds it again. Blocks on the disk. */
   public LineageReplicas open(
-      Volume volume,
+      LineageSpec volume,
       PartitionMap map,
       LineageStore extents,
       LineageGates owned,

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  * One server's part of a volume: its store in memory, its gates, and a client that has logged in
  * there.
  */
-public final class MemoryLineage implements HostedLineage, HostedLineages {
+public final class MemoryLineage implements HostedLineage, AllOpenLineages {
 
   /** Where maps come from; empty when the volume has none any more. */
   private final Supplier<Optional<PartitionMap>> newest;
@@ -74,8 +75,8 @@ public final class MemoryLineage implements HostedLineage, HostedLineages {
   }
 
   @Override
-  public Volume volume() {
-    return volume;
+  public LineageSpec spec() {
+    return LineageSpec.of(volume);
   }
 
   /** The test may change it. */

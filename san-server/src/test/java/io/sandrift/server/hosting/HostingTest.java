@@ -32,6 +32,7 @@ import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -357,7 +358,9 @@ class HostingTest {
     Volume volume = catalog.create(SPEC).volume();
     PartitionEntry elsewhere = PartitionEntry.first(List.of(new ServerId("beta")));
     new PartitionMaps(zookeeper)
-        .findOrPlace(volume, () -> Collections.nCopies(SPEC.fixed().partitions(), elsewhere));
+        .findOrPlace(
+            LineageSpec.of(volume),
+            () -> Collections.nCopies(SPEC.fixed().partitions(), elsewhere));
     try (Hosting volumes = volumes()) {
       volumes.start(() -> {});
       assertThat(volumes.served(volume.id()).online()).isTrue();
@@ -432,7 +435,7 @@ class HostingTest {
       catalog.delete(volume.name());
       assertThat(volumes.awaitGone(volume.id(), SOON)).isTrue();
       assertThat(store.volumes()).containsExactly(volume.id());
-      assertThat(online.hosted(volume.id()).orElseThrow().volume().name()).isEqualTo(clone.name());
+      assertThat(online.hosted(volume.id()).orElseThrow().spec().name()).isEqualTo(clone.name());
       write(presentation.device(clone));
 
       catalog.delete(clone.name());
@@ -487,7 +490,7 @@ class HostingTest {
       Volume grown = catalog.grow(clone.name(), 8 << 20).orElseThrow();
 
       assertThat(volumes.awaitOnline(grown, SOON)).isTrue();
-      assertThat(online.hosted(volume.id()).orElseThrow().volume().sizeBytes()).isEqualTo(8 << 20);
+      assertThat(online.hosted(volume.id()).orElseThrow().spec().sizeBytes()).isEqualTo(8 << 20);
       assertThat(presentation.device(volume).length()).isEqualTo(4 << 20);
     }
   }
@@ -600,7 +603,7 @@ class HostingTest {
     Volume volume = catalog.create(SPEC).volume();
     new PartitionMaps(zookeeper)
         .findOrPlace(
-            volume,
+            LineageSpec.of(volume),
             () ->
                 Collections.nCopies(
                     SPEC.fixed().partitions(), PartitionEntry.first(List.of(SELF))));

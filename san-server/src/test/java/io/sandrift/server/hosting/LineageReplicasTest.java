@@ -21,6 +21,7 @@ import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
 import io.sandrift.server.replication.protocol.Range;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -180,7 +181,7 @@ class LineageReplicasTest {
   void aNewPrimaryShutsOutALoginThatWasReplacedWithoutItsKnowing() {
     place(A, B);
     NexusGate older = gate(B, "moved");
-    new NexusEpochZnodes(zookeeper, "elsewhere").take(volume, "moved").join();
+    new NexusEpochZnodes(zookeeper, "elsewhere").take(LineageSpec.of(volume), "moved").join();
 
     lead(B);
     write(0, BLOCK);
@@ -379,8 +380,9 @@ class LineageReplicasTest {
         .get(A)
         .volume()
         .become(
-            volume.changed(
-                JsonNodeFactory.instance.objectNode().put("replicas", 2).put("minInSync", 2)));
+            LineageSpec.of(
+                volume.changed(
+                    JsonNodeFactory.instance.objectNode().put("replicas", 2).put("minInSync", 2))));
     servers.get(B).pauseReplicas();
     CompletableFuture<Void> written = CompletableFuture.runAsync(() -> write(0, BLOCK));
     awaitInSync(1);
@@ -475,7 +477,8 @@ class LineageReplicasTest {
 
   /** A new login's gate at one server alone. */
   private NexusGate gate(ServerId server, String nexus) {
-    long epoch = new NexusEpochZnodes(zookeeper, "elsewhere").take(volume, nexus).join();
+    long epoch =
+        new NexusEpochZnodes(zookeeper, "elsewhere").take(LineageSpec.of(volume), nexus).join();
     CompletableFuture<NexusGate> gate = new CompletableFuture<>();
     servers.get(server).volume().owned().open(nexus, epoch, 0, null, gate::complete);
     return gate.join();

@@ -25,6 +25,7 @@ import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreOptions;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.partition.EntryChanges;
 import java.net.InetSocketAddress;
@@ -116,7 +117,7 @@ public final class StorageServer implements AutoCloseable {
   }
 
   public void open(Volume opened) throws Exception {
-    volume = opener.open(opened);
+    volume = opener.open(LineageSpec.of(opened));
     disk = opener.open(volume, new PublishedLun(new LunSpec(opened, null)));
   }
 
@@ -160,7 +161,7 @@ public final class StorageServer implements AutoCloseable {
     }
     isDown = true;
     resume();
-    replication.forget(volume.volume().id());
+    replication.forget(volume.spec().id());
     links.close();
     peers.close();
     disk.close();

@@ -290,10 +290,11 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
    *
    * @throws Exception if ZooKeeper doesn't answer
    */
-  public static boolean has(CuratorFramework zookeeper, Volume volume) throws Exception {
+  public static boolean has(CuratorFramework zookeeper, VolumeName name, VolumeId id)
+      throws Exception {
     try {
-      byte[] data = zookeeper.getData().forPath(path(volume.name()));
-      return VolumeJson.decode(data, 0).id().equals(volume.id());
+      byte[] data = zookeeper.getData().forPath(path(name));
+      return VolumeJson.decode(data, 0).id().equals(id);
     } catch (KeeperException.NoNodeException e) {
       return false;
     }

@@ -237,7 +237,7 @@ public final class Lineages {
   private void awaitOwnMap(Volume volume) throws Exception {
     long deadline = System.nanoTime() + migrationLimit.toNanos();
     while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {
-      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume)) {
+      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.name(), volume.id())) {
         throw LineageRules.noVolume(volume.name());
       }
       if (System.nanoTime() - deadline >= 0) {

@@ -2,6 +2,7 @@ package io.sandrift.volume.partition;
 
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -53,7 +54,7 @@ public final class PartitionMaps {
    * @param placement the first entry of each partition, as many as the volume has partitions
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume doesn't exist any more
    */
-  public PartitionMap findOrPlace(Volume volume, Supplier<List<PartitionEntry>> placement) {
+  public PartitionMap findOrPlace(LineageSpec volume, Supplier<List<PartitionEntry>> placement) {
     String path = path(volume.name());
     catchUp(volume.name());
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -62,21 +63,18 @@ public final class PartitionMaps {
         makeParents(volume.name(), volume.id());
       }
       Optional<PartitionMap> found = stored.map(StoredMap::map);
-      if (found.isPresent() && found.get().volume().equals(volume.lineage())) {
+      if (found.isPresent() && found.get().volume().equals(volume.id())) {
         return found.get();
       }
-      Optional<StoredMap> shared = readShared(volume.name(), volume.lineage());
+      Optional<StoredMap> shared = readShared(volume.name(), volume.id());
       if (shared.isPresent()) {
         return shared.get().map();
       }
       requireThere(volume);
-      if (volume.isClone()) {
-        throw missing(volume.name(), volume.lineage());
-      }
       PartitionMap placed = new PartitionMap(volume.id(), 0, placement.get());
-      if (placed.size() != volume.fixed().partitions()) {
+      if (placed.size() != volume.partitions()) {
         throw new IllegalArgumentException(
-            "placement gave " + placed.size() + " entries for " + volume.spec());
+            "placement gave " + placed.size() + " entries for " + volume);
       }
       try {
         place(path, placed, found);
@@ -151,9 +149,9 @@ public final class PartitionMaps {
    * Checks that the volume exists by reading its record, because the mark of a deletion may be gone
    * already.
    */
-  private void requireThere(Volume volume) {
+  private void requireThere(LineageSpec volume) {
     try {
-      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume)) {
+      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.name(), volume.id())) {
         throw new CatalogException("volume '" + volume.name() + "' doesn't exist any more");
       }
     } catch (Exception e) {

@@ -8,7 +8,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 /**
  * One copy of a partition goes from one server to another.
  *
- * @param volume the name of the carrier when the plan was made
+ * @param volume the name of the lineage when the plan was made
  * @param volumeId of the lineage
  * @param partition 0 or more
  * @param bytes the bytes to copy, as of the time when the plan was made

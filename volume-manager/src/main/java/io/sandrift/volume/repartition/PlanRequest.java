@@ -1,10 +1,10 @@
 package io.sandrift.volume.repartition;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.lineage.Carriers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,20 +54,21 @@ public record PlanRequest(
   }
 
   /**
-   * Returns a copy that names the carriers of the named volumes. A name that none of the given
+   * Returns a copy that names the lineages of the named volumes. A name that none of the given
    * volumes has is kept.
    */
-  public PlanRequest forCarriersOf(Collection<Volume> all) {
+  public PlanRequest forLineagesOf(Collection<Volume> all) {
     Map<VolumeId, VolumeName> byLineage =
-        Carriers.of(all).stream().collect(Collectors.toMap(Volume::id, Volume::name));
-    Map<VolumeName, VolumeName> carriers = new HashMap<>();
-    all.forEach(volume -> carriers.put(volume.name(), byLineage.get(volume.lineage())));
+        LineageSpec.allOf(all).stream()
+            .collect(Collectors.toMap(LineageSpec::id, LineageSpec::name));
+    Map<VolumeName, VolumeName> lineageNames = new HashMap<>();
+    all.forEach(volume -> lineageNames.put(volume.name(), byLineage.get(volume.lineage())));
     return new PlanRequest(
         add,
         remove,
         rebalance,
         volumes.stream()
-            .map(name -> carriers.getOrDefault(name, name))
+            .map(name -> lineageNames.getOrDefault(name, name))
             .collect(Collectors.toSet()));
   }
 

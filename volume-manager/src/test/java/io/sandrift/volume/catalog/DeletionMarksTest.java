@@ -156,7 +156,7 @@ class DeletionMarksTest {
     Volume volume = catalog.create(VolumeSpec.of(new VolumeName(name), 1 << 20)).volume();
     new PartitionMaps(zookeeper)
         .findOrPlace(
-            volume,
+            LineageSpec.of(volume),
             () ->
                 Collections.nCopies(
                     volume.fixed().partitions(), PartitionEntry.first(List.of(owner))));

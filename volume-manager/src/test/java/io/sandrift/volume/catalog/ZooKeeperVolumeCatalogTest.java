@@ -147,7 +147,7 @@ class ZooKeeperVolumeCatalogTest {
   @Test
   void deletingAVolumeDeletesAllZnodesBeneathIt() throws Exception {
     Volume volume = catalog.create(SPEC).volume();
-    maps.findOrPlace(volume, () -> entries(ALPHA));
+    maps.findOrPlace(LineageSpec.of(volume), () -> entries(ALPHA));
     assertThat(catalog.delete(NAME)).contains(volume);
     assertThat(zookeeper.checkExists().forPath("/sandrift/volumes/demo")).isNull();
   }
@@ -190,7 +190,7 @@ class ZooKeeperVolumeCatalogTest {
           }
         });
     await().atMost(SOON).until(() -> heard.size() == 1);
-    maps.findOrPlace(volume, () -> entries(ALPHA));
+    maps.findOrPlace(LineageSpec.of(volume), () -> entries(ALPHA));
     catalog.grow(NAME, 2L << 30);
     await().atMost(SOON).until(() -> heard.size() == 2);
     catalog.delete(NAME);
@@ -242,8 +242,8 @@ class ZooKeeperVolumeCatalogTest {
   @Test
   void theFirstPlacementOfAMapWins() {
     Volume volume = catalog.create(SPEC).volume();
-    PartitionMap first = maps.findOrPlace(volume, () -> entries(ALPHA));
-    PartitionMap second = maps.findOrPlace(volume, () -> entries(BETA));
+    PartitionMap first = maps.findOrPlace(LineageSpec.of(volume), () -> entries(ALPHA));
+    PartitionMap second = maps.findOrPlace(LineageSpec.of(volume), () -> entries(BETA));
     assertThat(second).isEqualTo(first);
   }
 
@@ -252,10 +252,10 @@ class ZooKeeperVolumeCatalogTest {
     Volume old = catalog.create(SPEC).volume();
     catalog.delete(NAME);
     Volume volume = catalog.create(SPEC).volume();
-    assertThatThrownBy(() -> maps.findOrPlace(old, () -> entries(ALPHA)))
+    assertThatThrownBy(() -> maps.findOrPlace(LineageSpec.of(old), () -> entries(ALPHA)))
         .isInstanceOf(CatalogException.class)
         .hasMessageContaining("doesn't exist any more");
-    PartitionMap map = maps.findOrPlace(volume, () -> entries(BETA));
+    PartitionMap map = maps.findOrPlace(LineageSpec.of(volume), () -> entries(BETA));
     assertThat(map.volume()).isEqualTo(volume.id());
     assertThat(map.servers()).containsExactly(BETA);
   }
@@ -263,7 +263,7 @@ class ZooKeeperVolumeCatalogTest {
   @Test
   void onlyTheFirstOfTwoChangesToOneMapVersionIsMade() {
     Volume volume = catalog.create(SPEC).volume();
-    PartitionMap map = maps.findOrPlace(volume, () -> entries(ALPHA));
+    PartitionMap map = maps.findOrPlace(LineageSpec.of(volume), () -> entries(ALPHA));
     PartitionMap moved = map.moved(3, List.of(BETA), List.of(BETA));
     PartitionMap other = map.moved(4, List.of(BETA), List.of(BETA));
     assertThat(maps.replace(NAME, moved).orElseThrow().entry(3).epoch()).isEqualTo(2);
@@ -274,7 +274,7 @@ class ZooKeeperVolumeCatalogTest {
   void aMapOfAVolumeThatIsGoneCantBePlaced() {
     Volume volume = catalog.create(SPEC).volume();
     catalog.delete(NAME);
-    assertThatThrownBy(() -> maps.findOrPlace(volume, () -> entries(ALPHA)))
+    assertThatThrownBy(() -> maps.findOrPlace(LineageSpec.of(volume), () -> entries(ALPHA)))
         .isInstanceOf(CatalogException.class)
         .hasMessageContaining("doesn't exist any more");
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -146,14 +147,14 @@ class ClonesTest extends WithLineages {
   }
 
   @Test
-  void aCarrierHasTheOldestNameAndTheLargestSize() {
+  void aLineageHasTheOldestNameAndTheLargestSize() {
     Volume test = cloned("test");
     now = now.plusSeconds(1);
     catalog.grow(cloned("later").name(), 8 << 20);
     catalog.delete(db.name());
-    assertThat(Carriers.of(catalog.list()))
+    assertThat(LineageSpec.allOf(catalog.list()))
         .singleElement()
-        .extracting(Volume::id, Volume::name, Volume::sizeBytes)
+        .extracting(LineageSpec::id, LineageSpec::name, LineageSpec::sizeBytes)
         .containsExactly(db.id(), test.name(), 8L << 20);
   }
 
@@ -163,10 +164,10 @@ class ClonesTest extends WithLineages {
     catalog.delete(db.name());
     Volume stranger = placed("db");
     PartitionMap strangers = maps.find(stranger.name()).orElseThrow();
-    PartitionMap shared = maps.findOrPlace(db, List::of);
+    PartitionMap shared = maps.findOrPlace(LineageSpec.of(db), List::of);
     PartitionMap moved =
         maps.replace(db.name(), shared.moved(0, List.of(B), List.of(B))).orElseThrow();
-    assertThat(maps.findOrPlace(test, List::of)).isEqualTo(moved);
+    assertThat(maps.findOrPlace(LineageSpec.of(test), List::of)).isEqualTo(moved);
     assertThat(maps.follower(db.name(), shared, map -> {}).refresh(shared).join()).isEqualTo(moved);
     assertThat(maps.findAll(List.of(db, test, stranger)))
         .isEqualTo(Map.of(db.id(), moved, test.id(), moved, stranger.id(), strangers));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -60,7 +61,7 @@ class MapMigrationTest extends WithZooKeeper {
     moveToB(volume, 0);
     PartitionMap before = moveToB(volume, 1);
     migrate();
-    assertThat(maps.findOrPlace(volume, List::of)).isEqualTo(before);
+    assertThat(maps.findOrPlace(LineageSpec.of(volume), List::of)).isEqualTo(before);
     maps.replace(volume.name(), before.moved(2, List.of(B), List.of(B)));
     assertThat(mapOf(volume).version()).isEqualTo(3);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -57,7 +58,7 @@ class PartitionMapFollowerTest {
     catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
     maps = new PartitionMaps(zookeeper);
     volume = catalog.create(SPEC).volume();
-    first = maps.findOrPlace(volume, () -> allAt(A));
+    first = maps.findOrPlace(LineageSpec.of(volume), () -> allAt(A));
   }
 
   @AfterEach
@@ -129,7 +130,7 @@ class PartitionMapFollowerTest {
       follower.start();
       catalog.delete(SPEC.name());
       Volume namesake = catalog.create(SPEC).volume();
-      PartitionMap others = maps.findOrPlace(namesake, () -> allAt(B));
+      PartitionMap others = maps.findOrPlace(LineageSpec.of(namesake), () -> allAt(B));
       maps.replace(SPEC.name(), others.moved(0, List.of(A), List.of(A)));
       assertThat(get(follower.refresh(first))).isEqualTo(first);
       assertThat(heard).isEmpty();
@@ -140,8 +141,8 @@ class PartitionMapFollowerTest {
   void aServerThatIsLateDoesNotReplaceTheMapOfANamesake() throws Exception {
     catalog.delete(SPEC.name());
     Volume namesake = catalog.create(SPEC).volume();
-    PartitionMap theirs = maps.findOrPlace(namesake, () -> allAt(B));
-    assertThatThrownBy(() -> maps.findOrPlace(volume, () -> allAt(A)))
+    PartitionMap theirs = maps.findOrPlace(LineageSpec.of(namesake), () -> allAt(B));
+    assertThatThrownBy(() -> maps.findOrPlace(LineageSpec.of(volume), () -> allAt(A)))
         .isInstanceOf(CatalogException.class)
         .hasMessageContaining("doesn't exist any more");
     assertThat(maps.find(SPEC.name())).contains(theirs);
@@ -150,9 +151,10 @@ class PartitionMapFollowerTest {
   @Test
   void aLateServerDoesNotReplaceANamesakesMapAfterTheMarkIsGone() throws Exception {
     catalog.delete(SPEC.name());
-    PartitionMap theirs = maps.findOrPlace(catalog.create(SPEC).volume(), () -> allAt(B));
+    PartitionMap theirs =
+        maps.findOrPlace(LineageSpec.of(catalog.create(SPEC).volume()), () -> allAt(B));
     zookeeper.delete().forPath(ZooKeeperVolumeCatalog.deletedPath(volume.id()));
-    assertThatThrownBy(() -> maps.findOrPlace(volume, () -> allAt(A)))
+    assertThatThrownBy(() -> maps.findOrPlace(LineageSpec.of(volume), () -> allAt(A)))
         .isInstanceOf(CatalogException.class)
         .hasMessageContaining("doesn't exist any more");
     assertThat(maps.find(SPEC.name())).contains(theirs);
@@ -162,7 +164,7 @@ class PartitionMapFollowerTest {
   void aServerThatIsLateDoesNotPlaceTheMapOfANamesakeFirst() {
     catalog.delete(SPEC.name());
     catalog.create(SPEC);
-    assertThatThrownBy(() -> maps.findOrPlace(volume, () -> allAt(A)))
+    assertThatThrownBy(() -> maps.findOrPlace(LineageSpec.of(volume), () -> allAt(A)))
         .isInstanceOf(CatalogException.class);
     assertThat(maps.find(SPEC.name())).isEmpty();
   }
@@ -175,7 +177,7 @@ class PartitionMapFollowerTest {
         .create()
         .forPath(
             PartitionMaps.path(SPEC.name()), PartitionMapJson.encode(StoredMap.beneathName(first)));
-    PartitionMap placed = maps.findOrPlace(namesake, () -> allAt(B));
+    PartitionMap placed = maps.findOrPlace(LineageSpec.of(namesake), () -> allAt(B));
     assertThat(placed.volume()).isEqualTo(namesake.id());
     assertThat(maps.find(SPEC.name())).contains(placed);
   }
@@ -187,9 +189,11 @@ class PartitionMapFollowerTest {
     List<CompletableFuture<PartitionMap>> all =
         List.of(A, B, new ServerId("c"), new ServerId("d")).stream()
             .map(
-                id -> CompletableFuture.supplyAsync(() -> maps.findOrPlace(fresh, () -> allAt(id))))
+                id ->
+                    CompletableFuture.supplyAsync(
+                        () -> maps.findOrPlace(LineageSpec.of(fresh), () -> allAt(id))))
             .toList();
-    PartitionMap winner = maps.findOrPlace(fresh, () -> allAt(A));
+    PartitionMap winner = maps.findOrPlace(LineageSpec.of(fresh), () -> allAt(A));
     for (CompletableFuture<PartitionMap> each : all) {
       assertThat(get(each)).isEqualTo(winner);
     }
@@ -200,7 +204,7 @@ class PartitionMapFollowerTest {
     int before = watches();
     for (int i = 0; i < 100; i++) {
       Volume gone = catalog.create(VolumeSpec.of(new VolumeName("gone-" + i), 1 << 20)).volume();
-      PartitionMap map = maps.findOrPlace(gone, () -> allAt(A));
+      PartitionMap map = maps.findOrPlace(LineageSpec.of(gone), () -> allAt(A));
       try (PartitionMapFollower follower =
           new PartitionMapFollower(zookeeper, gone.name(), map, newer -> {})) {
         follower.start();

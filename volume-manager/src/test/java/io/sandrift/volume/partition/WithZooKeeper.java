@@ -1,6 +1,7 @@
 package io.sandrift.volume.partition;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -58,7 +59,8 @@ public abstract class WithZooKeeper {
   /** A volume with all partitions at A. */
   protected Volume placed(String name) {
     Volume volume = catalog.create(VolumeSpec.of(new VolumeName(name), 1 << 20)).volume();
-    maps.findOrPlace(volume, () -> Collections.nCopies(volume.fixed().partitions(), at(1, A)));
+    maps.findOrPlace(
+        LineageSpec.of(volume), () -> Collections.nCopies(volume.fixed().partitions(), at(1, A)));
     return volume;
   }
 

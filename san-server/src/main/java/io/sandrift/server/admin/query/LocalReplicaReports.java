@@ -46,7 +46,7 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
     Map<HostedLineage, Map<Integer, Report.Replica>> notable = new HashMap<>();
     for (HostedLineage volume : volumes.allHosted()) {
       Map<Integer, Report.Replica> its = notable(volume);
-      int wanted = volume.volume().live().replicas();
+      int wanted = volume.spec().replicas();
       if (!its.isEmpty() || held(volume).anyMatch(entry -> entry.inSync().size() < wanted)) {
         notable.put(volume, its);
       }
@@ -58,17 +58,17 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
     notable.forEach(
         (volume, its) ->
             reports.put(
-                volume.volume().id().toString(),
+                volume.spec().id().toString(),
                 new Report(
                     its,
                     partitionBytes(volume),
                     Math.round(ratePerWeight * weight(its)),
                     null,
-                    withoutRoom(volume.volume().id()))));
+                    withoutRoom(volume.spec().id()))));
     if (hasDiskFailed.getAsBoolean()) {
       volumes
           .allHosted()
-          .forEach(volume -> add(reports, volume.volume().id(), Report.Fault.DISK_FAILED));
+          .forEach(volume -> add(reports, volume.spec().id(), Report.Fault.DISK_FAILED));
       volumes.known().ids().forEach(id -> add(reports, id, Report.Fault.DISK_FAILED));
     }
     volumes.unopened().forEach(id -> add(reports, id, Report.Fault.NOT_OPENED));
@@ -83,7 +83,7 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
   private Map<Integer, Report.Replica> notable(HostedLineage volume) {
     PartitionMap map = volume.map();
     Map<Integer, Report.Replica> notable = new HashMap<>();
-    for (ReplicaStatus standing : replicas.standings(volume.volume().id())) {
+    for (ReplicaStatus standing : replicas.standings(volume.spec().id())) {
       if (!isWhole(map.entry(standing.partition()), standing)) {
         long bytes = standing.bytesToCopy().values().stream().mapToLong(Long::longValue).sum();
         notable.put(
@@ -111,7 +111,7 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
   }
 
   private long partitionBytes(HostedLineage volume) {
-    return served.served(volume.volume().id()).allocatedBytes() / Math.max(1, held(volume).count());
+    return served.served(volume.spec().id()).allocatedBytes() / Math.max(1, held(volume).count());
   }
 
   private Stream<PartitionEntry> held(HostedLineage volume) {

@@ -1,9 +1,9 @@
 package io.sandrift.server.admin.query;
 
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Branch;
-import io.sandrift.volume.lineage.Carriers;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -37,7 +37,7 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
   }
 
   public VolumeName oldest() {
-    return Carriers.oldest(volumes).name();
+    return LineageSpec.oldest(volumes).name();
   }
 
   /** The point that a volume was cloned from, however often it was rolled back since. */

@@ -272,7 +272,12 @@ public final class RedundancyQuery {
           .flatMap(reports -> reports.keySet().stream())
           .distinct()
           .flatMap(lineage -> volumes.hosted(VolumeId.parse(lineage)).stream())
-          .flatMap(open -> of(open.volume()).stream())
+          .flatMap(
+              open ->
+                  mirror.volumesOf(open.spec().id()).stream()
+                      .max(Comparator.comparingInt(volume -> volume.live().replicas()))
+                      .stream())
+          .flatMap(volume -> of(volume).stream())
           .anyMatch(Redundancy::lacksOnlyAPrimary);
     }
 

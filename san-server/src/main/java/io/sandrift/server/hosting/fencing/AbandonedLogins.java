@@ -123,7 +123,7 @@ public final class AbandonedLogins {
 
   private CompletableFuture<Boolean> revokeClosed(HostedLineage volume) {
     Map<String, Long> closed = volume.closedLogins();
-    VolumeId lineage = volume.volume().id();
+    VolumeId lineage = volume.spec().id();
     return CompletableFuture.allOf(
             closed.entrySet().stream()
                 .map(
@@ -138,7 +138,7 @@ public final class AbandonedLogins {
 
   /** To be called just before the nexus's epoch is taken; fails without ZooKeeper. */
   public CompletableFuture<Void> endBefore(HostedLineage volume, String nexus) {
-    VolumeId lineage = volume.volume().id();
+    VolumeId lineage = volume.spec().id();
     CompletableFuture<CuratorEvent> own =
         LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage, nexus));
     return LoginZnodes.ask(zookeeper.checkExists(), NexusEpochZnodes.path(lineage))
@@ -159,7 +159,7 @@ public final class AbandonedLogins {
     if (logins <= FEW) {
       return readAndEnd(volume, scope, new ConcurrentHashMap<>());
     }
-    Crowd crowd = crowds.computeIfAbsent(new TargetId(volume.volume().id(), scope), this::newCrowd);
+    Crowd crowd = crowds.computeIfAbsent(new TargetId(volume.spec().id(), scope), this::newCrowd);
     return crowd.check.join(
         () ->
             LoginZnodes.ask(zookeeper.getChildren(), Membership.SERVERS)
@@ -222,7 +222,7 @@ public final class AbandonedLogins {
       HostedLineage volume,
       NexusScope scope,
       Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
-    return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.volume().id()), scope::contains)
+    return LoginZnodes.all(zookeeper, NexusEpochZnodes.path(volume.spec().id()), scope::contains)
         .thenCompose(
             logins ->
                 CompletableFuture.allOf(
@@ -271,7 +271,7 @@ public final class AbandonedLogins {
       HostedLineage volume, Map<LoginRecord, CompletableFuture<Boolean>> areLost) {
     List<ServerId> living = places(areLost, false).stream().map(LoginRecord::server).toList();
     List<LoginRecord> ended = places(areLost, true);
-    return revokeClosedAt(peers, living, volume.volume().id())
+    return revokeClosedAt(peers, living, volume.spec().id())
         .thenCompose(
             wasAny ->
                 wasAny || !ended.isEmpty()
@@ -283,7 +283,7 @@ public final class AbandonedLogins {
   private CompletableFuture<Void> shutOutEverywhere(HostedLineage volume, List<LoginRecord> ended) {
     List<CompletableFuture<byte[]>> awaited = new ArrayList<>();
     for (ServerId server : volume.map().servers()) {
-      CompletableFuture<byte[]> answer = shutOutAt(peers, server, volume.volume().id());
+      CompletableFuture<byte[]> answer = shutOutAt(peers, server, volume.spec().id());
       boolean wasSilentJustNow = ended.contains(new LoginRecord(server, false));
       if (!wasSilentJustNow) {
         awaited.add(answer);

@@ -95,7 +95,7 @@ public final class LostLogins {
 
   /** The fence of one target's logical unit. */
   public LoginFence fence(HostedLineage volume, NexusScope scope) {
-    String parent = NexusEpochZnodes.path(volume.volume().id());
+    String parent = NexusEpochZnodes.path(volume.spec().id());
     return new LoginFence() {
       @Override
       public Set<ServerId> primaries() {
@@ -120,7 +120,7 @@ public final class LostLogins {
 
   /** See {@link LoginFence#shutOutRevoked}. */
   public CompletableFuture<Void> shutOutRevoked(HostedLineage volume) {
-    return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.volume().id()))
+    return LoginZnodes.read(zookeeper, NexusEpochZnodes.path(volume.spec().id()))
         .thenCompose(
             valid -> {
               CompletableFuture<Void> quiet = volume.owned().admitOnly(valid);

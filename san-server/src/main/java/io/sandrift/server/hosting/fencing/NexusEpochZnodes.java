@@ -5,7 +5,7 @@ import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.volume.catalog.CatalogException;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -63,7 +63,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   @Override
-  public CompletableFuture<Long> take(Volume volume, String nexus) {
+  public CompletableFuture<Long> take(LineageSpec volume, String nexus) {
     CompletableFuture<Long> taken = new CompletableFuture<>();
     String path = path(volume.id(), nexus);
     if (wasLastThere) {
@@ -75,7 +75,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   @Override
-  public CompletableFuture<Boolean> isCurrent(Volume volume, String nexus, long epoch) {
+  public CompletableFuture<Boolean> isCurrent(LineageSpec volume, String nexus, long epoch) {
     String path = path(volume.id(), nexus);
     CompletableFuture<Boolean> known = new CompletableFuture<>();
     try {
@@ -99,12 +99,12 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   @Override
-  public CompletableFuture<ValidLogins> logins(Volume volume) {
+  public CompletableFuture<ValidLogins> logins(LineageSpec volume) {
     return LoginZnodes.read(zookeeper, NEXUSES + "/" + volume.id());
   }
 
   @Override
-  public OwedNotices notices(Volume volume) {
+  public OwedNotices notices(LineageSpec volume) {
     return new OwedNoticesZnode(zookeeper, volume.id());
   }
 
@@ -130,7 +130,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   }
 
   @Override
-  public void release(Volume volume, String nexus, long epoch) {
+  public void release(LineageSpec volume, String nexus, long epoch) {
     releases.release(path(volume.id(), nexus), epoch);
   }
 

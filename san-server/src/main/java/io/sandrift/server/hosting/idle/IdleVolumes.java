@@ -232,7 +232,7 @@ public final class IdleVolumes implements AutoCloseable {
     for (ClosableLineage known : List.copyOf(watches.keySet())) {
       if (!open.contains(known)) {
         watches.remove(known);
-        changed.add(known.volume().id());
+        changed.add(known.spec().id());
         roundAfter(WHILE_WORKING);
       }
     }
@@ -245,7 +245,7 @@ public final class IdleVolumes implements AutoCloseable {
   private void closeIfUnused(ClosableLineage volume) {
     Watch watch = watch(volume);
     long now = System.nanoTime();
-    VolumeId id = volume.volume().id();
+    VolumeId id = volume.spec().id();
     // The longer others refuse, the less often they are asked.
     boolean isTooSoon = now - watch.triedAt < Math.min((now - watch.busyAt) / 4, STUCK.toNanos());
     if (isTooSoon || beingClosed.size() >= AT_ONCE || beingClosed.containsKey(id)) {
@@ -269,7 +269,7 @@ public final class IdleVolumes implements AutoCloseable {
   private boolean isIdle(ClosableLineage volume) {
     return !hosting.keepsAllOpen()
         && !volume.isInUse()
-        && (hasPassed(watch(volume).changedAt, STUCK) || !backlog.needsWork(volume.volume().id()));
+        && (hasPassed(watch(volume).changedAt, STUCK) || !backlog.needsWork(volume.spec().id()));
   }
 
   private Watch watch(ClosableLineage volume) {

@@ -118,7 +118,7 @@ final class LineageClosing {
       case RESUME -> each(volume, Replica::resume);
       case CLOSE ->
           hosting
-              .closeLineage(volume.volume().id())
+              .closeLineage(volume.spec().id())
               .thenCompose(
                   isClosed ->
                       isClosed

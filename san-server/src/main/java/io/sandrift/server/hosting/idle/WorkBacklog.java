@@ -48,7 +48,7 @@ final class WorkBacklog {
     }
     concerned.addAll(changed);
     volumes.allHosted().stream()
-        .map(open -> open.volume().id())
+        .map(open -> open.spec().id())
         .filter(due::contains)
         .forEach(concerned::add);
     concerned.forEach(id -> review(id, changed.contains(id)));
@@ -109,7 +109,7 @@ final class WorkBacklog {
             || withLeftovers.contains(id)
             || (isHolder
                 && (!volume.lineage().beingTaken().isEmpty()
-                    || placement.needsWork(map, volume.volume().live().replicas()))));
+                    || placement.needsWork(map, volume.spec().replicas()))));
   }
 
   private static void keep(Set<VolumeId> set, VolumeId id, boolean isIn) {

@@ -141,7 +141,7 @@ public final class IsolationWatch implements AutoCloseable {
 
   /** None of a volume with one copy: a second one is only on its way, and replaces no server. */
   private static List<PartitionEntry> entries(HostedLineage volume) {
-    return volume.volume().live().replicas() > 1 ? volume.map().entries() : List.of();
+    return volume.spec().replicas() > 1 ? volume.map().entries() : List.of();
   }
 
   private void transition(Verdict to) {
@@ -174,7 +174,7 @@ public final class IsolationWatch implements AutoCloseable {
     Set<VolumeId> lineages =
         volumes.allHosted().stream()
             .filter(this::givesUp)
-            .map(hosted -> hosted.volume().id())
+            .map(hosted -> hosted.spec().id())
             .collect(Collectors.toSet());
     Set<String> names = volumes.targetsOf(lineages);
     String reason = verdict == Verdict.DISK_HANGS ? HUNG : CUT_OFF;

@@ -3,7 +3,7 @@ package io.sandrift.server.hosting.snapshot;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.store.LineageStore;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class CollectionScheduler {
     Set<VolumeId> ids = new HashSet<>(changed);
     ids.forEach(changed::remove);
     ids.addAll(times.keySet());
-    lineages.volumes().allHosted().forEach(volume -> ids.add(volume.volume().id()));
+    lineages.volumes().allHosted().forEach(volume -> ids.add(volume.spec().id()));
     Map<VolumeId, CollectionTimes> kept = new HashMap<>();
     for (VolumeId id : ids) {
       CollectionTimes its = Objects.requireNonNullElseGet(times.get(id), CollectionTimes::new);
@@ -64,7 +64,7 @@ final class CollectionScheduler {
     if (open != null) {
       Lineage lineage = open.owned().lineageGate().lineage();
       if (lineage.number() > 0 && its.isDue(lineage, open.map().version(), System.nanoTime())) {
-        its.passed(pass(open.volume(), lineage), System.nanoTime());
+        its.passed(pass(open.spec(), lineage), System.nanoTime());
       }
       return lineage.number() > 0;
     }
@@ -77,7 +77,7 @@ final class CollectionScheduler {
     }
     if (its.isDue(closed.lineage(), closed.map().version(), System.nanoTime())) {
       boolean isLast = !its.needsFollowUp();
-      boolean isComplete = pass(closed.volume(), closed.lineage());
+      boolean isComplete = pass(closed.spec(), closed.lineage());
       its.passed(isComplete, System.nanoTime());
       return !(isLast && isComplete);
     }
@@ -97,7 +97,7 @@ final class CollectionScheduler {
     return extents.isFreeOf(question.branches(), question.isFinal());
   }
 
-  private boolean pass(Volume volume, Lineage lineage) {
+  private boolean pass(LineageSpec volume, Lineage lineage) {
     try {
       guard.accept(lineage);
       return lineages

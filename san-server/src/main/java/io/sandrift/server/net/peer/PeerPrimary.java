@@ -6,7 +6,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.RemotePrimary;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class PeerPrimary implements RemotePrimary {
   private final PeerLinks links;
   private final EventLoop loop;
   private final ServerId server;
-  private final Volume volume;
+  private final LineageSpec volume;
   private final NexusLogin login;
   private final NexusEpochs epochs;
   private final ArrayDeque<BlockRequest> waiting = new ArrayDeque<>();
@@ -61,7 +61,7 @@ public final class PeerPrimary implements RemotePrimary {
       PeerLinks links,
       EventLoop loop,
       ServerId server,
-      Volume volume,
+      LineageSpec volume,
       NexusLogin login,
       NexusEpochs epochs) {
     this.links = links;

@@ -82,7 +82,7 @@ final class LeftoverSweeper {
         LOG.warn(
             "what is left of partition {} of volume '{}' can't be freed yet: {}",
             partition,
-            volume.volume().name(),
+            volume.spec().name(),
             status);
       }
       return status == IoStatus.OK;

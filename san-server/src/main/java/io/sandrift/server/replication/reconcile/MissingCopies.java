@@ -44,7 +44,7 @@ record MissingCopies(
             .filter(entry -> dependsOn(candidates, entry, cluster.servers()))
             .count();
     return new MissingCopies(
-        volume.volume().id(), wishes, candidates, own + ledElsewhere * (own / wishes.size()));
+        volume.spec().id(), wishes, candidates, own + ledElsewhere * (own / wishes.size()));
   }
 
   private static boolean lacksACopy(PartitionEntry entry, int wanted, ReconcileInputs cluster) {

@@ -134,7 +134,7 @@ final class Reconciliation {
     List<HostedLineage> all = volumes.allHosted();
     boolean hasOtherHolders = false;
     for (HostedLineage hosted : all) {
-      VolumeId id = hosted.volume().id();
+      VolumeId id = hosted.spec().id();
       WatchedLineage volume = known.computeIfAbsent(id, key -> new WatchedLineage(hosted));
       hasOtherHolders |= volume.follow(hosted, orders.moves(id));
     }
@@ -247,11 +247,11 @@ final class Reconciliation {
               build.cause().isUrgent(),
               orders.rate(volume.map().volume()));
       ReplicaBuilder.Wish wish =
-          new ReplicaBuilder.Wish(volume.volume(), partition, led, build, transfer, copies);
+          new ReplicaBuilder.Wish(volume.spec(), partition, led, build, transfer, copies);
       round.wishes.add(wish);
       hasNoRoom = builds.destination(wish).isEmpty();
       if (builds.fitsNowhere(wish) && build.cause().isUrgent()) {
-        noteWithoutRoom(volume.volume().id(), build.candidates(), round);
+        noteWithoutRoom(volume.spec().id(), build.candidates(), round);
       }
     }
     for (Move move : moves) {

@@ -4,7 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.volume.catalog.ByteSize;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.placement.PlacementStep;
@@ -34,7 +34,7 @@ final class ReplicaBuilder {
    * @param copies that the partition has, or is getting
    */
   record Wish(
-      Volume volume,
+      LineageSpec volume,
       int partition,
       LedPartition led,
       PlacementStep.Build step,

@@ -2,7 +2,7 @@ package io.sandrift.server.replication.reconcile;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.repartition.Move;
@@ -42,7 +42,7 @@ final class WatchedLineage {
   boolean follow(HostedLineage current, List<Move> currentMoves) {
     hosted = current;
     PartitionMap currentMap = current.map();
-    int replicas = current.volume().live().replicas();
+    int replicas = current.spec().replicas();
     if (currentMap.entries().equals(map.entries())
         && replicas == wanted
         && currentMoves.equals(moves)) {
@@ -98,8 +98,8 @@ final class WatchedLineage {
     return sizes[partition];
   }
 
-  Volume volume() {
-    return hosted.volume();
+  LineageSpec spec() {
+    return hosted.spec();
   }
 
   PartitionMap map() {

@@ -152,7 +152,7 @@ public final class CopyComparer implements AutoCloseable {
     }
 
     private boolean compare(HostedLineage volume, long unit) {
-      VolumeId id = volume.volume().id();
+      VolumeId id = volume.spec().id();
       List<Difference> differences = differences(id, unit);
       if (differences == null || differences.isEmpty()) {
         return differences != null;

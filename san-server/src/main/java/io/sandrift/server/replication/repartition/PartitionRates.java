@@ -43,7 +43,7 @@ final class PartitionRates {
         if (!volume.owned().owns(p)) {
           continue;
         }
-        Place place = new Place(volume.volume().id(), p);
+        Place place = new Place(volume.spec().id(), p);
         PartitionTraffic traffic = volume.owned().traffic(p);
         Known before = known.get(place);
         // The counters start again each time that the volume is opened.

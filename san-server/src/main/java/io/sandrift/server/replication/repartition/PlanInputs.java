@@ -17,7 +17,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -116,7 +116,7 @@ final class PlanInputs implements AutoCloseable {
    *
    * @param catalog the volumes that there are
    */
-  ClusterStanding take(List<Volume> catalog) {
+  ClusterStanding take(List<LineageSpec> catalog) {
     Map<ServerId, Answer> answers = ask();
     List<ServerStanding> servers = new ArrayList<>();
     SystemLoad view = load.get();
@@ -136,7 +136,7 @@ final class PlanInputs implements AutoCloseable {
       }
     }
     List<VolumeStanding> standings = new ArrayList<>();
-    for (Volume volume : catalog) {
+    for (LineageSpec volume : catalog) {
       PartitionMap map = volumes.mapOf(volume.id()).orElse(null);
       if (map == null) {
         continue;
@@ -152,8 +152,7 @@ final class PlanInputs implements AutoCloseable {
           PartitionRate rate = answer.rates.getOrDefault(volume.id(), Map.of()).get(p);
           operations = rate == null ? 0 : rate.operationsPerSecond();
         }
-        partitions.add(
-            PartitionStanding.of(map.entry(p), volume.live().replicas(), used, operations));
+        partitions.add(PartitionStanding.of(map.entry(p), volume.replicas(), used, operations));
       }
       standings.add(new VolumeStanding(volume.name(), volume.id(), partitions));
     }
@@ -211,11 +210,11 @@ final class PlanInputs implements AutoCloseable {
     ArrayNode all = node.putArray("volumes");
     for (HostedLineage volume : volumes.allHosted()) {
       ArrayNode partitions =
-          all.addObject().put("id", volume.volume().id().toString()).putArray("partitions");
+          all.addObject().put("id", volume.spec().id().toString()).putArray("partitions");
       long[] used = volume.extents().bytesByPartition(volume.layout());
       for (int p = 0; p < used.length; p++) {
         if (volume.owned().owns(p)) {
-          PartitionRate rate = rates.of(volume.volume().id(), p);
+          PartitionRate rate = rates.of(volume.spec().id(), p);
           partitions
               .addArray()
               .add(p)

@@ -8,10 +8,10 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.replication.JoinPace;
 import io.sandrift.server.replication.reconcile.MoveOrders;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.lineage.Carriers;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -187,13 +187,14 @@ public final class Repartitioner implements AutoCloseable {
 
   /** The current input for planning. */
   public ClusterStanding standing() {
-    return survey.take(Carriers.of(catalog.list()));
+    return survey.take(LineageSpec.allOf(catalog.list()));
   }
 
   /** Makes a plan without running it. A volume that it names stands for its lineage. */
   public Planning plan(PlanRequest request) {
     List<Volume> all = catalog.list();
-    return Planner.plan(survey.take(Carriers.of(all)), request.forCarriersOf(all), expectedRate());
+    return Planner.plan(
+        survey.take(LineageSpec.allOf(all)), request.forLineagesOf(all), expectedRate());
   }
 
   /** The rate that copying reached when it last ran here; 0 if it never did. */

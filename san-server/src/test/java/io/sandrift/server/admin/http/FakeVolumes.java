@@ -2,11 +2,12 @@ package io.sandrift.server.admin.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.AllOpenLineages;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -27,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A catalog in memory, all of whose volumes are served at once. */
-public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedLineages {
+public final class FakeVolumes implements VolumeCatalog, ServedVolumes, AllOpenLineages {
 
   private final Map<VolumeName, Volume> volumes = new ConcurrentSkipListMap<>();
 
@@ -105,7 +106,7 @@ public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedLi
 
   @Override
   public Optional<HostedLineage> hosted(VolumeId id) {
-    return allHosted().stream().filter(each -> each.volume().id().equals(id)).findAny();
+    return allHosted().stream().filter(each -> each.spec().id().equals(id)).findAny();
   }
 
   @Override
@@ -115,6 +116,11 @@ public final class FakeVolumes implements VolumeCatalog, ServedVolumes, HostedLi
 
   /** A volume with a map, and without bytes. */
   private record Mapped(Volume volume) implements HostedLineage {
+    @Override
+    public LineageSpec spec() {
+      return LineageSpec.of(volume);
+    }
+
     @Override
     public PartitionMap map() {
       return new PartitionMap(

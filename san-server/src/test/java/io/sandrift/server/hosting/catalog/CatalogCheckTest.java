@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.catalog.CatalogCheck.Result;
 import io.sandrift.server.store.StoreActivity;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -237,7 +238,7 @@ class CatalogCheckTest {
     Volume db = catalog().find(new VolumeName("db")).orElseThrow();
     PartitionMap map =
         new PartitionMaps(zookeeper)
-            .findOrPlace(db, () -> List.of(PartitionEntry.first(List.of(A, B, c))));
+            .findOrPlace(LineageSpec.of(db), () -> List.of(PartitionEntry.first(List.of(A, B, c))));
     for (ServerId id : List.of(A, B, c)) {
       start(id);
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -66,7 +67,8 @@ class LineageFilesTest {
     mirror.start();
     db = catalog.create(spec("db")).volume();
     new PartitionMaps(zookeeper)
-        .findOrPlace(db, () -> List.of(PartitionEntry.first(List.of(new ServerId("a")))));
+        .findOrPlace(
+            LineageSpec.of(db), () -> List.of(PartitionEntry.first(List.of(new ServerId("a")))));
     new MapMigration(zookeeper, catalog).advance(server -> true);
     take("old");
     backup = zookeeper.getData().forPath(LineageMembers.path(db.id()));

@@ -13,6 +13,7 @@ import io.sandrift.server.hosting.lun.LoginFence;
 import io.sandrift.server.net.Trace;
 import io.sandrift.server.net.peer.NexusLogin;
 import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -90,7 +91,7 @@ class LostLoginsTest {
   void logIn() throws Exception {
     ofOther.start();
     abandoned.start(target -> Optional.of(primary));
-    primary.login(atOther.take(volume, NEXUS).get());
+    primary.login(atOther.take(LineageSpec.of(volume), NEXUS).get());
   }
 
   @AfterEach
@@ -114,23 +115,25 @@ class LostLoginsTest {
 
   @Test
   void aServersOwnWayToTheVolumeStays() throws Exception {
-    long epoch = atOther.take(volume, NexusScope.FIRST.ownWay(OTHER)).get();
+    long epoch = atOther.take(LineageSpec.of(volume), NexusScope.FIRST.ownWay(OTHER)).get();
 
     fenceExcept(HERE);
 
-    assertThat(atOther.isCurrent(volume, NexusScope.FIRST.ownWay(OTHER), epoch).get()).isTrue();
+    assertThat(
+            atOther.isCurrent(LineageSpec.of(volume), NexusScope.FIRST.ownWay(OTHER), epoch).get())
+        .isTrue();
   }
 
   @Test
   void theFenceOfACloneRevokesItsOwnInitiatorsAlone() throws Exception {
     NexusScope clone = NexusScope.of(volume.id(), VolumeId.random());
-    atOther.take(volume, clone.name(NEXUS)).get();
-    long own = atOther.take(volume, clone.ownWay(OTHER)).get();
+    atOther.take(LineageSpec.of(volume), clone.name(NEXUS)).get();
+    long own = atOther.take(LineageSpec.of(volume), clone.ownWay(OTHER)).get();
 
     lost.fence(primary, clone).revokeExceptAt(Set.of(HERE)).get();
 
     assertThat(lost.wasLost(volume.id(), clone.name(NEXUS)).get()).isTrue();
-    assertThat(atOther.isCurrent(volume, clone.ownWay(OTHER), own).get()).isTrue();
+    assertThat(atOther.isCurrent(LineageSpec.of(volume), clone.ownWay(OTHER), own).get()).isTrue();
     assertThat(wasLost()).isFalse();
   }
 
@@ -146,7 +149,7 @@ class LostLoginsTest {
     isOtherAlive = false;
     assertThat(wasLost()).isTrue();
 
-    new NexusEpochZnodes(zookeeper, HERE.value()).take(volume, NEXUS).get();
+    new NexusEpochZnodes(zookeeper, HERE.value()).take(LineageSpec.of(volume), NEXUS).get();
 
     assertThat(wasLost()).isFalse();
   }
@@ -194,7 +197,7 @@ class LostLoginsTest {
 
   @Test
   void aLoginUnderANewIsidShutsOutAClosedLoginOfALivingServer() throws Exception {
-    long epoch = atOther.take(volume, NEXUS).get();
+    long epoch = atOther.take(LineageSpec.of(volume), NEXUS).get();
     primary.login(epoch);
     MemoryLineage there = new MemoryLineage(OTHER, volume, map, Optional::empty);
     there.closedLogins().put(NEXUS, epoch);
@@ -217,7 +220,7 @@ class LostLoginsTest {
     copies.endOrphans(source.id()).get();
     assertThat(primary.write(0, 1)).as("while its session lasts").isEqualTo(IoStatus.OK);
 
-    atOther.take(source, "host").get();
+    atOther.take(LineageSpec.of(source), "host").get();
     copies.endOrphans(source.id()).get();
 
     assertThat(primary.write(0, 1)).isEqualTo(IoStatus.FENCED);
@@ -227,7 +230,7 @@ class LostLoginsTest {
   void aSessionThatWasReplacedBeginsNoCopy() throws Exception {
     Volume source = anotherVolume();
     CopyLogins.Tie tie = tie(source);
-    atOther.take(source, "host").get();
+    atOther.take(LineageSpec.of(source), "host").get();
 
     assertThatThrownBy(() -> copies.add(tie).get()).hasMessageContaining("replaced");
   }
@@ -272,8 +275,8 @@ class LostLoginsTest {
    * Makes the login at the primary that of a copy, which a new session with the source has sent.
    */
   private CopyLogins.Tie tie(Volume source) throws Exception {
-    long session = atOther.take(source, "host").get();
-    long copy = atOther.take(volume, NEXUS).get();
+    long session = atOther.take(LineageSpec.of(source), "host").get();
+    long copy = atOther.take(LineageSpec.of(volume), NEXUS).get();
     primary.login(copy);
     return new CopyLogins.Tie(
         CopyLogins.Login.of(source.id(), new NexusLogin("host", session, 0, Trace.NONE)),
@@ -328,7 +331,7 @@ class LostLoginsTest {
   private void readManyLogins() throws Exception {
     registerOther();
     for (int i = 0; i < AbandonedLogins.FEW; i++) {
-      atOther.take(volume, "host " + i).get();
+      atOther.take(LineageSpec.of(volume), "host " + i).get();
     }
     beginNewNexus();
   }

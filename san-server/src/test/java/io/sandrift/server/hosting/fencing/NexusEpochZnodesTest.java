@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -33,7 +34,7 @@ class NexusEpochZnodesTest {
 
   private static final String NEXUS = "iqn.2026-11.io.sandrift:host,i,0x00023d000001";
 
-  private final Volume volume = volume();
+  private final LineageSpec volume = volume();
   private TestingServer server;
   private CuratorFramework zookeeper;
   private NexusEpochZnodes epochs;
@@ -200,8 +201,9 @@ class NexusEpochZnodesTest {
     return future.get(60, TimeUnit.SECONDS);
   }
 
-  private static Volume volume() {
-    return new Volume(
-        VolumeId.random(), VolumeSpec.of(new VolumeName("demo"), 1 << 20), Instant.EPOCH, 0);
+  private static LineageSpec volume() {
+    return LineageSpec.of(
+        new Volume(
+            VolumeId.random(), VolumeSpec.of(new VolumeName("demo"), 1 << 20), Instant.EPOCH, 0));
   }
 }

@@ -31,6 +31,7 @@ import io.sandrift.server.block.Route;
 import io.sandrift.server.block.ValidLogins;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -584,7 +585,7 @@ class PeersOverLoopbackTest {
 
   private PeerPrimary owner(PeerLinks by, long epoch) {
     return new PeerPrimary(
-        by, loop, B, volume, new NexusLogin("n", epoch, 0, new Trace(7)), epochs);
+        by, loop, B, LineageSpec.of(volume), new NexusLogin("n", epoch, 0, new Trace(7)), epochs);
   }
 
   private Route routed() {
@@ -638,19 +639,19 @@ class PeersOverLoopbackTest {
     private volatile long current = 1;
 
     @Override
-    public CompletableFuture<ValidLogins> logins(Volume volume) {
+    public CompletableFuture<ValidLogins> logins(LineageSpec volume) {
       throw new AssertionError("peers ask for one login at a time");
     }
 
     private volatile boolean isAway;
 
     @Override
-    public CompletableFuture<Long> take(Volume volume, String nexus) {
+    public CompletableFuture<Long> take(LineageSpec volume, String nexus) {
       throw new UnsupportedOperationException("the tests give epochs");
     }
 
     @Override
-    public CompletableFuture<Boolean> isCurrent(Volume volume, String nexus, long epoch) {
+    public CompletableFuture<Boolean> isCurrent(LineageSpec volume, String nexus, long epoch) {
       asked.incrementAndGet();
       return isAway
           ? CompletableFuture.failedFuture(new IllegalStateException("no ZooKeeper"))
@@ -658,6 +659,6 @@ class PeersOverLoopbackTest {
     }
 
     @Override
-    public void release(Volume volume, String nexus, long epoch) {}
+    public void release(LineageSpec volume, String nexus, long epoch) {}
   }
 }

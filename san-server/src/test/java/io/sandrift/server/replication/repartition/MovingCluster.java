@@ -10,8 +10,8 @@ import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.block.AllOpenLineages;
 import io.sandrift.server.block.HostedLineage;
-import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.MemoryPeers;
@@ -126,7 +126,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
   }
 
   /** One server, how it is doing, and a host that is logged in there. */
-  final class Server implements HostedLineages, StoreRoom {
+  final class Server implements AllOpenLineages, StoreRoom {
 
     final ServerId id;
     final Repartitioner repartitioner;
@@ -266,7 +266,7 @@ final class MovingCluster implements ClusterView, AutoCloseable {
 
     @Override
     public Optional<HostedLineage> hosted(VolumeId lineage) {
-      return allHosted().stream().filter(hosted -> hosted.volume().id().equals(lineage)).findAny();
+      return allHosted().stream().filter(hosted -> hosted.spec().id().equals(lineage)).findAny();
     }
 
     @Override

@@ -11,12 +11,14 @@ import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
+import io.sandrift.server.block.AllOpenLineages;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.MemoryLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -87,7 +89,7 @@ class PlanInputsTest {
     atB.write(1, 1);
     atB.write(BlockRequest.MAX_ALLOCATION_UNITS, 1);
     atB.write(SIZE - 1, 1);
-    ClusterStanding standing = surveyOfA.take(List.of(VOLUME, volume(2)));
+    ClusterStanding standing = surveyOfA.take(LineageSpec.allOf(List.of(VOLUME, volume(2))));
     assertThat(standing.servers())
         .containsExactly(
             new ServerStanding(A, 1, 1000, 600, 0.5, false),
@@ -113,7 +115,7 @@ class PlanInputsTest {
     assertThat(rates.get(1).bytesPerSecond())
         .as("each write has 4 bytes")
         .isCloseTo(4 * rates.get(1).operationsPerSecond(), withinPercentage(1));
-    assertThat(surveyOfA.take(List.of(VOLUME)).volumes().get(0).partitions())
+    assertThat(surveyOfA.take(List.of(LineageSpec.of(VOLUME))).volumes().get(0).partitions())
         .extracting(partition -> partition.operationsPerSecond() > 0)
         .containsExactly(false, true, false);
   }
@@ -133,7 +135,7 @@ class PlanInputsTest {
   private PlanInputs survey(
       ServerId self, MemoryLineage volume, long capacityBytes, long freeBytes) {
     HostedLineages volumes =
-        new HostedLineages() {
+        new AllOpenLineages() {
           @Override
           public Optional<HostedLineage> hosted(VolumeId id) {
             return id.equals(VOLUME.id()) ? Optional.of(volume) : Optional.empty();

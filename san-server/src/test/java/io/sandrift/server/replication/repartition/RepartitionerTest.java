@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.repartition.Repartitioner.Answer;
 import io.sandrift.server.replication.repartition.Repartitioner.Progress;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -218,7 +219,7 @@ class RepartitionerTest {
   }
 
   @Test
-  void aPlanThatNamesACloneMovesItsLineageAndOutlivesTheCarriersName() {
+  void aPlanThatNamesACloneMovesItsLineageAndOutlivesTheLineagesName() {
     new MapMigration(zookeeper, cluster.catalog).advance(any -> true);
     Lineages lineages = new Lineages(zookeeper, InstantSource.system());
     SnapshotName snapshot = SnapshotName.parse("v:monday");
@@ -441,7 +442,7 @@ class RepartitionerTest {
     assertThat(b.repartitioner.load(volume)).containsOnlyKeys(0, 1);
     cluster.deleteVolume();
     cluster.maps.findOrPlace(
-        cluster.catalog.create(volume.spec()).volume(),
+        LineageSpec.of(cluster.catalog.create(volume.spec()).volume()),
         () -> Collections.nCopies(2, PartitionEntry.first(List.of(b.id))));
     assertThat(b.repartitioner.map(volume)).as("another one of that name").isEmpty();
     assertThat(b.repartitioner.load(volume)).isEmpty();

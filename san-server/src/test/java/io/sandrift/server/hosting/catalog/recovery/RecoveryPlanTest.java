@@ -16,6 +16,7 @@ import io.sandrift.server.replication.protocol.Freshness;
 import io.sandrift.server.scsi.unit.UnitState;
 import io.sandrift.server.scsi.unit.UnitStateCodec;
 import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -236,7 +237,7 @@ class RecoveryPlanTest {
                         .put("sizeBytes", 1 << 20)
                         .put("partitions", 1)))
             .volume();
-    maps.findOrPlace(volume, () -> List.of(PartitionEntry.first(List.of(servers))));
+    maps.findOrPlace(LineageSpec.of(volume), () -> List.of(PartitionEntry.first(List.of(servers))));
     new MapMigration(zookeeper, catalog).advance(server -> true);
     return volume;
   }

@@ -1,0 +1,70 @@
+package io.sandrift.volume.catalog;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * What the volumes of a lineage need of the partitions that they share. Code that places, copies or
+ * moves partitions works with this, not with the volumes.
+ *
+ * @param name the oldest volume's, for messages
+ * @param sizeBytes the largest among the volumes, like {@code replicas} and {@code minInSync}
+ */
+public record LineageSpec(
+    VolumeId id,
+    VolumeName name,
+    long sizeBytes,
+    int stripeUnitBytes,
+    int partitions,
+    int replicas,
+    int minInSync) {
+
+  private static final Comparator<Volume> OLDEST_FIRST =
+      Comparator.comparing(Volume::isClone)
+          .thenComparing(Volume::created)
+          .thenComparing(Volume::name);
+
+  /** Returns the spec of a lineage that has only this volume. */
+  public static LineageSpec of(Volume only) {
+    return of(List.of(only));
+  }
+
+  /**
+   * @param members the volumes of one lineage; at least one
+   */
+  public static LineageSpec of(List<Volume> members) {
+    Volume oldest = oldest(members);
+    long sizeBytes = 0;
+    int replicas = 0;
+    int minInSync = 0;
+    for (Volume member : members) {
+      sizeBytes = Math.max(sizeBytes, member.sizeBytes());
+      replicas = Math.max(replicas, member.live().replicas());
+      minInSync = Math.max(minInSync, member.live().minInSync());
+    }
+    return new LineageSpec(
+        oldest.lineage(),
+        oldest.name(),
+        sizeBytes,
+        oldest.fixed().stripeUnitBytes(),
+        oldest.fixed().partitions(),
+        replicas,
+        minInSync);
+  }
+
+  /** Returns one spec for each lineage among the volumes, by name. */
+  public static List<LineageSpec> allOf(Collection<Volume> volumes) {
+    return volumes.stream().collect(Collectors.groupingBy(Volume::lineage)).values().stream()
+        .map(LineageSpec::of)
+        .sorted(Comparator.comparing(LineageSpec::name))
+        .toList();
+  }
+
+  /** Returns the volume that gives a lineage its name. */
+  public static Volume oldest(List<Volume> members) {
+    return Collections.min(members, OLDEST_FIRST);
+  }
+}
