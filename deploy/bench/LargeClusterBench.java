@@ -5,6 +5,7 @@ import io.sandrift.server.hosting.fencing.LoginZnodes;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SimulatedServer.Placed;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
@@ -149,7 +150,7 @@ public final class LargeClusterBench {
             .limit(volume.fixed().partitions())
             .toList();
     volumes.add(
-        new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(volume, () -> entries)));
+        new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(LineageSpec.of(volume), () -> entries)));
     new MapMigration(zookeeper, catalog).advance(List.of(volume), server -> true);
   }
 

@@ -1,5 +1,6 @@
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -135,7 +136,7 @@ public final class LostServerBench {
       Volume volume = catalog.create(VolumeSpec.of(new VolumeName("v" + i), 1L << 30)).volume();
       List<PartitionEntry> entries =
           Stream.generate(this::twoReplicas).limit(volume.fixed().partitions()).toList();
-      placed.put(volume, maps.findOrPlace(volume, () -> entries));
+      placed.put(volume, maps.findOrPlace(LineageSpec.of(volume), () -> entries));
     }
     new MapMigration(zookeeper, catalog).advance(server -> true);
   }

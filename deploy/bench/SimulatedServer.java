@@ -20,6 +20,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.iscsi.LoginWindow;
 import io.sandrift.server.hosting.lun.ClusterUnits;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
@@ -159,10 +160,10 @@ final class SimulatedServer {
   /** As {@code VolumeOpener} does. */
   void open(Placed placed) {
     Volume volume = placed.volume();
-    maps.findOrPlace(volume, placed.map()::entries);
+    maps.findOrPlace(LineageSpec.of(volume), placed.map()::entries);
     new Lineages(zookeeper, Clock.systemUTC()).read(volume.id());
     epochs.forgetEarlier(volume.id(), Instant.now());
-    epochs.logins(volume).join();
+    epochs.logins(LineageSpec.of(volume)).join();
     follow(placed);
   }
 
@@ -199,7 +200,7 @@ final class SimulatedServer {
     return CompletableFuture.allOf(
         lost.wasLost(placed.volume().id(), nexus),
         abandoned.endBefore(placed, nexus),
-        epochs.take(placed.volume(), nexus).orTimeout(5, TimeUnit.SECONDS));
+        epochs.take(placed.spec(), nexus).orTimeout(5, TimeUnit.SECONDS));
   }
 
   /** Takes a dead server out of a partition's set. A new primary then reads the logins. */
@@ -209,7 +210,7 @@ final class SimulatedServer {
     CompletableFuture<?> changed =
         changes.change(follower, partition, before.without(Set.of(dead)));
     return before.primary().equals(dead)
-        ? changed.thenCompose(map -> epochs.logins(placed.volume()))
+        ? changed.thenCompose(map -> epochs.logins(placed.spec()))
         : changed;
   }
 
@@ -249,6 +250,11 @@ final class SimulatedServer {
 
   /** A volume without data. */
   record Placed(Volume volume, PartitionMap map) implements HostedLineage {
+
+    @Override
+    public LineageSpec spec() {
+      return LineageSpec.of(volume);
+    }
     @Override
     public LineageGates owned() {
       throw new UnsupportedOperationException();
