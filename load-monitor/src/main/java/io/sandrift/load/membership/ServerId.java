@@ -1,5 +1,7 @@
 package io.sandrift.load.membership;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -14,6 +16,7 @@ public record ServerId(String value) implements Comparable<ServerId> {
 
   private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public ServerId {
     Objects.requireNonNull(value, "value");
     if (!FORM.matcher(value).matches()) {
@@ -29,6 +32,7 @@ public record ServerId(String value) implements Comparable<ServerId> {
     return value.compareTo(other.value);
   }
 
+  @JsonValue
   @Override
   public String toString() {
     return value;

@@ -1,6 +1,9 @@
 package io.sandrift.load.service;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.sandrift.load.membership.ServerId;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -15,11 +18,13 @@ import java.util.Set;
 public record InstanceRating(
     ServerId instance,
     OperationalStatus status,
-    Set<String> services,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) Set<String> services,
     double pressure,
     double rating) {
 
   public InstanceRating {
+    Objects.requireNonNull(instance, "instance");
+    Objects.requireNonNull(status, "status");
     services = Set.copyOf(services);
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.load.service;
 
 import io.sandrift.load.membership.ServerId;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,4 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param wanted the successor that the current intake has chosen; null if the node is to choose
  */
 public record IntakeClaim(
-    String service, long epoch, @Nullable ServerId previous, @Nullable ServerId wanted) {}
+    String service, long epoch, @Nullable ServerId previous, @Nullable ServerId wanted) {
+  public IntakeClaim {
+    Objects.requireNonNull(service, "service");
+  }
+}

@@ -1,6 +1,7 @@
 package io.sandrift.load.service;
 
 import io.sandrift.load.membership.ServerId;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,4 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param intake the intake, on any node; null while there is none
  * @param epoch increases by one with each change
  */
-public record NodeIntake(String service, @Nullable ServerId intake, long epoch) {}
+public record NodeIntake(String service, @Nullable ServerId intake, long epoch) {
+  public NodeIntake {
+    Objects.requireNonNull(service, "service");
+  }
+}

@@ -1,5 +1,7 @@
 package io.sandrift.load.service;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.sandrift.load.membership.ServerId;
 import java.time.Instant;
 import java.util.List;
@@ -22,13 +24,14 @@ public record NodeReport(
     String node,
     Instant at,
     double load,
-    List<InstanceRating> instances,
-    List<NodeIntake> intakes) {
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<InstanceRating> instances,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<NodeIntake> intakes) {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,62}");
 
   public NodeReport {
     requireName(node);
+    Objects.requireNonNull(at, "at");
     instances = List.copyOf(instances);
     intakes = List.copyOf(intakes);
   }

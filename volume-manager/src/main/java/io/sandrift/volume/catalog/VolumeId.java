@@ -1,5 +1,7 @@
 package io.sandrift.volume.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -37,6 +39,7 @@ public record VolumeId(UUID value) implements Comparable<VolumeId> {
    *
    * @throws IllegalArgumentException if the text is no UUID
    */
+  @JsonCreator
   public static VolumeId parse(String text) {
     return new VolumeId(UUID.fromString(text));
   }
@@ -46,6 +49,7 @@ public record VolumeId(UUID value) implements Comparable<VolumeId> {
     return value.compareTo(other.value);
   }
 
+  @JsonValue
   @Override
   public String toString() {
     return value.toString();

@@ -1,5 +1,7 @@
 package io.sandrift.volume.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -16,6 +18,7 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
 
   private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?");
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public VolumeName {
     if (!FORM.matcher(value).matches()) {
       throw new IllegalArgumentException(
@@ -52,6 +55,7 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
     return value.compareTo(other.value);
   }
 
+  @JsonValue
   @Override
   public String toString() {
     return value;

@@ -2,10 +2,10 @@ package io.sandrift.volume.repartition;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
 import java.io.IOException;
+import java.util.List;
 
 /** A {@link Plan} as JSON, for the admin API and for files. */
 public final class PlanJson {
@@ -13,41 +13,20 @@ public final class PlanJson {
   /** The format that this version writes, and the newest that it reads. */
   static final int FORMAT = 1;
 
+  private record Written(
+      int format,
+      String purpose,
+      long bytes,
+      long leastBytes,
+      List<Move> moves,
+      List<ServerEffect> servers) {}
+
   private PlanJson() {}
 
   public static ObjectNode encode(Plan plan) {
-    ObjectNode node =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("format", FORMAT)
-            .put("purpose", plan.purpose())
-            .put("bytes", plan.bytes())
-            .put("leastBytes", plan.leastBytes());
-    ArrayNode moves = node.putArray("moves");
-    for (Move move : plan.moves()) {
-      moves
-          .addObject()
-          .put("volume", move.volume().value())
-          .put("volumeId", move.volumeId().toString())
-          .put("partition", move.partition())
-          .put("from", move.from().value())
-          .put("to", move.to().value())
-          .put("bytes", move.bytes());
-    }
-    ArrayNode effects = node.putArray("servers");
-    for (ServerEffect effect : plan.effects()) {
-      effects
-          .addObject()
-          .put("server", effect.server().value())
-          .put("partitionsBefore", effect.partitionsBefore())
-          .put("partitionsAfter", effect.partitionsAfter())
-          .put("usedBytesBefore", effect.usedBytesBefore())
-          .put("usedBytesAfter", effect.usedBytesAfter())
-          .put("capacityBytes", effect.capacityBytes())
-          .put("pressureBefore", effect.pressureBefore())
-          .put("pressureAfter", effect.pressureAfter());
-    }
-    return node;
+    return Json.MAPPER.valueToTree(
+        new Written(
+            FORMAT, plan.purpose(), plan.bytes(), plan.leastBytes(), plan.moves(), plan.effects()));
   }
 
   /**

@@ -1,11 +1,13 @@
 package io.sandrift.volume.repartition;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,9 +16,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** {@link PlanRecord}s and {@link MoveReport}s as the bytes of a znode: JSON, compressed. */
 final class PlanRecordJson {
@@ -27,6 +29,16 @@ final class PlanRecordJson {
   /** No server writes a longer report. */
   private static final int MAX_REPORT_BYTES = 64 << 10;
 
+  /** The fields beside the plan, which is streamed. */
+  private record Header(
+      @JsonProperty(required = true) long id,
+      @JsonProperty(required = true) PlanState state,
+      long bytesPerSecond,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) String by,
+      @JsonProperty(required = true) Instant created,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) String note,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant ended) {}
+
   private PlanRecordJson() {}
 
   /**
@@ -34,19 +46,16 @@ final class PlanRecordJson {
    */
   static byte[] encode(PlanRecord record) {
     ObjectNode node =
-        Json.MAPPER
-            .createObjectNode()
-            .put("id", record.id())
-            .put("state", record.state().name())
-            .put("bytesPerSecond", record.bytesPerSecond())
-            .put("by", record.by())
-            .put("created", record.created().toString())
-            .put("note", record.note());
-    if (record.ended() != null) {
-      node.put("ended", record.ended().toString());
-    }
-    node.set("plan", PlanJson.encode(record.plan()));
-    byte[] bytes = compressed(node);
+        Json.MAPPER.valueToTree(
+            new Header(
+                record.id(),
+                record.state(),
+                record.bytesPerSecond(),
+                record.by(),
+                record.created(),
+                record.note(),
+                record.ended()));
+    byte[] bytes = compressed(node.set("plan", PlanJson.encode(record.plan())));
     if (bytes.length >= MAX_BYTES) {
       throw new CatalogException(
           "the plan has "
@@ -74,50 +83,38 @@ final class PlanRecordJson {
       if (plan == null) {
         throw new IllegalArgumentException("it has no plan");
       }
+      Header header = Json.MAPPER.treeToValue(node, Header.class);
       return new PlanRecord(
-          node.required("id").asLong(),
+          header.id(),
           plan,
-          PlanState.valueOf(node.required("state").asText()),
-          node.path("bytesPerSecond").asLong(),
-          node.path("by").asText(),
-          Instant.parse(node.required("created").asText()),
-          node.hasNonNull("ended") ? Instant.parse(node.path("ended").asText()) : null,
-          node.path("note").asText(),
+          header.state(),
+          header.bytesPerSecond(),
+          header.by(),
+          header.created(),
+          header.ended(),
+          header.note(),
           version);
-    } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
+    } catch (IOException | IllegalArgumentException e) {
       throw new CatalogException("a repartition plan in ZooKeeper can't be read: " + e, e);
     }
   }
 
   static byte[] encode(MoveReport report) {
-    return compressed(
-        Json.MAPPER
-            .createObjectNode()
-            .put("server", report.server().value())
-            .put("activity", report.activity())
-            .put("copiedBytes", report.copiedBytes())
-            .put("totalBytes", report.totalBytes())
-            .put("bytesPerSecond", report.bytesPerSecond()));
+    return compressed(report);
   }
 
   static MoveReport decodeReport(byte[] bytes) {
     try (InputStream in = plain(bytes)) {
-      JsonNode node = Json.MAPPER.readTree(in.readNBytes(MAX_REPORT_BYTES));
-      return new MoveReport(
-          new ServerId(node.required("server").asText()),
-          node.path("activity").asText(),
-          node.path("copiedBytes").asLong(),
-          node.path("totalBytes").asLong(),
-          node.path("bytesPerSecond").asDouble());
+      return Json.read(in.readNBytes(MAX_REPORT_BYTES), MoveReport.class);
     } catch (IOException | IllegalArgumentException e) {
       throw new CatalogException("a repartition report in ZooKeeper can't be read: " + e, e);
     }
   }
 
-  private static byte[] compressed(JsonNode node) {
+  private static byte[] compressed(Object value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (OutputStream out = new GZIPOutputStream(bytes)) {
-      out.write(Json.MAPPER.writeValueAsBytes(node));
+      out.write(Json.bytes(value));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
