@@ -222,7 +222,6 @@ class ArchitectureTest {
                   "ZnodeTable",
                   "Membership",
                   "MasterElection",
-                  "PlanRecords",
                   "PartitionMapFollower",
                   "ZooKeeperVolumeCatalog"))
           .should()

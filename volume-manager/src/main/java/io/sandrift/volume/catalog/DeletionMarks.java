@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
@@ -302,20 +303,7 @@ public final class DeletionMarks {
     return SERVERS + "/" + server + "/freed";
   }
 
-  private interface Question<T> {
-    T ask() throws Exception;
-  }
-
-  private static <T> T asking(Question<T> question) {
-    try {
-      return question.ask();
-    } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      throw new CatalogException(
-          "the marks of deleted volumes can't be reached (" + e + "); check that ZooKeeper runs",
-          e);
-    }
+  private static <T> T asking(Callable<T> requests) {
+    return Znodes.asking("reach the marks of deleted volumes", requests);
   }
 }

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.curator.RetryLoop;
 import org.apache.curator.framework.CuratorFramework;
@@ -128,13 +129,33 @@ public final class Znodes {
     return found;
   }
 
+  /**
+   * Makes requests to ZooKeeper. Unchecked exceptions pass unchanged.
+   *
+   * @param action completes "could not", for the message
+   * @throws CatalogException if ZooKeeper fails
+   */
+  public static <T> T asking(String action, Callable<T> requests) {
+    try {
+      return requests.call();
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw e.getCause() instanceof CatalogException explained ? explained : failure(action, e);
+    }
+  }
+
   /** Creates the exception for a read that ZooKeeper did not answer. */
   public static CatalogException unavailable(String path, Exception cause) {
+    return failure("read " + path, cause);
+  }
+
+  /** Creates the exception for a request that failed, and keeps an interrupt. */
+  public static CatalogException failure(String action, Throwable cause) {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
     return new CatalogException(
-        "could not read " + path + " (" + cause + "); check that ZooKeeper runs, then repeat",
-        cause);
+        "could not " + action + " (" + cause + "); check that ZooKeeper runs, then repeat", cause);
   }
 }

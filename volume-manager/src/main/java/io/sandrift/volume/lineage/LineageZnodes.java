@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Reads, watches and changes the lineages' znodes for {@link Lineages}. Safe for all threads. */
 final class LineageZnodes {
 
+  private static final String ACTION = "reach the list of snapshots";
+
   /**
    * How often a change is tried against concurrent changes, as when many clones are made at once.
    */
@@ -92,17 +94,8 @@ final class LineageZnodes {
   }
 
   /** Turns ZooKeeper's failures into {@link CatalogException}. */
-  static <T> T asking(Callable<T> question) {
-    try {
-      return question.call();
-    } catch (RuntimeException e) {
-      throw e;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw unavailable(e);
-    } catch (Exception e) {
-      throw e.getCause() instanceof CatalogException explained ? explained : unavailable(e);
-    }
+  static <T> T asking(Callable<T> requests) {
+    return Znodes.asking(ACTION, requests);
   }
 
   private CompletableFuture<Code> sync() {
@@ -157,10 +150,6 @@ final class LineageZnodes {
   }
 
   private static CatalogException unavailable(Throwable cause) {
-    return new CatalogException(
-        "could not reach the list of snapshots ("
-            + cause
-            + "); check that ZooKeeper runs, then repeat",
-        cause);
+    return Znodes.failure(ACTION, cause);
   }
 }

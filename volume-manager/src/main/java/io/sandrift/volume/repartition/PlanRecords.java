@@ -1,15 +1,15 @@
 package io.sandrift.volume.repartition;
 
+import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.Znodes;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,14 +18,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
-import org.apache.curator.framework.recipes.cache.CuratorCache;
-import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The plans in ZooKeeper: {@code /sandrift/repartition/<id>}, with an ephemeral report beneath for
@@ -35,8 +31,6 @@ import org.slf4j.LoggerFactory;
  * <p>Safe for all threads; blocks on ZooKeeper.
  */
 public final class PlanRecords implements AutoCloseable {
-
-  private static final Logger LOG = LoggerFactory.getLogger(PlanRecords.class);
 
   private static final String ROOT = "/sandrift/repartition";
 
@@ -57,64 +51,54 @@ public final class PlanRecords implements AutoCloseable {
 
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
-  private final CuratorCache cache;
+  private final ZnodeTable<PlanRecord> stored;
 
-  /** The cached unfinished plans, by path. Used only by the cache's thread. */
-  private final Map<String, PlanRecord> notOver = new HashMap<>();
+  /** The watched table leaves finished plans out, because their moves would fill the heap. */
+  private final ZnodeTable<PlanRecord> unfinished;
 
-  /**
-   * The same plans, sorted, for all threads. Precomputed, because the list is read for each piece
-   * that is copied.
-   */
+  /** The unfinished plans, by id. Precomputed, because it is read for each piece that is copied. */
   private volatile List<PlanRecord> cached = List.of();
 
   public PlanRecords(CuratorFramework zookeeper, InstantSource clock) {
     this.zookeeper = Objects.requireNonNull(zookeeper);
     this.clock = Objects.requireNonNull(clock);
-    this.cache = CuratorCache.build(zookeeper, ROOT);
+    this.unfinished = ZnodeTable.beneath(zookeeper, ROOT, format(PlanRecords::decodeUnfinished));
+    this.stored = ZnodeTable.beneath(zookeeper, ROOT, format(PlanRecords::decode));
+  }
+
+  private static ZnodeTable.Format<PlanRecord> format(ZnodeTable.Decoder<PlanRecord> decoder) {
+    return new ZnodeTable.Format<>(PlanRecordJson::encode, decoder, CatalogException::new);
+  }
+
+  private static PlanRecord decode(ChildData znode) {
+    return PlanRecordJson.decode(znode.getData(), znode.getStat().getVersion());
+  }
+
+  private static @Nullable PlanRecord decodeUnfinished(ChildData znode) {
+    PlanRecord record = decode(znode);
+    return record.state().isOver() ? null : record;
   }
 
   /**
-   * Keeps a copy of all records from now on, for {@link #cached}.
+   * Keeps a copy of the unfinished plans from now on, for {@link #cached}.
    *
    * @param onChange called after every change, on a thread of ZooKeeper's client; must not block
    */
   public void watch(Runnable onChange) {
-    cache
-        .listenable()
-        .addListener(
-            CuratorCacheListener.builder()
-                .forAll(
-                    (type, was, is) -> {
-                      changed(was, is);
-                      onChange.run();
-                    })
-                .build());
-    cache.start();
+    unfinished.onChange(
+        id -> {
+          cached =
+              unfinished.cached().values().stream()
+                  .sorted(Comparator.comparingLong(PlanRecord::id))
+                  .toList();
+          onChange.run();
+        });
+    unfinished.start();
   }
 
   /** The unfinished plans in this server's cache; needs {@link #watch}. */
   public List<PlanRecord> cached() {
     return cached;
-  }
-
-  private void changed(@Nullable ChildData was, @Nullable ChildData is) {
-    String path = Objects.requireNonNull(is == null ? was : is).getPath();
-    if (!isRecord(path)) {
-      return;
-    }
-    notOver.remove(path);
-    if (is != null && is.getData() != null) {
-      try {
-        PlanRecord record = PlanRecordJson.decode(is.getData(), is.getStat().getVersion());
-        if (!record.state().isOver()) {
-          notOver.put(path, record);
-        }
-      } catch (CatalogException e) {
-        LOG.warn("Ignoring {}: {}", path, e.getMessage());
-      }
-    }
-    cached = notOver.values().stream().sorted(Comparator.comparingLong(PlanRecord::id)).toList();
   }
 
   /** Records a plan that is to run, unless one of its volumes has another plan. */
@@ -170,7 +154,7 @@ public final class PlanRecords implements AutoCloseable {
         () -> {
           List<PlanRecord> records = new ArrayList<>();
           for (String child : children()) {
-            read(path(Long.parseLong(child))).ifPresent(records::add);
+            stored.read(child).ifPresent(records::add);
           }
           records.sort(Comparator.comparingLong(PlanRecord::id).reversed());
           return records;
@@ -178,7 +162,7 @@ public final class PlanRecords implements AutoCloseable {
   }
 
   public Optional<PlanRecord> find(long id) {
-    return retrying("read plan " + id, () -> read(path(id)));
+    return stored.read(Long.toString(id));
   }
 
   /**
@@ -189,22 +173,7 @@ public final class PlanRecords implements AutoCloseable {
    * @return the record as it is now; empty if there is none of that id
    */
   public Optional<PlanRecord> update(long id, UnaryOperator<PlanRecord> change) {
-    return retrying(
-        "change plan " + id,
-        () -> {
-          Optional<PlanRecord> found = read(path(id));
-          if (found.isEmpty()) {
-            return found;
-          }
-          PlanRecord changed = change.apply(found.get());
-          if (!changed.equals(found.get())) {
-            zookeeper
-                .setData()
-                .withVersion(found.get().version())
-                .forPath(path(id), PlanRecordJson.encode(changed));
-          }
-          return Optional.of(changed);
-        });
+    return stored.update(Long.toString(id), found -> found.map(change));
   }
 
   /** Publishes this server's progress. The report vanishes when the server's session ends. */
@@ -269,7 +238,7 @@ public final class PlanRecords implements AutoCloseable {
 
   @Override
   public void close() {
-    cache.close();
+    unfinished.close();
   }
 
   private void makeRoot() throws Exception {
@@ -300,20 +269,6 @@ public final class PlanRecords implements AutoCloseable {
     }
   }
 
-  private Optional<PlanRecord> read(String path) throws Exception {
-    Stat stat = new Stat();
-    try {
-      byte[] data = zookeeper.getData().storingStatIn(stat).forPath(path);
-      return Optional.of(PlanRecordJson.decode(data, stat.getVersion()));
-    } catch (KeeperException.NoNodeException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static boolean isRecord(String path) {
-    return path.length() > ROOT.length() && path.indexOf('/', ROOT.length() + 1) < 0;
-  }
-
   private static long number(byte[] data) {
     String text = new String(data, StandardCharsets.US_ASCII);
     return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
@@ -336,11 +291,7 @@ public final class PlanRecords implements AutoCloseable {
       } catch (CatalogException e) {
         throw e;
       } catch (Exception e) {
-        if (e instanceof InterruptedException) {
-          Thread.currentThread().interrupt();
-        }
-        throw new CatalogException(
-            "could not " + what + " (" + e + "); check that ZooKeeper runs, then repeat", e);
+        throw Znodes.failure(what, e);
       }
     }
   }

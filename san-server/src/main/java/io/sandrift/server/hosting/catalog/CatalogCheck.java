@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.catalog;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.VolumeId;
@@ -152,7 +153,7 @@ public final class CatalogCheck implements AutoCloseable {
   public void begin() throws IOException {
     identity = findOrCreateIdentity();
     Files.createDirectories(directory);
-    CatalogFile.syncDirectoryOf(directory);
+    DurableFiles.syncName(directory);
     counter.raiseAtStart(identity);
     watch.load();
   }

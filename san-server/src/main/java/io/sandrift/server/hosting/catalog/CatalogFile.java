@@ -1,14 +1,13 @@
 package io.sandrift.server.hosting.catalog;
 
+import io.sandrift.server.store.file.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +80,7 @@ public final class CatalogFile {
         next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     long written = append(next, whole);
     Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-    syncDirectoryOf(path);
+    DurableFiles.syncName(path);
     wholeBytes = written;
     changesBytes = 0;
   }
@@ -110,13 +109,6 @@ public final class CatalogFile {
       out.getFD().sync();
     }
     return framed.capacity();
-  }
-
-  static void syncDirectoryOf(Path file) throws IOException {
-    try (FileChannel directory =
-        FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
-      directory.force(true);
-    }
   }
 
   static int checksum(byte[] bytes, int from, int length) {

@@ -1,14 +1,11 @@
 package io.sandrift.server.hosting.catalog;
 
+import io.sandrift.server.store.file.DurableFiles;
 import io.sandrift.volume.catalog.VolumeId;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,14 +98,8 @@ final class CopyFiles {
     String text =
         kept.state() + "\n" + kept.version() + "\n" + kept.fingerprint() + "\n" + kept.copy();
     Path temporary = Files.createDirectories(directory).resolve("next");
-    try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-      out.write((checksum(text) + "\n" + text).getBytes(StandardCharsets.UTF_8));
-      out.getFD().sync();
-    }
-    Files.move(temporary, path(id), StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-      names.force(true);
-    }
+    DurableFiles.replace(
+        path(id), temporary, (checksum(text) + "\n" + text).getBytes(StandardCharsets.UTF_8));
   }
 
   private static String checksum(String text) {

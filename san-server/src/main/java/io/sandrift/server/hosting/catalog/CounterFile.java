@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting.catalog;
 
+import io.sandrift.server.store.file.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ final class CounterFile {
       }
     }
     if (writes == 0) {
-      CatalogFile.syncDirectoryOf(path);
+      DurableFiles.syncName(path);
     }
     writes++;
     state = next;

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.catalog;
 
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Znodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,16 +87,6 @@ public final class ZnodeTrees {
 
   /** Runs requests, and turns their failure into a {@link CatalogException}. */
   public static <T> T asking(Callable<T> requests) {
-    try {
-      return requests.call();
-    } catch (CatalogException e) {
-      throw e;
-    } catch (Exception e) {
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      throw new CatalogException(
-          "ZooKeeper failed (" + e + "); check that it runs, then repeat", e);
-    }
+    return Znodes.asking("reach the catalog", requests);
   }
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.ledger;
 
 import io.sandrift.server.store.file.CopyOnWrite;
+import io.sandrift.server.store.file.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,7 @@ final class DiskFiles implements LedgerFiles {
   public File open(String name) throws IOException {
     if (channels.isEmpty()) {
       Files.createDirectories(directory);
-      syncDirectory(directory.resolve(".."));
+      DurableFiles.syncDirectory(directory.resolve(".."));
     }
     Path path = directory.resolve(name);
     FileChannel channel =
@@ -36,7 +37,7 @@ final class DiskFiles implements LedgerFiles {
             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     channels.add(channel);
     if (channel.size() == 0) {
-      syncDirectory(directory);
+      DurableFiles.syncDirectory(directory);
     }
     return new DiskFile(path, channel);
   }
@@ -51,12 +52,6 @@ final class DiskFiles implements LedgerFiles {
   @Override
   public String toString() {
     return directory.toString();
-  }
-
-  private static void syncDirectory(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 
   private static final class DiskFile implements File {

@@ -157,10 +157,7 @@ public final class SystemFiles implements FileLayer {
 
     private void syncName() throws IOException {
       if (!isNamed) {
-        try (FileChannel directory =
-            FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-          directory.force(true);
-        }
+        DurableFiles.syncName(path);
         isNamed = true;
       }
     }
