@@ -11,11 +11,15 @@ import java.util.stream.Collectors;
  * moves partitions works with this, not with the volumes.
  *
  * @param name the oldest volume's, for messages
+ * @param key the oldest volume's, beneath whose znode a new map is placed
+ * @param isInTrash whether all volumes are, and nothing of them is in use
  * @param sizeBytes the largest among the volumes, like {@code replicas} and {@code minInSync}
  */
 public record LineageSpec(
     VolumeId id,
     VolumeName name,
+    VolumeName key,
+    boolean isInTrash,
     long sizeBytes,
     int stripeUnitBytes,
     int partitions,
@@ -23,7 +27,8 @@ public record LineageSpec(
     int minInSync) {
 
   private static final Comparator<Volume> OLDEST_FIRST =
-      Comparator.comparing(Volume::isClone)
+      Comparator.comparing(Volume::isDeleted)
+          .thenComparing(Volume::isClone)
           .thenComparing(Volume::created)
           .thenComparing(Volume::name);
 
@@ -48,6 +53,8 @@ public record LineageSpec(
     return new LineageSpec(
         oldest.lineage(),
         oldest.name(),
+        oldest.key(),
+        members.stream().allMatch(Volume::isUnusable),
         sizeBytes,
         oldest.fixed().stripeUnitBytes(),
         oldest.fixed().partitions(),
@@ -63,7 +70,7 @@ public record LineageSpec(
         .toList();
   }
 
-  /** Returns the volume that gives a lineage its name. */
+  /** Returns the volume that gives a lineage its name. Deleted volumes come last. */
   public static Volume oldest(List<Volume> members) {
     return Collections.min(members, OLDEST_FIRST);
   }

@@ -13,13 +13,24 @@ import java.util.Objects;
  * @param lineage the id under which its data and its partition map are kept: its own id, unless it
  *     is a clone
  */
-public record Volume(VolumeId id, VolumeSpec spec, Instant created, int version, VolumeId lineage) {
+public record Volume(
+    VolumeId id,
+    VolumeSpec spec,
+    Instant created,
+    int version,
+    VolumeId lineage,
+    VolumeStatus status) {
 
   public Volume {
     Objects.requireNonNull(id, "id");
     Objects.requireNonNull(spec, "spec");
     Objects.requireNonNull(created, "created");
     Objects.requireNonNull(lineage, "lineage");
+  }
+
+  /** Creates a volume whose name is also its key and its target. */
+  public Volume(VolumeId id, VolumeSpec spec, Instant created, int version, VolumeId lineage) {
+    this(id, spec, created, version, lineage, VolumeStatus.of(spec.name()));
   }
 
   /** Creates a volume that is not a clone. */
@@ -33,6 +44,39 @@ public record Volume(VolumeId id, VolumeSpec spec, Instant created, int version,
 
   public VolumeName name() {
     return spec.name();
+  }
+
+  /** The name of its znode, which never changes. */
+  public VolumeName key() {
+    return status.key();
+  }
+
+  /** Its target's iSCSI name. After a rename, this can't be derived from {@link #name}. */
+  public String targetName() {
+    return status.target().targetName();
+  }
+
+  /** The iSCSI name under which one of its snapshots is published. */
+  public String targetName(String snapshot) {
+    return targetName() + ":" + snapshot;
+  }
+
+  /**
+   * Whether a user has deleted it. Its data are still kept and repaired, but lists, targets,
+   * schedules and quotas skip it.
+   */
+  public boolean isDeleted() {
+    return status.deletion() != null;
+  }
+
+  /** Whether it is in the trash together with its snapshots, so that nothing of it can be used. */
+  public boolean isUnusable() {
+    VolumeStatus.Deletion deletion = status.deletion();
+    return deletion != null && !deletion.keepsSnapshots();
+  }
+
+  public Labels labels() {
+    return spec.labels();
   }
 
   public long sizeBytes() {
@@ -67,6 +111,6 @@ public record Volume(VolumeId id, VolumeSpec spec, Instant created, int version,
               + "; to make it smaller, copy it to a new volume");
     }
     changed.live().requireWritable();
-    return new Volume(id, changed, created, version, lineage);
+    return new Volume(id, changed, created, version, lineage, status);
   }
 }

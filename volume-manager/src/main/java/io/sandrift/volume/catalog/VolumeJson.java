@@ -52,7 +52,7 @@ final class VolumeJson {
 
   private static byte[] over(ObjectNode added, ObjectNode object) {
     VolumeProperties.ALL.forEach(property -> added.remove(property.field()));
-    added.remove(List.of("format", "id", "name", "created"));
+    added.remove(List.of("format", "id", "name", "created", Labels.FIELD));
     return bytes(object.setAll(added));
   }
 
@@ -75,7 +75,7 @@ final class VolumeJson {
         object.set(property.field(), value);
       }
     }
-    return object;
+    return object.setAll(properties.retain(Labels.FIELD));
   }
 
   private static byte[] bytes(JsonNode object) {

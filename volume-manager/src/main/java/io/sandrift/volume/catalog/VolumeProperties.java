@@ -65,7 +65,7 @@ public final class VolumeProperties {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     LIVE.forEach(property -> property.write(spec.live(), object));
     FIXED.forEach(property -> property.write(spec.fixed(), object));
-    return object;
+    return spec.labels().isEmpty() ? object : object.set(Labels.FIELD, spec.labels().json());
   }
 
   /**
@@ -75,11 +75,14 @@ public final class VolumeProperties {
    */
   public static VolumeSpec read(VolumeName name, JsonNode object) {
     return new VolumeSpec(
-        name, read(FixedProperties.class, FIXED, object), read(LiveProperties.class, LIVE, object));
+        name,
+        read(FixedProperties.class, FIXED, object),
+        read(LiveProperties.class, LIVE, object),
+        Labels.of(object.path(Labels.FIELD)));
   }
 
   /**
-   * A volume's properties, overridden by the fields of a JSON object.
+   * A volume's properties, overridden by the fields of a JSON object. Labels are merged.
    *
    * @throws IllegalArgumentException if no volume can be so
    */
@@ -89,6 +92,7 @@ public final class VolumeProperties {
         .map(VolumeProperty::field)
         .filter(changes::has)
         .forEach(field -> object.set(field, changes.get(field)));
+    object.set(Labels.FIELD, spec.labels().with(changes.path(Labels.FIELD)).json());
     return read(spec.name(), object);
   }
 
@@ -99,11 +103,16 @@ public final class VolumeProperties {
   public static String difference(VolumeSpec is, JsonNode asked) {
     ObjectNode there = write(is);
     ObjectNode wanted = write(read(is.name(), asked));
-    return ALL.stream()
-        .filter(property -> asked.has(property.field()))
-        .filter(property -> !there.get(property.field()).equals(wanted.get(property.field())))
-        .map(property -> property.told(there))
-        .collect(Collectors.joining(", "));
+    Stream<String> properties =
+        ALL.stream()
+            .filter(property -> asked.has(property.field()))
+            .filter(property -> !there.get(property.field()).equals(wanted.get(property.field())))
+            .map(property -> property.told(there));
+    Stream<String> labels =
+        Stream.of(is.labels())
+            .filter(its -> !its.with(asked.path(Labels.FIELD)).equals(its))
+            .map(its -> its.isEmpty() ? "it has no labels" : "its labels are " + its);
+    return Stream.concat(properties, labels).collect(Collectors.joining(", "));
   }
 
   private static List<VolumeProperty> of(Class<? extends Record> type) {

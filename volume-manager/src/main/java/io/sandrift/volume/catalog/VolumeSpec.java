@@ -7,7 +7,8 @@ import java.util.Objects;
  * A volume's requested configuration. Created by {@link VolumeProperties}, which validates each
  * property against its description.
  */
-public record VolumeSpec(VolumeName name, FixedProperties fixed, LiveProperties live) {
+public record VolumeSpec(
+    VolumeName name, FixedProperties fixed, LiveProperties live, Labels labels) {
 
   public VolumeSpec {
     Objects.requireNonNull(name, "name");
@@ -18,6 +19,11 @@ public record VolumeSpec(VolumeName name, FixedProperties fixed, LiveProperties 
               + " bytes: a multiple of the block size, "
               + fixed.blockBytes());
     }
+  }
+
+  /** Without labels. */
+  public VolumeSpec(VolumeName name, FixedProperties fixed, LiveProperties live) {
+    this(name, fixed, live, Labels.NONE);
   }
 
   /** A volume of this name and size, and defaults for the rest. */

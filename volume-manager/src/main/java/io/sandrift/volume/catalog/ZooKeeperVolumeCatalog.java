@@ -1,6 +1,7 @@
 package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.VolumeCatalog.Creation;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -178,7 +179,12 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
             Znodes.commit(zookeeper, operations);
             return Optional.of(
                 new Volume(
-                    now.id(), changed.spec(), now.created(), now.version() + 1, now.lineage()));
+                    now.id(),
+                    changed.spec(),
+                    now.created(),
+                    now.version() + 1,
+                    now.lineage(),
+                    now.status()));
           } catch (KeeperException.NoNodeException e) {
             return Optional.empty();
           } catch (KeeperException.BadVersionException e) {

@@ -41,19 +41,32 @@ final class LineageTransaction {
 
   /** Returns the lineage with the version that it will have. */
   Lineage put(Lineage lineage) {
-    Lineage before = stored(lineage.id()).lineage();
-    if (!lineage.equals(before)) {
-      changed.put(
-          lineage.id(),
-          new Lineage(
-              lineage.id(),
-              before.version() + 1,
-              lineage.number(),
-              lineage.made(),
-              lineage.branches(),
-              lineage.points()));
+    if (!lineage.equals(stored(lineage.id()).lineage())) {
+      raise(lineage);
     }
     return get(lineage.id());
+  }
+
+  /** Writes a lineage even if it hasn't changed, so that concurrent changes of it conflict. */
+  void touch(VolumeId lineage) {
+    raise(get(lineage));
+  }
+
+  private void raise(Lineage lineage) {
+    changed.put(
+        lineage.id(),
+        new Lineage(
+            lineage.id(),
+            stored(lineage.id()).lineage().version() + 1,
+            lineage.number(),
+            lineage.made(),
+            lineage.branches(),
+            lineage.points()));
+  }
+
+  /** Adds an operation, which is carried out only if some lineage changes. */
+  void add(CuratorOp operation) {
+    operations.add(operation);
   }
 
   List<Lineage> changed() {

@@ -1,5 +1,7 @@
 package io.sandrift.volume.lineage;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -45,6 +47,7 @@ public final class Lineages {
   private final Duration migrationLimit;
   private final VolumeCatalog catalog;
   private final LineageZnodes znodes;
+  private final SnapshotLabels labels;
 
   /**
    * @param zookeeper started and closed by the caller
@@ -59,6 +62,7 @@ public final class Lineages {
     this.migrationLimit = migrationLimit;
     this.catalog = new ZooKeeperVolumeCatalog(zookeeper, clock);
     this.znodes = new LineageZnodes(zookeeper);
+    this.labels = new SnapshotLabels(zookeeper);
   }
 
   /** A lineage, no older than this call; {@linkplain Lineage#plain plain} if it has no znode. */
@@ -123,12 +127,49 @@ public final class Lineages {
    * @return their lineages
    */
   public List<Lineage> finish(PendingCut taking) {
-    return endCut(taking, LineageRules::finish);
+    return finish(taking, List.of(), Labels.NONE);
+  }
+
+  /** The same, and gives labels to the cut's snapshots of these names. */
+  public List<Lineage> finish(PendingCut taking, List<SnapshotName> names, Labels given) {
+    return znodes.change(
+        transaction -> {
+          List<Lineage> finished = endCut(transaction, taking, LineageRules::finish);
+          for (SnapshotName name : given.isEmpty() ? List.<SnapshotName>of() : names) {
+            label(transaction, name, given.json());
+          }
+          return finished;
+        });
+  }
+
+  public SnapshotLabels labels() {
+    return labels;
+  }
+
+  /**
+   * Changes a snapshot's labels, as {@link Labels#with} does.
+   *
+   * @return the labels that it has now
+   */
+  public Labels label(SnapshotName name, JsonNode changes) {
+    return znodes.change(transaction -> label(transaction, name, changes));
+  }
+
+  private Labels label(LineageTransaction transaction, SnapshotName name, JsonNode changes)
+      throws Exception {
+    Volume volume = volumeOf(name);
+    Point snapshot = LineageRules.snapshot(transaction.get(volume.lineage()), volume, name.name());
+    return labels.change(transaction, volume, snapshot, changes);
   }
 
   /** Removes what is left of a cut's points, unless it was finished. */
   public void abandon(PendingCut taking) {
-    endCut(taking, (lineage, cut) -> LineageRules.abandon(lineage, cut::contains));
+    znodes.change(
+        transaction ->
+            endCut(
+                transaction,
+                taking,
+                (lineage, cut) -> LineageRules.abandon(lineage, cut::contains)));
   }
 
   /**
@@ -153,8 +194,9 @@ public final class Lineages {
         transaction -> {
           Volume volume = volumeOf(name);
           Lineage lineage = transaction.get(volume.lineage());
-          long point = LineageRules.snapshot(lineage, volume, name.name()).number();
-          transaction.remove(ZooKeeperVolumeCatalog.unitPath(volume.name(), point));
+          Point point = LineageRules.snapshot(lineage, volume, name.name());
+          transaction.remove(ZooKeeperVolumeCatalog.unitPath(volume.key(), point.number()));
+          transaction.remove(SnapshotLabels.path(volume, point));
           return transaction.put(LineageRules.delete(lineage, volume, name.name()));
         });
   }
@@ -222,15 +264,15 @@ public final class Lineages {
         });
   }
 
-  private List<Lineage> endCut(PendingCut taking, BiFunction<Lineage, List<Point>, Lineage> rule) {
-    return znodes.change(
-        transaction -> {
-          List<Lineage> ended = new ArrayList<>();
-          for (Lineage begun : taking.lineages()) {
-            ended.add(transaction.put(rule.apply(transaction.get(begun.id()), begun.beingTaken())));
-          }
-          return ended;
-        });
+  private static List<Lineage> endCut(
+      LineageTransaction transaction,
+      PendingCut taking,
+      BiFunction<Lineage, List<Point>, Lineage> rule) {
+    List<Lineage> ended = new ArrayList<>();
+    for (Lineage begun : taking.lineages()) {
+      ended.add(transaction.put(rule.apply(transaction.get(begun.id()), begun.beingTaken())));
+    }
+    return ended;
   }
 
   /** A map gets a znode of its own once all servers are of a version that knows snapshots. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.ServedVolumes.Served;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
@@ -35,9 +36,10 @@ public final class Views {
     ObjectNode view =
         JSON.objectNode().put("name", volume.name().value()).put("id", volume.id().toString());
     view.setAll(VolumeProperties.write(volume.spec()));
+    view.set(Labels.FIELD, volume.labels().json());
     view.put("allocatedBytes", total.allocatedBytes())
         .put("created", volume.created().toString())
-        .put("target", volume.name().targetName())
+        .put("target", volume.targetName())
         .put("lun", 0)
         .put("online", served.online())
         .put("sessions", total.sessions())

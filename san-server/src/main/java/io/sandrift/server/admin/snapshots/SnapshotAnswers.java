@@ -7,6 +7,7 @@ import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -32,7 +33,7 @@ final class SnapshotAnswers {
     this.sizes = sizes;
   }
 
-  ObjectNode of(Snapshot snapshot) {
+  ObjectNode of(Snapshot snapshot, Labels labels) {
     Volume volume = snapshot.volume();
     Point point = snapshot.point();
     ObjectNode view =
@@ -45,6 +46,7 @@ final class SnapshotAnswers {
             .put("taken", point.taken().toString())
             .put("sizeBytes", point.sizeBytes())
             .put("blockBytes", volume.fixed().blockBytes());
+    view.set(Labels.FIELD, labels.json());
     if (sizes != null) {
       addSizes(view, point, sizes.apply(volume));
     }
@@ -60,7 +62,7 @@ final class SnapshotAnswers {
     view.put("published", point.isPublished());
     ArrayNode urls = view.putArray("urls");
     if (point.isPublished()) {
-      view.put("target", snapshot.name().targetName());
+      view.put("target", volume.targetName(point.name()));
       served.served(snapshot.name()).urls().forEach(urls::add);
     }
     return view;

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.snapshots;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,11 +12,14 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
+import io.sandrift.volume.catalog.LabelSelector;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/snapshots}: take, list, compare, publish and delete snapshots, and roll back. */
@@ -70,6 +75,7 @@ public final class SnapshotsResource implements AdminResource {
         .post(ALL, Role.OPERATOR, this::take)
         .get(ONE, Role.VIEWER, this::show)
         .delete(ONE, Role.ADMIN, this::delete)
+        .put(ONE + "/labels", Role.OPERATOR, this::label)
         .get(ONE + "/changes", Role.VIEWER, this::changes)
         .get("/v1/volumes/{name}/changes", Role.VIEWER, this::changesUntilNow)
         .put(ONE + "/target", Role.OPERATOR, this::publish)
@@ -84,13 +90,24 @@ public final class SnapshotsResource implements AdminResource {
             .parameter("volume")
             .map(lineageLookup::snapshotsOf)
             .orElseGet(lineageLookup::snapshots);
-    exchange.answer(exchange.page().of("snapshots", found, Snapshot::key, views(exchange)::of));
+    LabelSelector selector = LabelRequests.selector(exchange);
+    Function<Snapshot, Labels> labels = labelsOf(found);
+    SnapshotAnswers views = views(exchange);
+    exchange.answer(
+        exchange
+            .page()
+            .of(
+                "snapshots",
+                found.stream().filter(each -> selector.matches(labels.apply(each))).toList(),
+                Snapshot::key,
+                each -> views.of(each, labels.apply(each))));
   }
 
   private void take(Exchange exchange) {
     coordination.require();
-    List<SnapshotName> names = names(exchange.body("names"));
-    snapshots.take(names, "", room::require);
+    RequestBody body = exchange.body("names", Labels.FIELD);
+    List<SnapshotName> names = names(body);
+    snapshots.take(names, "", LabelRequests.given(body), room::require);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
     exchange.created(ALL + "/" + names.get(0), answer);
@@ -98,17 +115,29 @@ public final class SnapshotsResource implements AdminResource {
 
   private void show(Exchange exchange) {
     Snapshot snapshot = find(exchange);
-    ObjectNode view = views(exchange).of(snapshot);
+    ObjectNode view = view(snapshot, views(exchange));
     if (snapshot.point().isPublished()) {
       view.put("sessions", mounts.count(snapshot.name().targetName()));
     }
     exchange.answer(view);
   }
 
+  private void label(Exchange exchange) {
+    Snapshot snapshot = find(exchange);
+    JsonNode changes = LabelRequests.changes(exchange);
+    try {
+      Labels before = labelsOf(List.of(snapshot)).apply(snapshot);
+      exchange.changed(before.json(), snapshots.lineages().label(snapshot.name(), changes).json());
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+    exchange.answer(brief(snapshot.name()));
+  }
+
   private void delete(Exchange exchange) {
     Snapshot snapshot = findUnmounted(exchange);
     if (exchange.flag("dryRun")) {
-      exchange.answer(views(exchange).of(snapshot));
+      exchange.answer(view(snapshot, views(exchange)));
       return;
     }
     if (snapshot.point().isPublished()) {
@@ -209,7 +238,15 @@ public final class SnapshotsResource implements AdminResource {
 
   /** Describes the snapshot's current state, without sizes. */
   private ObjectNode brief(SnapshotName name) {
-    return new SnapshotAnswers(served, null).of(lineageLookup.snapshot(name.toString()));
+    return view(lineageLookup.snapshot(name.toString()), new SnapshotAnswers(served, null));
+  }
+
+  private ObjectNode view(Snapshot snapshot, SnapshotAnswers views) {
+    return views.of(snapshot, labelsOf(List.of(snapshot)).apply(snapshot));
+  }
+
+  private Function<Snapshot, Labels> labelsOf(List<Snapshot> found) {
+    return snapshots.lineages().labels().readAll(found, Snapshot::volume, Snapshot::point);
   }
 
   private static List<SnapshotName> names(RequestBody body) {

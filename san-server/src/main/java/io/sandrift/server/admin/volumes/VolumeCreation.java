@@ -8,6 +8,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -71,7 +72,11 @@ public final class VolumeCreation {
     Snapshot from = lineageLookup.snapshot(body.text("from"));
     VolumeSpec parent = from.volume().spec();
     VolumeSpec spec =
-        spec(body, VolumeProperties.write(parent).put("sizeBytes", from.point().sizeBytes()));
+        spec(
+            body,
+            VolumeProperties.write(parent)
+                .put("sizeBytes", from.point().sizeBytes())
+                .without(Labels.FIELD));
     ObjectNode asked = body.object().deepCopy();
     String foreign = difference(parent, asked.deepCopy().retain(VolumeProperties.OF_LINEAGE));
     if (!foreign.isEmpty()) {

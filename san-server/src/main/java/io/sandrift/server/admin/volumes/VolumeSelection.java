@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.volume.catalog.LabelSelector;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -48,6 +49,7 @@ final class VolumeSelection {
   private final ListRequest request;
   private final Sort<Column> sort;
   private final String serviceClass;
+  private final LabelSelector labels;
   private final Optional<ServerId> server;
   private final List<Redundancy.State> states;
   private final UsageQuery usageQuery;
@@ -65,6 +67,7 @@ final class VolumeSelection {
     request = ListRequest.of(exchange);
     sort = Sort.parse(request.sort(), Column.values());
     serviceClass = word(exchange, "class").orElse("");
+    labels = LabelRequests.selector(exchange);
     server = word(exchange, "server").map(ServerId::new);
     states =
         word(exchange, "state").stream()
@@ -75,7 +78,7 @@ final class VolumeSelection {
 
   List<Volume> matching(List<Volume> volumes) {
     String typed = request.search().toLowerCase(Locale.ROOT).replace(VolumeName.TARGET_PREFIX, "");
-    Stream<Volume> matching = volumes.stream();
+    Stream<Volume> matching = volumes.stream().filter(each -> labels.matches(each.labels()));
     if (!typed.isEmpty()) {
       Search search = new Search(typed);
       matching =

@@ -15,6 +15,7 @@ import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.LiveProperties;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -109,7 +110,9 @@ public final class VolumesResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    String[] live = fields(VolumeProperties.CHANGEABLE).toArray(String[]::new);
+    String[] live =
+        Stream.concat(fields(VolumeProperties.CHANGEABLE), Stream.of(Labels.FIELD))
+            .toArray(String[]::new);
     routes
         .link("volumes", "/v1/volumes")
         .get("/v1/volumes", Role.VIEWER, this::list)
@@ -122,6 +125,7 @@ public final class VolumesResource implements AdminResource {
             "/v1/volumes/{name}/multipath",
             Role.OPERATOR,
             exchange -> change(exchange, "multipath"))
+        .put("/v1/volumes/{name}/labels", Role.OPERATOR, exchange -> change(exchange, Labels.FIELD))
         .delete("/v1/volumes/{name}", Role.ADMIN, this::delete);
   }
 
@@ -174,7 +178,8 @@ public final class VolumesResource implements AdminResource {
     coordination.require();
     RequestBody body =
         exchange.body(
-            Stream.concat(Stream.of("name", "open", "from"), fields(VolumeProperties.ALL))
+            Stream.concat(
+                    Stream.of("name", "open", "from", Labels.FIELD), fields(VolumeProperties.ALL))
                 .toArray(String[]::new));
     VolumeCatalog.Creation creation = creations.create(body, exchange.caller());
     Volume volume = creation.volume();

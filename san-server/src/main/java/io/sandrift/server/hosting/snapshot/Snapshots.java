@@ -10,6 +10,7 @@ import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.ViewUsage;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
@@ -207,29 +208,54 @@ public final class Snapshots implements AutoCloseable {
    * @param schedule that asks; empty for a user
    */
   public List<Point> take(List<SnapshotName> names, String schedule, Consumer<Volume> roomCheck) {
-    List<Volume> volumes = names.stream().map(this::volume).toList();
-    volumes.forEach(roomCheck);
-    return cut(names, volumes, schedule);
+    return take(names, schedule, Labels.NONE, roomCheck);
   }
 
-  private List<Point> cut(List<SnapshotName> names, List<Volume> volumes, String schedule) {
+  /** The same, with labels that all of the snapshots get. */
+  public List<Point> take(
+      List<SnapshotName> names, String schedule, Labels labels, Consumer<Volume> roomCheck) {
+    List<Volume> volumes = names.stream().map(this::volume).toList();
+    volumes.forEach(roomCheck);
+    return takeWithoutRoomCheck(names, volumes, schedule, labels);
+  }
+
+  private List<Point> takeWithoutRoomCheck(
+      List<SnapshotName> names, List<Volume> volumes, String schedule, Labels labels) {
+    List<Lineage> finished =
+        cut(names, volumes, schedule, taking -> lineages.finish(taking, names, labels));
+    LOG.info("Snapshots {} are taken", names);
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> pointAmong(finished, volumes.get(i), names.get(i)))
+        .toList();
+  }
+
+  /**
+   * @param finish commits the cut once it is made
+   */
+  private <T> T cut(
+      List<SnapshotName> names,
+      List<Volume> volumes,
+      String schedule,
+      Function<PendingCut, T> finish) {
     Set<VolumeId> ids = volumes.stream().map(Volume::lineage).collect(Collectors.toSet());
     AtomicInteger cuts = new AtomicInteger();
     return RetryableSnapshotException.overcome(
-        PATIENCE, "no snapshot was taken", () -> takeOnce(names, schedule, ids, cuts));
+        PATIENCE, "no snapshot was taken", () -> cutOnce(names, schedule, ids, cuts, finish));
   }
 
-  private List<Point> takeOnce(
-      List<SnapshotName> names, String schedule, Set<VolumeId> ids, AtomicInteger cuts) {
+  private <T> T cutOnce(
+      List<SnapshotName> names,
+      String schedule,
+      Set<VolumeId> ids,
+      AtomicInteger cuts,
+      Function<PendingCut, T> finish) {
     Cut cut = new Cut(ids, hosted, rpc);
     PendingCut taking = unlessBusy(() -> lineages.begin(names, schedule));
     beingCut.addAll(ids);
     try {
       cut.announce(taking.lineages());
       cut.make(cuts.incrementAndGet() <= SHORT_HOLDS ? HOLD : WriteHolds.LONGEST);
-      List<Lineage> finished = unlessBusy(() -> lineages.finish(taking));
-      LOG.info("Snapshots {} are taken", names);
-      return names.stream().map(name -> pointAmong(finished, name)).toList();
+      return unlessBusy(() -> finish.apply(taking));
     } catch (RetryableSnapshotException retryable) {
       LOG.debug("A cut for {} has failed: {}", names, retryable.getMessage());
       lineages.abandon(taking);
@@ -239,8 +265,7 @@ public final class Snapshots implements AutoCloseable {
     }
   }
 
-  private Point pointAmong(List<Lineage> finished, SnapshotName name) {
-    Volume volume = volume(name);
+  private Point pointAmong(List<Lineage> finished, Volume volume, SnapshotName name) {
     Lineage its =
         finished.stream()
             .filter(lineage -> lineage.id().equals(volume.lineage()))
@@ -283,7 +308,7 @@ public final class Snapshots implements AutoCloseable {
     makeRoomForBranch(lineage, point(lineage, volume, name));
     SnapshotName kept =
         new SnapshotName(name.volume(), nameOfStateBefore(lineage.snapshotsOf(volume.id())));
-    Point before = cut(List.of(kept), List.of(volume), "").get(0);
+    Point before = takeWithoutRoomCheck(List.of(kept), List.of(volume), "", Labels.NONE).get(0);
     Lineage restored;
     try {
       restored =

@@ -381,9 +381,28 @@ class AdminServerTest {
     String body =
         path.endsWith("/multipath")
             ? "{\"multipath\":true}"
-            : method.equals("PATCH") || method.equals("PUT") ? "{\"sizeBytes\":1073741824}" : GIB;
+            : path.endsWith("/labels")
+                ? "{\"labels\":{\"tier\":\"gold\"}}"
+                : method.equals("PATCH") || method.equals("PUT")
+                    ? "{\"sizeBytes\":1073741824}"
+                    : GIB;
     int status = send(method, path.replace("{name}", "demo"), body).statusCode();
     assertThat(status).isBetween(200, 204);
+  }
+
+  @Test
+  void volumesAreListedByTheLabelsThatTheyHaveNow() throws Exception {
+    for (String name : List.of("a", "b")) {
+      send(
+          "POST",
+          "/v1/volumes",
+          "{\"name\":\"" + name + "\",\"sizeBytes\":1048576,\"labels\":{\"tier\":\"gold\"}}");
+    }
+    send("PUT", "/v1/volumes/a/labels", "{\"labels\":{\"tier\":null}}");
+    JsonNode listed = JSON.readTree(send("GET", "/v1/volumes?label=tier%3Dgold", null).body());
+    assertThat(listed.path("volumes"))
+        .extracting(each -> each.path("name").asText())
+        .containsExactly("b");
   }
 
   @Test

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
       SnapshotCreateCommand.class,
       SnapshotListCommand.class,
       SnapshotShowCommand.class,
+      SnapshotLabelCommand.class,
       SnapshotChangesCommand.class,
       SnapshotPublishCommand.class,
       SnapshotUnpublishCommand.class,
@@ -55,7 +56,7 @@ public final class SnapshotCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: create, list, show, changes, publish, unpublish, rollback, schedule or"
+        "say what to do: create, list, show, label, changes, publish, unpublish, rollback, schedule or"
             + " delete");
   }
 }

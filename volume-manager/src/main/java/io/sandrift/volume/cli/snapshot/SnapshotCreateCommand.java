@@ -3,11 +3,13 @@ package io.sandrift.volume.cli.snapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code sandrift snapshot create}. */
@@ -32,11 +34,17 @@ final class SnapshotCreateCommand implements Runnable {
       description = "One for each volume. All are taken, or none.")
   private List<SnapshotName> names = new ArrayList<>();
 
+  @Option(
+      names = {"-l", "--label"},
+      paramLabel = "KEY=VALUE",
+      description = "Give each this label; may be repeated.")
+  private List<String> labels = new ArrayList<>();
+
   @Mixin private SnapshotMixin shared = new SnapshotMixin();
 
   @Override
   public void run() {
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), labels);
     names.stream().map(SnapshotName::toString).forEach(request.putArray("names")::add);
     JsonNode answer = shared.connect().post(SnapshotCommand.SNAPSHOTS, request);
     shared.print(answer, () -> SnapshotViews.brief(answer.path("snapshots")));

@@ -2,10 +2,14 @@ package io.sandrift.volume.cli.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.VolumeMixin;
 import io.sandrift.volume.text.Visible;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,14 +43,26 @@ final class SnapshotListCommand implements Runnable {
   @Option(names = "--no-sizes", description = "Don't count what they take, which is quicker.")
   private boolean isBrief;
 
+  @Option(
+      names = {"-l", "--label"},
+      paramLabel = "SELECTOR",
+      description = LabelArguments.SELECTOR)
+  private List<String> selectors = new ArrayList<>();
+
   @Mixin private VolumeMixin shared = new VolumeMixin();
 
   @Override
   public void run() {
-    String query = "?sizes=" + !isBrief + (volume == null ? "" : "&volume=" + volume);
+    String query =
+        "?sizes="
+            + !isBrief
+            + (volume == null ? "" : "&volume=" + volume)
+            + AdminClient.parameter("label", String.join(",", selectors));
     JsonNode answer = shared.connect().list(SnapshotCommand.SNAPSHOTS + query, "snapshots");
     JsonNode snapshots = answer.path("snapshots");
-    if (shared.format() == OutputFormat.table && snapshots.isEmpty()) {
+    if (shared.format() == OutputFormat.table && snapshots.isEmpty() && !selectors.isEmpty()) {
+      shared.err().println("No snapshot matches.");
+    } else if (shared.format() == OutputFormat.table && snapshots.isEmpty()) {
       shared
           .err()
           .printf(

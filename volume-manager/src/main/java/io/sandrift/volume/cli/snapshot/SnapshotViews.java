@@ -2,6 +2,8 @@ package io.sandrift.volume.cli.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Words;
 import java.time.Instant;
@@ -50,6 +52,9 @@ public final class SnapshotViews {
             .row("Name", snapshot.path("name").asText())
             .row("Taken", taken(snapshot))
             .row("Size", size(snapshot, "sizeBytes"));
+    if (!snapshot.path(Labels.FIELD).isEmpty()) {
+      table.row("Labels", LabelArguments.shown(snapshot));
+    }
     if (snapshot.has("readBytes")) {
       table
           .row("Reads", size(snapshot, "readBytes"))
@@ -103,6 +108,9 @@ public final class SnapshotViews {
     }
     if (!snapshot.path("clones").isEmpty()) {
       notes.add("origin of " + listed(snapshot.path("clones")));
+    }
+    if (!snapshot.path(Labels.FIELD).isEmpty()) {
+      notes.add(LabelArguments.shown(snapshot));
     }
     return notes.toString();
   }

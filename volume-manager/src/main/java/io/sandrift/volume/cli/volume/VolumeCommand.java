@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
       VolumeMapCommand.class,
       VolumeResizeCommand.class,
       VolumeSetCommand.class,
+      VolumeLabelCommand.class,
       VolumeLimitCommand.class,
       VolumeWhyCommand.class,
       VolumeReplicasCommand.class,
@@ -54,6 +55,6 @@ public final class VolumeCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: create, list, show, map, resize, set, limit, why, replicas, recover or delete");
+        "say what to do: create, list, show, map, resize, set, label, limit, why, replicas, recover or delete");
   }
 }

@@ -9,12 +9,15 @@ import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.cli.snapshot.SnapshotArgument;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
 import io.sandrift.volume.lineage.SnapshotName;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +36,7 @@ import picocli.CommandLine.Spec;
       "Nobody may mount it until 'sandrift access allow' says who, unless it is --open.",
       "",
       "A clone (--from) is writable at once, and shares its snapshot's space and servers. It has the"
-          + " snapshot's size and its volume's properties, unless told otherwise, but not its access list."
+          + " snapshot's size and its volume's properties, unless told otherwise, but not its access list or labels."
     },
     mixinStandardHelpOptions = true,
     modelTransformer = PropertyOptions.OfCreation.class,
@@ -74,6 +77,12 @@ final class VolumeCreateCommand implements Runnable {
   @Option(names = "--open", description = "Let every initiator mount it.")
   private boolean open;
 
+  @Option(
+      names = {"-l", "--label"},
+      paramLabel = "KEY=VALUE",
+      description = "Give it this label; may be repeated.")
+  private List<String> labels = new ArrayList<>();
+
   @Mixin private AdminOption admin = new AdminOption();
   @Mixin private OutputOption output = new OutputOption();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -90,7 +99,7 @@ final class VolumeCreateCommand implements Runnable {
     if (name == null) {
       throw new IllegalStateException("picocli requires it");
     }
-    ObjectNode request = PropertyOptions.asked(spec);
+    ObjectNode request = LabelArguments.addTo(PropertyOptions.asked(spec), labels);
     if (from == null && !request.has("sizeBytes")) {
       throw new ParameterException(
           spec.commandLine(), "Missing required option: '--size=SIZE', or '--from=VOLUME:NAME'");

@@ -3,10 +3,13 @@ package io.sandrift.volume.cli.volume;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.ListOptions;
 import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.text.Visible;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Option;
       "  sandrift volume list --search db --page 2",
       "  sandrift volume list --sort used --reverse --limit 10",
       "  sandrift volume list --state degraded,unreachable",
+      "  sandrift volume list --label tier=gold",
       "  sandrift volume list -o json | jq -r '.volumes[].urls[0]'"
     })
 final class VolumeListCommand implements Runnable {
@@ -55,6 +59,12 @@ final class VolumeListCommand implements Runnable {
   private String server = "";
 
   @Option(
+      names = {"-l", "--label"},
+      paramLabel = "SELECTOR",
+      description = LabelArguments.SELECTOR)
+  private List<String> selectors = new ArrayList<>();
+
+  @Option(
       names = "--sort",
       paramLabel = "KEY",
       description =
@@ -72,12 +82,21 @@ final class VolumeListCommand implements Runnable {
             ApiPaths.VOLUMES,
             "volumes",
             sort,
-            Map.of("state", states, "class", serviceClass, "server", server));
+            Map.of(
+                "state",
+                states,
+                "class",
+                serviceClass,
+                "server",
+                server,
+                "label",
+                String.join(",", selectors)));
     TextTable table = VolumeViews.list(answer.path("volumes"));
     if (shared.format() == OutputFormat.table
         && table.size() == 0
         && answer.path("total").asInt() == 0) {
-      boolean isFiltered = options.isSearch() || !(states + serviceClass + server).isEmpty();
+      boolean isFiltered =
+          options.isSearch() || !selectors.isEmpty() || !(states + serviceClass + server).isEmpty();
       shared
           .err()
           .println(

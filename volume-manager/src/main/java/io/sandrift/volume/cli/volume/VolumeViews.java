@@ -2,11 +2,14 @@ package io.sandrift.volume.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.snapshot.SnapshotViews;
 import io.sandrift.volume.text.Visible;
 import io.sandrift.volume.text.Words;
+import java.util.Arrays;
 import java.util.Set;
 
 /** The admin API's volumes as tables. */
@@ -15,18 +18,25 @@ final class VolumeViews {
   private VolumeViews() {}
 
   static TextTable list(JsonNode volumes) {
-    TextTable table =
-        TextTable.headed("NAME", "SIZE", "USED", "ONLINE", "SESSIONS", "COPIES", "STATE", "URL");
+    // The last column is there only if a volume has labels.
+    int columns = volumes.findValues(Labels.FIELD).stream().allMatch(JsonNode::isEmpty) ? 8 : 9;
+    String[] headings = {
+      "NAME", "SIZE", "USED", "ONLINE", "SESSIONS", "COPIES", "STATE", "URL", "LABELS"
+    };
+    TextTable table = TextTable.headed(Arrays.copyOf(headings, columns));
     for (JsonNode volume : volumes) {
-      table.row(
-          volume.path("name").asText(),
-          size(volume, "sizeBytes"),
-          used(volume),
-          volume.path("online").asBoolean() ? "yes" : "no",
-          volume.path("sessions").asText(),
-          copies(volume.path("redundancy")),
-          volume.has("import") ? "incomplete" : volume.at("/redundancy/state").asText("-"),
-          volume.path("urls").path(0).asText("-"));
+      String[] cells = {
+        volume.path("name").asText(),
+        size(volume, "sizeBytes"),
+        used(volume),
+        volume.path("online").asBoolean() ? "yes" : "no",
+        volume.path("sessions").asText(),
+        copies(volume.path("redundancy")),
+        volume.has("import") ? "incomplete" : volume.at("/redundancy/state").asText("-"),
+        volume.path("urls").path(0).asText("-"),
+        LabelArguments.shown(volume)
+      };
+      table.row(Arrays.copyOf(cells, columns));
     }
     return table;
   }
@@ -42,6 +52,9 @@ final class VolumeViews {
                     : used(volume));
     if (volume.path("replicas").asInt() > 1 && !volume.has("countedAt")) {
       table.row("Used by all copies", size(volume, "allocatedBytes"));
+    }
+    if (!volume.path(Labels.FIELD).isEmpty()) {
+      table.row("Labels", LabelArguments.shown(volume));
     }
     incomplete(table, volume);
     lineage(table, volume);

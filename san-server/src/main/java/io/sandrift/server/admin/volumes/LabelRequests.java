@@ -1,0 +1,52 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.volume.catalog.LabelSelector;
+import io.sandrift.volume.catalog.Labels;
+
+/** Reads the labels and selectors of requests about volumes and snapshots. */
+public final class LabelRequests {
+  private LabelRequests() {}
+
+  /**
+   * The parameter {@code label} of a list.
+   *
+   * @throws Problem 400
+   */
+  public static LabelSelector selector(Exchange exchange) {
+    try {
+      return LabelSelector.parse(exchange.parameter("label").orElse(""));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(400, "parameter label: " + e.getMessage());
+    }
+  }
+
+  /**
+   * The labels for something new.
+   *
+   * @throws Problem 422
+   */
+  public static Labels given(RequestBody body) {
+    try {
+      return Labels.of(body.raw(Labels.FIELD));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * The body of a request that changes labels, for {@link Labels#with}.
+   *
+   * @throws Problem 422
+   */
+  public static JsonNode changes(Exchange exchange) {
+    RequestBody body = exchange.body(Labels.FIELD);
+    if (!body.has(Labels.FIELD)) {
+      throw new Problem(422, "say what to change: labels");
+    }
+    return body.raw(Labels.FIELD);
+  }
+}

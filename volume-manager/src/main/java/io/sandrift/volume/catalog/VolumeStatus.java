@@ -1,0 +1,43 @@
+package io.sandrift.volume.catalog;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a volume has apart from its requested properties. A volume that was never renamed or
+ * deleted, and whose name was free, has its name as its key and as its target.
+ *
+ * @param key names its znode, for as long as it exists
+ * @param target the last part of its target's iSCSI name; a rename doesn't change it
+ * @param origin the snapshot or volume that it was made from, as the request named it; else empty
+ * @param isProtected whether deletion and rollback are refused
+ * @param restores how often it came back from the trash
+ * @param deletion null unless a user has deleted it
+ */
+public record VolumeStatus(
+    VolumeName key,
+    VolumeName target,
+    String origin,
+    boolean isProtected,
+    int restores,
+    @Nullable Deletion deletion) {
+
+  /**
+   * Why and for how long a deleted volume still has a record.
+   *
+   * @param name the name that it had
+   * @param target the target that it had
+   * @param trashedUntil null once only its snapshots are left
+   * @param keepsSnapshots whether its snapshots stay usable, and outlive the trash
+   */
+  public record Deletion(
+      Instant at,
+      VolumeName name,
+      VolumeName target,
+      @Nullable Instant trashedUntil,
+      boolean keepsSnapshots) {}
+
+  public static VolumeStatus of(VolumeName name) {
+    return new VolumeStatus(name, name, "", false, 0, null);
+  }
+}

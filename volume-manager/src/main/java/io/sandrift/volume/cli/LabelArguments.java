@@ -1,0 +1,60 @@
+package io.sandrift.volume.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.text.Visible;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Reads labels and selectors from the command line, and prints labels. */
+public final class LabelArguments {
+  /** Describes the arguments of the commands that change labels. */
+  public static final String CHANGES = "KEY=VALUE sets a label, and KEY- removes one.";
+
+  /** Describes the option that filters a list. */
+  public static final String SELECTOR =
+      "Only those with these labels: KEY=VALUE, KEY!=VALUE, KEY or !KEY. All must hold; repeat, or separate by commas.";
+
+  private LabelArguments() {}
+
+  /**
+   * Turns {@code KEY=VALUE} and {@code KEY-} into the API's field {@code labels}.
+   *
+   * @throws CommandFailure if an argument is neither
+   */
+  public static ObjectNode changes(List<String> arguments) {
+    ObjectNode changes = JsonNodeFactory.instance.objectNode();
+    for (String argument : arguments) {
+      int equals = argument.indexOf('=');
+      if (equals >= 0) {
+        changes.put(argument.substring(0, equals), argument.substring(equals + 1));
+      } else if (argument.endsWith("-")) {
+        changes.putNull(argument.substring(0, argument.length() - 1));
+      } else {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "'" + Visible.line(argument) + "' is no label; write KEY=VALUE, such as tier=gold");
+      }
+    }
+    try {
+      Labels.of(changes);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, Visible.line(String.valueOf(e.getMessage())), e);
+    }
+    return changes;
+  }
+
+  /** Adds labels to a request, unless there are none: an older server refuses the field. */
+  public static ObjectNode addTo(ObjectNode request, List<String> arguments) {
+    return arguments.isEmpty() ? request : request.set(Labels.FIELD, changes(arguments));
+  }
+
+  /** The labels of a volume or a snapshot in an answer, as in {@code team=web,tier=gold}. */
+  public static String shown(JsonNode labelled) {
+    return labelled.path(Labels.FIELD).properties().stream()
+        .map(label -> label.getKey() + "=" + label.getValue().asText())
+        .collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,40 @@
+package io.sandrift.volume.cli.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.LabelArguments;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift snapshot label}. */
+@Command(
+    name = "label",
+    description = "Set or remove labels of a snapshot. Its other labels stay.",
+    footer = {
+      "  sandrift snapshot label db:monday release=4.2",
+      "  sandrift snapshot label db:monday trial-",
+      "  sandrift snapshot list --label release"
+    })
+final class SnapshotLabelCommand implements Runnable {
+  @Mixin private SnapshotArgument snapshot = new SnapshotArgument();
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "LABEL",
+      description = LabelArguments.CHANGES)
+  private List<String> changes = new ArrayList<>();
+
+  @Mixin private SnapshotMixin shared = new SnapshotMixin();
+
+  @Override
+  public void run() {
+    ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
+    JsonNode answer = shared.connect().put(snapshot.path() + "/labels", request);
+    shared.print(answer, () -> SnapshotViews.one(answer));
+  }
+}

@@ -1,0 +1,50 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.LabelArguments;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.VolumeMixin;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume label}. */
+@Command(
+    name = "label",
+    description = "Set or remove labels of a volume. Its other labels stay.",
+    footer = {
+      "  sandrift volume label db tier=gold team=web",
+      "  sandrift volume label db trial-",
+      "  sandrift volume list --label tier=gold"
+    })
+final class VolumeLabelCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "LABEL",
+      description = LabelArguments.CHANGES)
+  private List<String> changes = new ArrayList<>();
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    ObjectNode request = LabelArguments.addTo(JsonNodeFactory.instance.objectNode(), changes);
+    JsonNode volume = shared.connect().put(ApiPaths.VOLUMES + "/" + name + "/labels", request);
+    shared.print(volume, () -> VolumeViews.one(volume));
+  }
+}

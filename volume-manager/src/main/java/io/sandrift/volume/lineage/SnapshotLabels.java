@@ -1,0 +1,80 @@
+package io.sandrift.volume.lineage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+
+/**
+ * The labels of snapshots. Each labelled snapshot has a znode {@code labels-<number>} beneath its
+ * volume's, since the lineage's znode has no room for them. Safe for all threads; blocks on
+ * ZooKeeper.
+ */
+public final class SnapshotLabels {
+  private static final int FORMAT = 1;
+
+  private record Stored(Map<String, String> labels) {}
+
+  private final CuratorFramework zookeeper;
+
+  SnapshotLabels(CuratorFramework zookeeper) {
+    this.zookeeper = zookeeper;
+  }
+
+  /** Reads the labels of many snapshots with few requests. */
+  public <S> Function<S, Labels> readAll(
+      Collection<S> snapshots, Function<S, Volume> volume, Function<S, Point> point) {
+    Function<S, String> path = snapshot -> path(volume.apply(snapshot), point.apply(snapshot));
+    Map<String, Labels> found = new HashMap<>();
+    Znodes.forEach(
+        zookeeper,
+        snapshots.stream().map(path).toList(),
+        znode -> found.put(znode.getPath(), decode(znode)));
+    return snapshot -> found.getOrDefault(path.apply(snapshot), Labels.NONE);
+  }
+
+  /** Adds a change of a snapshot's labels to the transaction; see {@link Labels#with}. */
+  Labels change(LineageTransaction transaction, Volume volume, Point snapshot, JsonNode changes)
+      throws Exception {
+    String path = path(volume, snapshot);
+    Optional<ChildData> znode = Znodes.find(zookeeper, path);
+    Labels before = znode.map(SnapshotLabels::decode).orElse(Labels.NONE);
+    Labels after = before.with(changes);
+    if (!after.equals(before)) {
+      byte[] data = Json.stored(FORMAT, new Stored(after.values()));
+      transaction.add(
+          znode.isEmpty()
+              ? zookeeper.transactionOp().create().forPath(path, data)
+              : zookeeper
+                  .transactionOp()
+                  .setData()
+                  .withVersion(znode.get().getStat().getVersion())
+                  .forPath(path, data));
+      transaction.touch(volume.lineage());
+    }
+    return after;
+  }
+
+  static String path(Volume volume, Point snapshot) {
+    return ZooKeeperVolumeCatalog.path(volume.key()) + "/labels-" + snapshot.number();
+  }
+
+  private static Labels decode(ChildData znode) {
+    try {
+      return new Labels(Json.readStored(znode.getData(), FORMAT, Stored.class).labels());
+    } catch (IOException | IllegalArgumentException e) {
+      throw new CatalogException(znode.getPath() + " in ZooKeeper can't be read: " + e, e);
+    }
+  }
+}
