@@ -9,6 +9,7 @@ import io.sandrift.server.node.ServerCommand;
 import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.access.AccessCommand;
+import io.sandrift.volume.cli.access.AttachmentCommand;
 import io.sandrift.volume.cli.access.UserCommand;
 import io.sandrift.volume.cli.cluster.AuditCommand;
 import io.sandrift.volume.cli.cluster.ClusterCommand;
@@ -100,6 +101,7 @@ public final class Sandrift implements Runnable {
     line.addSubcommand(new LoadCommand());
     line.addSubcommand(new TopCommand());
     line.addSubcommand(new AccessCommand());
+    line.addSubcommand(new AttachmentCommand());
     line.addSubcommand(new UserCommand());
     line.addSubcommand(new AuditCommand());
     line.addSubcommand(new OperationCommand());

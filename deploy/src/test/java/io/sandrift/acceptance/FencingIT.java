@@ -11,6 +11,7 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.client.jscsi.JscsiBlockDevice;
+import io.sandrift.iscsi.pdu.LoginStatus;
 import io.sandrift.server.iscsi.session.HostLease;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +41,7 @@ class FencingIT {
   private static final String OTHER_HOST = "iqn.2026-11.com.example:host2";
   private static final String GOOD = "00";
   private static final String COPY_TARGET_NOT_REACHABLE = "0d02";
+  private static final String WRITE_PROTECTED = "2700";
   private static final int UNIT_BLOCKS = 2048;
   private static final int PARTITIONS = 6;
 
@@ -207,6 +210,103 @@ class FencingIT {
 
     awaitNoSession(hung, "from");
     assertThat(read(destination, 0)).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("long")
+  void detachingFencesASessionAtAHungServer() throws Exception {
+    create("moved", 2, true);
+    Server hung = cluster.server(2);
+    RawLogin former = login(hung, "moved", attach("moved", "host1"));
+    int block = blockAwayFrom(hung, "moved");
+    write(former, block, 1);
+
+    hung.pause();
+    former.begin(writeCommand(block), filled(2));
+    await().atMost(PATIENCE).until(() -> detach("moved", "host1").statusCode() == 204);
+    RawLogin next = login(cluster.server(1), "moved", attach("moved", "host2"));
+    write(next, block, 3);
+    hung.resume();
+
+    awaitNoSession(hung, "moved");
+    assertThat(read(next, block)).isEqualTo(3);
+  }
+
+  @Test
+  @Tag("long")
+  void anUnconfirmedFenceKeepsOtherHostsOut() throws Exception {
+    create("stuck", 1, true);
+    Server hung =
+        cluster.servers().stream()
+            .skip(1)
+            .filter(server -> isPrimaryOf("stuck", server))
+            .findFirst()
+            .orElseThrow();
+    login(cluster.server(1), "stuck", attach("stuck", "host1"));
+
+    hung.pause();
+    int detached = detach("stuck", "host1").statusCode();
+    HttpResponse<String> second =
+        cluster
+            .send(cluster.server(1), "PUT", "/v1/volumes/stuck/attachments/host2", Map.of())
+            .get();
+    hung.resume();
+
+    assertThat(detached).isEqualTo(503);
+    assertThat(second.body()).contains("attached-elsewhere", "host1");
+    await().atMost(PATIENCE).until(() -> detach("stuck", "host1").statusCode() == 204);
+  }
+
+  @Test
+  void aLoginThatBeganBeforeItsDetachmentFails() throws Exception {
+    create("begun", 1, true);
+    String initiator = attach("begun", "host1");
+    try (RawLogin login =
+        RawLogin.begun(cluster.server(2).portal(), "iqn.2026-11.io.sandrift:begun", initiator)) {
+      assertThat(login.status()).isEqualTo(LoginStatus.SUCCESS);
+      assertThat(detach("begun", "host1").statusCode()).isEqualTo(204);
+      assertThat(login.finish()).isNotEqualTo(LoginStatus.SUCCESS);
+    }
+  }
+
+  @Test
+  void aReadOnlyAttachmentSeesWritesAndMakesNone() throws Exception {
+    create("shared", 1, true);
+    RawLogin writer = login(cluster.server(1), "shared", attach("shared", "host1", "--shared"));
+    RawLogin reader =
+        login(cluster.server(2), "shared", attach("shared", "host2", "--shared", "--read-only"));
+    write(writer, 0, 1);
+
+    assertThat(read(reader, 0)).isOne();
+    assertThat(reader.command(writeCommand(0), filled(2))).isEqualTo(WRITE_PROTECTED);
+    assertThat(cluster.sandrift("attachment", "list", "shared"))
+        .containsPattern("host2 +attached +shared, read-only +1 +\\d+ s ago");
+    cluster.sandrift("attachment", "delete", "shared", "host2");
+    assertThat(reader.isClosedWithin(20_000)).isTrue();
+    write(writer, 0, 3);
+  }
+
+  /** Returns the initiator name. */
+  private static String attach(String volume, String host, String... flags) throws Exception {
+    String[] command =
+        Stream.concat(
+                Stream.of("attachment", "create", volume, host, "-o", "json"), Stream.of(flags))
+            .toArray(String[]::new);
+    return new ObjectMapper().readTree(cluster.sandrift(command)).path("initiator").asText();
+  }
+
+  private static HttpResponse<String> detach(String volume, String host) throws Exception {
+    return cluster
+        .send(
+            cluster.server(1), "DELETE", "/v1/volumes/" + volume + "/attachments/" + host, Map.of())
+        .get();
+  }
+
+  private static boolean isPrimaryOf(String volume, Server server) {
+    return await()
+        .atMost(PATIENCE)
+        .until(() -> primaries(volume), Objects::nonNull)
+        .contains(server.id());
   }
 
   private static void create(String volume, int copies, boolean isMultipath) throws Exception {

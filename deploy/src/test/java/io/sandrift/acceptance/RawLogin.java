@@ -101,6 +101,26 @@ final class RawLogin implements AutoCloseable {
     }
   }
 
+  /** Begins a login that the target has admitted, and leaves its end to {@link #finish}. */
+  static RawLogin begun(String portal, String target, String initiator) throws Exception {
+    RawLogin login = new RawLogin(1);
+    login.connect(portal);
+    LoginResponse response =
+        login.exchange(
+            false,
+            "InitiatorName=%s\0SessionType=Normal\0TargetName=%s\0AuthMethod=None\0"
+                .formatted(initiator, target));
+    response.release();
+    login.status = response.status();
+    return login;
+  }
+
+  LoginStatus finish() throws Exception {
+    LoginResponse response = exchange(true, "");
+    response.release();
+    return response.status();
+  }
+
   /** HOST:PORT of the server that has taken it. */
   String portal() {
     return socket.getInetAddress().getHostAddress() + ":" + socket.getPort();

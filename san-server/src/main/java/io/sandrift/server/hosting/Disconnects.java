@@ -6,6 +6,7 @@ import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.hosting.fencing.Revocations;
 import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.portal.PortalGroup;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
@@ -51,6 +52,11 @@ public final class Disconnects {
    */
   public record Session(String target, String initiator, String isid, ServerId server) {}
 
+  record Drop(VolumeId volume, String initiator) {}
+
+  private static final Topic<Drop, Boolean> DROP =
+      Topic.json("attachments.drop", Drop.class, Boolean.class);
+
   private final VolumeTargets targets;
   private final PeerRpc peers;
   private final Supplier<Set<ServerId>> servers;
@@ -80,7 +86,7 @@ public final class Disconnects {
   }
 
   /**
-   * Answers {@link #spreadAccessLists} from now on.
+   * Answers {@link #spreadAccessLists} and {@link #fence} from now on.
    *
    * @param waiting may block
    */
@@ -89,6 +95,20 @@ public final class Disconnects {
         CATCH_UP,
         (from, request) ->
             CompletableFuture.runAsync(lists::catchUp, waiting).thenApply(read -> NOTHING));
+    peers.serve(
+        DROP,
+        (from, drop) ->
+            CompletableFuture.allOf(
+                    targets.sessionsOf(drop.volume()).stream()
+                        .filter(
+                            session ->
+                                session
+                                    .identity()
+                                    .initiatorName()
+                                    .equalsIgnoreCase(drop.initiator()))
+                        .map(session -> session.dropWithNotice("the host was detached"))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(dropped -> true));
   }
 
   /**
@@ -139,6 +159,24 @@ public final class Disconnects {
     Set<NexusScope> scopes = new HashSet<>(disks.stream().map(LunSpec::nexuses).toList());
     scopes.add(NexusScope.of(volume.lineage(), volume.id()));
     revocations.revokeUnlisted(volume.lineage(), scopes, silent);
+    return revocations.shutOut(volume.lineage());
+  }
+
+  /**
+   * Fences an attachment that is marked as detaching, and closes its connections.
+   *
+   * @return the servers at which one of its writes may still land
+   * @throws CatalogException if ZooKeeper doesn't answer
+   */
+  public SortedSet<ServerId> fence(Volume volume, Attachment attachment) {
+    if (!revocations.hasLogins(volume.lineage())) {
+      return new TreeSet<>();
+    }
+    revocations.revokeAttachment(volume.lineage(), attachment.id());
+    // Safety doesn't depend on the answers: a silent server's sessions are revoked already.
+    peers
+        .askAll(servers.get(), DROP, new Drop(volume.id(), attachment.initiator()), CATCH_UP_LIMIT)
+        .join();
     return revocations.shutOut(volume.lineage());
   }
 

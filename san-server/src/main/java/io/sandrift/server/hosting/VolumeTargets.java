@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.Route;
+import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.hosting.fencing.AbandonedLogins;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.hosting.fencing.LostLogins;
@@ -13,8 +14,12 @@ import io.sandrift.server.iscsi.OpenedNexus;
 import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.TargetServer;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.iscsi.login.Authentication;
+import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.scsi.copy.DiskDirectory;
+import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
 import io.sandrift.server.scsi.spc.DeviceIdentification;
 import io.sandrift.server.scsi.spc.DiskIdentity;
@@ -80,6 +85,7 @@ public final class VolumeTargets implements LunPresenter {
   private final LostLogins lost;
   private final AbandonedLogins abandoned;
   private final CopyLogins copies;
+  private final AccessLists access;
   private final Supplier<List<String>> portals;
   private final Map<String, Presented> presented = new ConcurrentHashMap<>();
   private final Map<VolumeId, Unit> openUnits = new ConcurrentHashMap<>();
@@ -99,6 +105,7 @@ public final class VolumeTargets implements LunPresenter {
       LostLogins lost,
       AbandonedLogins abandoned,
       CopyLogins copies,
+      AccessLists access,
       Supplier<List<String>> portals,
       Executor work) {
     this.server = server;
@@ -108,6 +115,7 @@ public final class VolumeTargets implements LunPresenter {
     this.lost = lost;
     this.abandoned = abandoned;
     this.copies = copies;
+    this.access = access;
     this.portals = portals;
     this.work = work;
   }
@@ -211,7 +219,12 @@ public final class VolumeTargets implements LunPresenter {
       CompletableFuture<OpenLun.NexusDevice> opening =
           opened.open(nexus.name(), new SessionLease(host.lease()), trace, loop, onFenced);
       return afterBoth(
-              CompletableFuture.allOf(fenced, opening)
+              CompletableFuture.allOf(
+                      fenced,
+                      opening.thenCompose(
+                          its ->
+                              access.confirmAttachment(
+                                  opened.volume().id(), nexus.initiatorName())))
                   .thenCompose(both -> copies.endOrphans(lineage)),
               opening,
               loop)
@@ -222,8 +235,12 @@ public final class VolumeTargets implements LunPresenter {
                     new CopyDisks(
                         new CopyingHost(
                             host, CopyLogins.Login.of(lineage, its.way().login()), loop, copies));
+                StripedDevice device =
+                    AttachmentName.isReadOnly(nexus.name())
+                        ? its.device().readOnly()
+                        : its.device();
                 return new OpenedNexus(
-                    disk.by(its.device(), others, attentions(opened, isAfterLoss), its.release()),
+                    disk.by(device, others, attentions(opened, isAfterLoss), its.release()),
                     its.release());
               });
     };
@@ -313,6 +330,13 @@ public final class VolumeTargets implements LunPresenter {
     return presented.values().stream()
         .map(target -> target.online().disk())
         .filter(disk -> disk.volume().id().equals(volume))
+        .toList();
+  }
+
+  /** The sessions at this server to a volume and to its published snapshots. */
+  List<Session> sessionsOf(VolumeId volume) {
+    return disksOf(volume).stream()
+        .flatMap(disk -> server.sessionsOf(disk.targetName()).stream())
         .toList();
   }
 

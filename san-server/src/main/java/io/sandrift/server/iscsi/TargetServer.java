@@ -371,6 +371,10 @@ public final class TargetServer implements AutoCloseable {
     return sessionLimits;
   }
 
+  public List<Session> sessionsOf(String targetName) {
+    return sessions.ofTarget(targetName);
+  }
+
   SessionRegistry sessions() {
     return sessions;
   }

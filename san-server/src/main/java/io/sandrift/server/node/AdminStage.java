@@ -41,6 +41,7 @@ import io.sandrift.server.admin.snapshots.SnapshotRoom;
 import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.AccessResource;
+import io.sandrift.server.admin.volumes.AttachmentsResource;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
@@ -54,6 +55,8 @@ import io.sandrift.server.admin.volumes.VolumeUse;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.admin.volumes.WhyResource;
 import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.hosting.catalog.ClusterIdentity;
 import io.sandrift.server.hosting.catalog.recovery.CheckWaiver;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.qos.Qos;
@@ -78,6 +81,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The fifth stage of a start: the admin API listens. Until this server is a member, it says that
@@ -195,6 +199,16 @@ record AdminStage(
             new ServerResource(status),
             scrub.resource(status, questions),
             access,
+            new AttachmentsResource(
+                catalog,
+                volumes.access(),
+                new AttachedHosts(
+                    storage.self(), volumes.targets(), cluster.peers().calls(), cluster::servers),
+                ending,
+                status,
+                settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList(),
+                link,
+                clock),
             imports,
             new VolumesResource(
                     catalog,
@@ -259,7 +273,11 @@ record AdminStage(
                     usageQuery,
                     redundancies,
                     link,
-                    new NodeRoles(distribution, cluster.portals().group()))
+                    new NodeRoles(distribution, cluster.portals().group()),
+                    () ->
+                        Optional.of(storage.catalog().check().identity())
+                            .filter(known -> !known.equals(ClusterIdentity.NONE))
+                            .map(ClusterIdentity::id))
                 .warningOf(() -> imports.warningsAfter(history.warnings())),
             new UsersResource(users, clock));
     AdminServer server =

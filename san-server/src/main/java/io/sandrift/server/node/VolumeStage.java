@@ -107,6 +107,12 @@ record VolumeStage(
             storage.store().health()::hasHungForLong);
     AbandonedLogins abandoned =
         new AbandonedLogins(storage.zookeeper(), cluster.peers().calls(), lost);
+    AccessLists access =
+        parts.add(
+            new AccessLists(
+                storage.zookeeper(),
+                ClusterSecret.find(settings, storage.zookeeper()),
+                settings.get(ServerSettings.ACCESS_OPEN)));
     VolumeTargets targets =
         new VolumeTargets(
             portals.server(),
@@ -116,6 +122,7 @@ record VolumeStage(
             lost,
             abandoned,
             new CopyLogins(storage.zookeeper(), cluster.peers().calls()),
+            access,
             portals::addresses,
             cluster.longWork());
     Qos qos =
@@ -200,12 +207,6 @@ record VolumeStage(
                 settings.get(ServerSettings.VOLUME_CLOSE_AFTER)));
     load.measurements().tell(ServerMetrics.VOLUMES_OPEN, () -> online.allHosted().size());
     load.measurements().tell(ServerMetrics.VOLUMES_BACKLOG, idle::backlog);
-    AccessLists access =
-        parts.add(
-            new AccessLists(
-                storage.zookeeper(),
-                ClusterSecret.find(settings, storage.zookeeper()),
-                settings.get(ServerSettings.ACCESS_OPEN)));
     ImportMarks imports = parts.add(new ImportMarks(storage.zookeeper()));
     try {
       mirror.start();

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,6 +47,7 @@ public final class ClusterResource implements AdminResource {
   private final RedundancyQuery redundancies;
   private final ZooKeeperStatus coordination;
   private final ClusterRoles roles;
+  private final Supplier<Optional<UUID>> id;
   private Supplier<List<String>> warnings = List::of;
 
   public ClusterResource(
@@ -53,7 +55,9 @@ public final class ClusterResource implements AdminResource {
       UsageQuery usageQuery,
       RedundancyQuery redundancies,
       ZooKeeperStatus coordination,
-      ClusterRoles roles) {
+      ClusterRoles roles,
+      Supplier<Optional<UUID>> id) {
+    this.id = id;
     this.status = Objects.requireNonNull(status);
     this.usageQuery = Objects.requireNonNull(usageQuery);
     this.redundancies = Objects.requireNonNull(redundancies);
@@ -84,6 +88,7 @@ public final class ClusterResource implements AdminResource {
     doubt.ifPresent(problems::add);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     answer.put("health", "ok").put("answeredBy", status.self().id().value());
+    id.get().ifPresent(known -> answer.put("id", known.toString()));
     ArrayNode words = answer.putArray("problems");
     warnings.get().forEach(answer.putArray("warnings")::add);
     ObjectNode zookeeper = answer.putObject("zookeeper");

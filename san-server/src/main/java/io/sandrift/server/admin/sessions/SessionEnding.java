@@ -6,6 +6,7 @@ import io.sandrift.server.admin.query.DistributionCalls;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.hosting.Disconnects;
+import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import java.time.Duration;
@@ -62,11 +63,26 @@ public final class SessionEnding {
     return closed;
   }
 
+  /**
+   * Fences an attachment that is marked as detaching.
+   *
+   * @throws Problem if one of its writes may still land
+   */
+  public void fence(Volume volume, Attachment attachment) {
+    requireCertain(
+        () -> disconnects.fence(volume, attachment),
+        "sandrift attachment delete " + volume.name() + " " + attachment.host());
+  }
+
   private List<SessionInfo> close(List<SessionInfo> sessions, String reason) {
     return DistributionCalls.within(distribution.end(sessions, reason), QUESTION_LIMIT);
   }
 
   private static void requireCertain(Supplier<SortedSet<ServerId>> ending) {
+    requireCertain(ending, "sandrift access deny --disconnect");
+  }
+
+  private static void requireCertain(Supplier<SortedSet<ServerId>> ending, String repeat) {
     String cause;
     try {
       SortedSet<ServerId> missing = ending.get();
@@ -85,7 +101,9 @@ public final class SessionEnding {
         "a write of the disconnected host may still land: "
             + cause
             + ". Don't give the volume to another host yet; see 'sandrift cluster status', and"
-            + " repeat 'sandrift access deny --disconnect' until it succeeds");
+            + " repeat '"
+            + repeat
+            + "' until it succeeds");
   }
 
   private static Disconnects.Session login(SessionInfo session) {

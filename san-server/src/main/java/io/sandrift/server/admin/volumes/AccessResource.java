@@ -21,6 +21,7 @@ import io.sandrift.server.distribution.SessionSurvey;
 import io.sandrift.server.iscsi.access.AccessList;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.AccessRule;
+import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.server.iscsi.access.CopyPass;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -85,6 +86,7 @@ public final class AccessResource implements AdminResource, VolumeAccess {
     AccessList list = lists.of(volume);
     return !list.isOpen()
         || !list.chapUsers().isEmpty()
+        || !list.attachments().isEmpty()
         || !list.rules().stream().allMatch(AccessRule::isAllowed);
   }
 
@@ -281,6 +283,11 @@ public final class AccessResource implements AdminResource, VolumeAccess {
           .put("allow", rule.isAllowed())
           .put("initiator", rule.initiator())
           .put("network", rule.network());
+    }
+    if (!list.attachments().isEmpty()) {
+      list.attachments().all().stream()
+          .map(Attachment::host)
+          .forEach(view.putArray("attachedHosts")::add);
     }
     list.chapUsers().keySet().forEach(view.putArray("chapUsers")::add);
     if (!list.tied().isEmpty()) {

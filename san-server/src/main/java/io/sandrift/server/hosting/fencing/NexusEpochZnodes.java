@@ -4,6 +4,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
 import io.sandrift.server.block.ValidLogins;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
@@ -289,17 +290,23 @@ public final class NexusEpochZnodes implements NexusEpochs {
     return path(volume) + "/" + name(nexus);
   }
 
+  static String prefixOfAttachment(String id) {
+    return id + "-";
+  }
+
   /** Whether the znode at a path is that of a server's own way. */
   static boolean isOwnWay(String path, ServerId server) {
     return path.endsWith(name(NexusScope.ofName(path).ownWay(server)));
   }
 
-  /** The name of a nexus's znode. */
+  /** The name of a nexus's znode. It begins with its attachment's id, by which a fence finds it. */
   static String name(String nexus) {
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256").digest(nexus.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest, 0, 16) + NexusScope.ofName(nexus).suffix();
+      return AttachmentName.idOf(nexus).map(NexusEpochZnodes::prefixOfAttachment).orElse("")
+          + HexFormat.of().formatHex(digest, 0, 16)
+          + NexusScope.ofName(nexus).suffix();
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }

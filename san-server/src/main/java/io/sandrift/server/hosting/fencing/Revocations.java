@@ -70,8 +70,17 @@ public final class Revocations {
    */
   public void revoke(VolumeId lineage, Collection<String> nexuses) {
     Set<String> names = nexuses.stream().map(NexusEpochZnodes::name).collect(Collectors.toSet());
+    revoke(lineage, names::contains);
+  }
+
+  /** Revokes all logins of an attachment, at whichever server, listed or not. */
+  public void revokeAttachment(VolumeId lineage, String id) {
+    revoke(lineage, name -> name.startsWith(NexusEpochZnodes.prefixOfAttachment(id)));
+  }
+
+  private void revoke(VolumeId lineage, Predicate<String> isWanted) {
     awaitAll(
-        logins(lineage, names::contains).stream()
+        logins(lineage, isWanted).stream()
             .map(
                 login ->
                     LoginZnodes.revoke(zookeeper, login.getPath(), login.getStat().getMzxid())));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param mutual the target's credentials for mutual CHAP, or null
  * @param tied the initiator patterns that each CHAP user is restricted to; a user without an entry
  *     is unrestricted
+ * @param attachments while there is any, only they may log in, unless a rule denies them
  */
 public record AccessList(
     boolean isOpen,
     List<AccessRule> rules,
     SortedMap<String, String> chapUsers,
     @Nullable Mutual mutual,
-    SortedMap<String, List<InitiatorPattern>> tied) {
+    SortedMap<String, List<InitiatorPattern>> tied,
+    Attachments attachments) {
 
   /** More would make the list's znode, and each login, heavy. */
   public static final int MOST_RULES = 256;
@@ -47,7 +50,7 @@ public record AccessList(
   public record Mutual(String name, String sealed) {}
 
   private AccessList(boolean isOpen) {
-    this(isOpen, List.of(), new TreeMap<>(), null, new TreeMap<>());
+    this(isOpen, List.of(), new TreeMap<>(), null, new TreeMap<>(), Attachments.NONE);
   }
 
   public AccessList {
@@ -86,27 +89,29 @@ public record AccessList(
    */
   boolean admits(String initiator, InetAddress from) {
     String name = IscsiName.normalised(initiator);
-    boolean admitted = isOpen;
-    for (AccessRule rule : rules) {
-      if (rule.matches(name, from)) {
-        if (!rule.isAllowed()) {
-          return false;
-        }
-        admitted = true;
-      }
+    List<AccessRule> matching = rules.stream().filter(rule -> rule.matches(name, from)).toList();
+    if (!matching.stream().allMatch(AccessRule::isAllowed)) {
+      return false;
     }
-    return admitted;
+    if (!attachments.isEmpty() || AttachmentName.idOf(name).isPresent()) {
+      return attachments.admitting(name).isPresent();
+    }
+    return isOpen || !matching.isEmpty();
+  }
+
+  public AccessList attached(UnaryOperator<Attachments> change) {
+    return new AccessList(isOpen, rules, chapUsers, mutual, tied, change.apply(attachments));
   }
 
   public AccessList opened(boolean open) {
-    return new AccessList(open, rules, chapUsers, mutual, tied);
+    return new AccessList(open, rules, chapUsers, mutual, tied, attachments);
   }
 
   /** Adds a rule, replacing any rule with the same initiator and network. */
   public AccessList with(AccessRule rule) {
     List<AccessRule> changed = new ArrayList<>(without(rule).rules);
     changed.add(rule);
-    return new AccessList(isOpen, changed, chapUsers, mutual, tied);
+    return new AccessList(isOpen, changed, chapUsers, mutual, tied, attachments);
   }
 
   /** Removes the rule with the same initiator and network, if there is one. */
@@ -116,7 +121,8 @@ public record AccessList(
         rules.stream().filter(known -> !known.isAboutTheSame(rule)).toList(),
         chapUsers,
         mutual,
-        tied);
+        tied,
+        attachments);
   }
 
   /** Sets this user's secret, or removes the user if no secret is given. */
@@ -127,7 +133,7 @@ public record AccessList(
     } else {
       changed.put(name, sealed);
     }
-    return new AccessList(isOpen, rules, changed, mutual, tied);
+    return new AccessList(isOpen, rules, changed, mutual, tied, attachments);
   }
 
   /**
@@ -146,10 +152,10 @@ public record AccessList(
     } else {
       changed.put(name, List.copyOf(initiators));
     }
-    return new AccessList(isOpen, rules, chapUsers, mutual, changed);
+    return new AccessList(isOpen, rules, chapUsers, mutual, changed, attachments);
   }
 
   AccessList withMutual(@Nullable Mutual changed) {
-    return new AccessList(isOpen, rules, chapUsers, changed, tied);
+    return new AccessList(isOpen, rules, chapUsers, changed, tied, attachments);
   }
 }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class AccessListJson {
   private static final int FORMAT = 1;
 
+  /** Versions that don't know attachments can't read this format, and so let nobody in. */
+  private static final int FORMAT_WITH_ATTACHMENTS = 2;
+
   /**
    * @param chapInitiators beside the users, because older versions take a user's value for its
    *     sealed secret
@@ -25,7 +28,8 @@ final class AccessListJson {
       @Nullable List<Rule> rules,
       @Nullable SortedMap<String, String> chapUsers,
       @Nullable SortedMap<String, List<String>> chapInitiators,
-      AccessList.@Nullable Mutual mutual) {}
+      AccessList.@Nullable Mutual mutual,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<Attachment> attachments) {}
 
   private record Rule(boolean allow, String initiator, String network) {}
 
@@ -42,14 +46,16 @@ final class AccessListJson {
             (user, patterns) ->
                 tied.put(user, patterns.stream().map(InitiatorPattern::value).toList()));
     return Json.stored(
-        FORMAT, new Stored(list.isOpen(), rules, list.chapUsers(), tied, list.mutual()));
+        list.attachments().isEmpty() ? FORMAT : FORMAT_WITH_ATTACHMENTS,
+        new Stored(
+            list.isOpen(), rules, list.chapUsers(), tied, list.mutual(), list.attachments().all()));
   }
 
   /**
    * @throws IOException if the bytes are no list, or of a newer format
    */
   static AccessList decode(byte[] bytes) throws IOException {
-    Stored stored = Json.readStored(bytes, FORMAT, Stored.class);
+    Stored stored = Json.readStored(bytes, FORMAT_WITH_ATTACHMENTS, Stored.class);
     try {
       List<AccessRule> rules =
           requireNonNullElse(stored.rules(), List.<Rule>of()).stream()
@@ -68,7 +74,8 @@ final class AccessListJson {
           rules,
           requireNonNullElse(stored.chapUsers(), new TreeMap<>()),
           stored.mutual(),
-          tied);
+          tied,
+          new Attachments(requireNonNullElse(stored.attachments(), List.of())));
     } catch (RuntimeException e) {
       throw new IOException(e.toString(), e);
     }

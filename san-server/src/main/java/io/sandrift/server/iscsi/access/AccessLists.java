@@ -3,6 +3,7 @@ package io.sandrift.server.iscsi.access;
 import io.sandrift.iscsi.text.ChapCredentials;
 import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.iscsi.text.InitiatorPattern;
+import io.sandrift.iscsi.text.IscsiName;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
@@ -132,6 +134,11 @@ public final class AccessLists implements AutoCloseable {
       return passes.authentication(volume, initiator);
     }
     AccessList list = of(volume);
+    Attachment attachment =
+        list.attachments().admitting(IscsiName.normalised(initiator)).orElse(null);
+    if (attachment != null && attachment.sealedSecret() != null) {
+      return chap(volume, list, Map.of(attachment.chapUser(), attachment.sealedSecret()));
+    }
     if (list.chapUsers().isEmpty()) {
       return usual;
     }
@@ -195,7 +202,7 @@ public final class AccessLists implements AutoCloseable {
         table
             .update(volume.toString(), before -> Optional.of(change.apply(before.orElse(unlisted))))
             .orElseThrow();
-    lists.put(volume, changed);
+    catchUp();
     return changed;
   }
 
@@ -233,6 +240,79 @@ public final class AccessLists implements AutoCloseable {
     return change(
         volume,
         list -> (sealed == null ? list : list.withUser(name, sealed)).withTie(name, initiators));
+  }
+
+  /**
+   * Attaches a host, or finds it attached already.
+   *
+   * @param secret null leaves an existing attachment's secret as it is
+   * @throws AttachmentConflict if another attachment is in the way
+   * @throws IllegalArgumentException if the secret can't be used
+   */
+  public Attachment attach(VolumeId volume, Attachment wanted, @Nullable String secret) {
+    AccessList changed =
+        change(
+            volume,
+            list -> {
+              String user = list.attachments().ofHost(wanted.host()).orElse(wanted).chapUser();
+              Attachment complete =
+                  secret == null ? wanted : wanted.withSecret(sealed(volume, user, secret, false));
+              return list.attached(all -> all.with(complete));
+            });
+    return changed.attachments().ofHost(wanted.host()).orElseThrow();
+  }
+
+  /** Refuses a host's further logins, and returns its attachment; empty if it has none. */
+  public Optional<Attachment> beginDetaching(VolumeId volume, String host) {
+    catchUp();
+    return of(volume)
+        .attachments()
+        .ofHost(host)
+        .flatMap(
+            known ->
+                change(volume, list -> list.attached(all -> all.detaching(host)))
+                    .attachments()
+                    .ofHost(host));
+  }
+
+  /**
+   * Asks ZooKeeper itself whether an attachment still admits this initiator. A login asks after it
+   * has its epoch. So either this sees the detachment, or the fence sees the epoch. Doesn't block.
+   *
+   * @return fails if the attachment has ended; completes at once for other initiators
+   */
+  public CompletableFuture<Void> confirmAttachment(VolumeId volume, String initiator) {
+    CompletableFuture<Void> confirmed = new CompletableFuture<>();
+    if (AttachmentName.idOf(initiator).isEmpty()) {
+      confirmed.complete(null);
+      return confirmed;
+    }
+    try {
+      zookeeper
+          .getData()
+          .inBackground(
+              (client, event) -> {
+                if (admitsAttached(event.getData(), initiator)) {
+                  confirmed.complete(null);
+                } else {
+                  confirmed.completeExceptionally(
+                      new CatalogException("its attachment has ended, or can't be read"));
+                }
+              })
+          .forPath(ROOT + "/" + volume);
+    } catch (Exception e) {
+      confirmed.completeExceptionally(e);
+    }
+    return confirmed;
+  }
+
+  private static boolean admitsAttached(byte @Nullable [] list, String initiator) {
+    try {
+      return list != null
+          && AccessListJson.decode(list).attachments().admitting(initiator).isPresent();
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private String sealed(VolumeId volume, String name, String secret, boolean isTarget) {

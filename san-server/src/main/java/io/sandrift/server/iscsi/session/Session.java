@@ -102,7 +102,7 @@ public final class Session {
   private State state = State.OPEN;
   private int statSn;
   private int lastTargetTransferTag;
-  private long lastHeardNanos;
+  private volatile long lastHeardNanos;
   private boolean isPingUnderWay;
   private boolean isLogoutRequested;
 
@@ -197,6 +197,11 @@ public final class Session {
 
   public SessionIdentity identity() {
     return identity;
+  }
+
+  /** The time since the initiator last sent anything. From any thread. */
+  public Duration silence() {
+    return Duration.ofNanos(clock.nanoTime() - lastHeardNanos);
   }
 
   public SessionParameters parameters() {

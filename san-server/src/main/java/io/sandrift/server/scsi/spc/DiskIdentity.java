@@ -62,7 +62,7 @@ public record DiskIdentity(
     return naaDesignator(volume);
   }
 
-  static byte[] naaDesignator(UUID volume) {
+  public static byte[] naaDesignator(UUID volume) {
     long first = volume.getMostSignificantBits();
     long last = volume.getLeastSignificantBits();
     return volume.version() == 8

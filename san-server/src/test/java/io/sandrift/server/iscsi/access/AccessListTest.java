@@ -93,7 +93,7 @@ class AccessListTest {
 
   @Test
   void aListOfANewerFormatIsRefused() {
-    byte[] newer = "{\"format\":2,\"open\":true}".getBytes(StandardCharsets.UTF_8);
+    byte[] newer = "{\"format\":3,\"open\":true}".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> AccessListJson.decode(newer))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("written by a newer version");

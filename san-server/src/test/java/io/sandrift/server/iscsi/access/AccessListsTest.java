@@ -2,11 +2,15 @@ package io.sandrift.server.iscsi.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.sandrift.iscsi.text.ChapCredentials;
+import io.sandrift.iscsi.text.ChapSecret;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
 import java.net.InetAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +64,18 @@ class AccessListsTest {
     }
     zookeeper.close();
     server.close();
+  }
+
+  @Test
+  void anAttachmentProvesItsOwnSecret() {
+    Attachment attached =
+        one.attach(
+            volume, Attachment.create("host1", true, false, Instant.EPOCH), "the-hosts-secret");
+    other.catchUp();
+    assertThat(other.authentication(volume, attached.initiator(), USUAL))
+        .isEqualTo(
+            new Authentication.Chap(
+                new ChapCredentials(attached.chapUser(), ChapSecret.of("the-hosts-secret")), null));
   }
 
   @Test

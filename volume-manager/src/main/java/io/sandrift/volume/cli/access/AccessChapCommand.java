@@ -109,7 +109,7 @@ final class AccessChapCommand implements Runnable {
     shared.print(access, () -> AccessCommand.table(access));
   }
 
-  private static String secret(Path file) {
+  static String secret(Path file) {
     try {
       return SecretFile.fresh(file);
     } catch (IOException e) {

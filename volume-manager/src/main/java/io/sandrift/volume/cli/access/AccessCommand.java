@@ -101,6 +101,12 @@ public final class AccessCommand implements Runnable {
                 access.path("open").asBoolean()
                     ? "yes, to all whom no rule denies"
                     : "no, only to whom a rule allows");
+    access
+        .path("attachedHosts")
+        .forEach(
+            host ->
+                table.row(
+                    "Attached", host.asText() + "; hosts without an attachment are kept out"));
     for (JsonNode rule : access.path("rules")) {
       StringJoiner who = new StringJoiner(" from ");
       who.add(

@@ -6,6 +6,7 @@ import { read } from "../../data/queries.js";
 import { sessionTable } from "../../parts/sessions.js";
 import { buttonColumn, column, table } from "../../ui/table.js";
 import { link, loading, notice, panel, soft, stateBadge } from "../../ui/widgets.js";
+import { attachmentsPanel } from "./attachments.js";
 
 function rulesPanel(access) {
   const columns = [
@@ -17,10 +18,11 @@ function rulesPanel(access) {
   const closed = access.rules.some((rule) => rule.allow)
     ? "Only hosts that a rule allows may log in. A rule that denies is stronger."
     : "No host may log in yet.";
+  const usual = access.open ? "Open: every host may log in, unless a rule denies it." : closed;
   return panel(
     "Who may use it",
     [allowHost, denyHost, access.open ? closeVolume : openVolume].map((action) => actionButton(action, access)),
-    notice("info", access.open ? "Open: every host may log in, unless a rule denies it." : closed),
+    notice("info", access.attachedHosts ? "Only attached hosts may log in, unless a rule denies them." : usual),
     access.rules.length > 0 && table(columns, access.rules, { key: (rule) => `${rule.initiator} ${rule.network}` }),
   );
 }
@@ -53,6 +55,7 @@ export function accessTab({ name }) {
       hasRole("admin") && link(`#/volumes/${name}/history?kind=login`, "Refused logins"),
       sessionTable({ volume: name }),
     ),
+    attachmentsPanel(name),
     access ? [rulesPanel(access), chapPanel(access)] : loading(),
   ];
 }

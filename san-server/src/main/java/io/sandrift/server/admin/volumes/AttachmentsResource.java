@@ -1,0 +1,238 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.sessions.SessionEnding;
+import io.sandrift.server.admin.sessions.SessionsResource;
+import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.iscsi.access.AccessList;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.server.iscsi.access.AttachmentConflict;
+import io.sandrift.server.iscsi.access.AttachmentName;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.text.Words;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+
+/** {@code /v1/volumes/{name}/attachments}: the hosts that a platform has given a volume to. */
+public final class AttachmentsResource implements AdminResource {
+
+  private final VolumeCatalog catalog;
+  private final AccessLists lists;
+  private final AttachedHosts hosts;
+  private final SessionEnding ending;
+  private final ServerStatus status;
+  private final List<String> groupPortals;
+  private final ZooKeeperStatus coordination;
+  private final InstantSource clock;
+
+  public AttachmentsResource(
+      VolumeCatalog catalog,
+      AccessLists lists,
+      AttachedHosts hosts,
+      SessionEnding ending,
+      ServerStatus status,
+      List<String> groupPortals,
+      ZooKeeperStatus coordination,
+      InstantSource clock) {
+    this.catalog = catalog;
+    this.lists = lists;
+    this.hosts = hosts;
+    this.ending = ending;
+    this.status = status;
+    this.groupPortals = List.copyOf(groupPortals);
+    this.coordination = coordination;
+    this.clock = clock;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    String attachments = "/v1/volumes/{name}/attachments";
+    routes
+        .get(attachments, Role.VIEWER, this::list)
+        .put(attachments + "/{host}", Role.ADMIN, this::attach)
+        .delete(attachments + "/{host}", Role.ADMIN, this::detach);
+  }
+
+  private void list(Exchange exchange) {
+    Volume volume = volume(exchange);
+    lists.catchUp();
+    List<Attachment> all = lists.of(volume.id()).attachments().all();
+    ObjectNode answer = Json.MAPPER.createObjectNode().put("volume", volume.name().value());
+    ArrayNode views = answer.putArray("attachments");
+    if (!all.isEmpty()) {
+      AttachedHosts.Survey survey = hosts.survey(volume.id());
+      all.forEach(each -> views.add(withContacts(view(volume, each), each, survey)));
+      SessionsResource.tellSilent(answer, survey.silent());
+    }
+    exchange.answer(answer);
+  }
+
+  private void attach(Exchange exchange) {
+    Volume volume = volume(exchange);
+    RequestBody body = exchange.body("exclusive", "readOnly", "secret");
+    requireAbility();
+    requireNoOtherHosts(volume);
+    try {
+      Attachment wanted =
+          Attachment.create(
+              host(exchange),
+              body.bool("exclusive", true),
+              body.bool("readOnly", false),
+              clock.instant().truncatedTo(ChronoUnit.MILLIS));
+      Attachment attached =
+          lists.attach(volume.id(), wanted, body.has("secret") ? body.text("secret") : null);
+      // An initiator gives up when a server that is behind refuses its first login.
+      ending.spreadAccessLists();
+      exchange.answer(view(volume, attached));
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    } catch (AttachmentConflict conflict) {
+      throw problem(volume, conflict);
+    }
+  }
+
+  /** The attachment stays until its fence is confirmed, so a repeated request finishes the work. */
+  private void detach(Exchange exchange) {
+    Volume volume = volume(exchange);
+    lists
+        .beginDetaching(volume.id(), host(exchange))
+        .ifPresent(
+            attachment -> {
+              ending.fence(volume, attachment);
+              lists.change(volume.id(), list -> list.attached(all -> all.without(attachment)));
+            });
+    exchange.done();
+  }
+
+  private void requireAbility() {
+    List<ServerId> older =
+        status.members().stream()
+            .filter(member -> !member.abilities().contains(AttachedHosts.ABILITY))
+            .map(Member::id)
+            .toList();
+    if (!older.isEmpty()) {
+      throw new Problem(
+          409,
+          "older-servers",
+          "attachments need a newer version on "
+              + Words.listed(older)
+              + "; finish the upgrade first");
+    }
+  }
+
+  /** Hosts that a rule has let in would go on writing beside the attached one. */
+  private void requireNoOtherHosts(Volume volume) {
+    AccessList list = lists.of(volume.id());
+    if (!list.isOpen() && list.rules().isEmpty()) {
+      return;
+    }
+    for (AttachedHosts.Contact contact : hosts.survey(volume.id()).contacts()) {
+      if (AttachmentName.idOf(contact.initiator()).isEmpty()
+          && !lists.isPass(volume.id(), contact.initiator())) {
+        throw new Problem(
+            409,
+            "volume-in-use",
+            "volume '"
+                + volume.name()
+                + "' is used by "
+                + contact.initiator()
+                + ", which has no attachment; log it out first");
+      }
+    }
+  }
+
+  private static Problem problem(Volume volume, AttachmentConflict conflict) {
+    String state = "volume '" + volume.name() + "' is attached to host '" + conflict.holder() + "'";
+    String detach = "'sandrift attachment delete " + volume.name() + " " + conflict.holder() + "'";
+    return switch (conflict.reason()) {
+      case OTHER_HOST ->
+          new Problem(
+              409,
+              "attached-elsewhere",
+              state + ", and can't be shared with it; " + detach + " shuts that host out");
+      case DIFFERS ->
+          new Problem(
+              409,
+              "attachment-differs",
+              state + " with other properties; " + detach + " comes first");
+      case DETACHING ->
+          new Problem(
+              409,
+              "still-detaching",
+              state + ", whose fence isn't confirmed; repeat " + detach + " first");
+    };
+  }
+
+  private ObjectNode view(Volume volume, Attachment attachment) {
+    ObjectNode view =
+        Json.MAPPER
+            .createObjectNode()
+            .put("volume", volume.name().value())
+            .put("host", attachment.host())
+            .put("state", attachment.detaching() ? "detaching" : "attached")
+            .put("exclusive", attachment.exclusive())
+            .put("readOnly", attachment.readOnly())
+            .put("created", attachment.created().toString())
+            .put("initiator", attachment.initiator())
+            .put("target", volume.targetName())
+            .put("lun", 0)
+            .put("wwid", AttachedHosts.wwid(volume.id()))
+            .put("multipath", volume.live().multipath());
+    if (attachment.sealedSecret() != null) {
+      view.put("chapUser", attachment.chapUser());
+    }
+    groupPortals.forEach(view.putArray("groupPortals")::add);
+    status.members().stream()
+        .flatMap(member -> member.portals().stream())
+        .forEach(view.putArray("portals")::add);
+    return view;
+  }
+
+  private ObjectNode withContacts(
+      ObjectNode view, Attachment attachment, AttachedHosts.Survey survey) {
+    List<AttachedHosts.Contact> contacts =
+        survey.contacts().stream()
+            .filter(contact -> contact.initiator().equals(attachment.initiator()))
+            .toList();
+    view.put("sessions", contacts.size());
+    contacts.stream()
+        .mapToLong(AttachedHosts.Contact::silentMillis)
+        .min()
+        .ifPresent(
+            millis ->
+                view.put("silentMillis", millis)
+                    .put(
+                        "lastHeard",
+                        clock
+                            .instant()
+                            .minusMillis(millis)
+                            .truncatedTo(ChronoUnit.MILLIS)
+                            .toString()));
+    return view;
+  }
+
+  private static String host(Exchange exchange) {
+    return exchange.path("host").toLowerCase(Locale.ROOT);
+  }
+
+  private Volume volume(Exchange exchange) {
+    coordination.require();
+    return VolumesResource.find(exchange, catalog);
+  }
+}

@@ -1,0 +1,81 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerCalls;
+import io.sandrift.server.net.peer.PeerRpc;
+import io.sandrift.server.net.peer.Topic;
+import io.sandrift.server.scsi.spc.DiskIdentity;
+import io.sandrift.volume.catalog.VolumeId;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Tells when the servers last heard from a volume's attached hosts. Blocks; safe for all threads.
+ */
+public final class AttachedHosts {
+
+  /** The ability that all servers need before a volume gets attachments. */
+  public static final String ABILITY = "attachments";
+
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  /** One session, and how long ago its host last sent anything. */
+  public record Contact(String initiator, ServerId server, long silentMillis) {}
+
+  /**
+   * @param silent the servers that didn't answer; they may have further sessions
+   */
+  public record Survey(List<Contact> contacts, List<ServerId> silent) {}
+
+  record Question(VolumeId volume) {}
+
+  record Answer(List<Contact> contacts) {}
+
+  private static final Topic<Question, Answer> HEARD =
+      Topic.json("attachments.heard", Question.class, Answer.class);
+
+  private final PeerRpc peers;
+  private final Supplier<Set<ServerId>> servers;
+
+  /**
+   * Answers other servers from now on.
+   *
+   * @param servers those that run now
+   */
+  public AttachedHosts(
+      ServerId self, VolumeTargets targets, PeerCalls peers, Supplier<Set<ServerId>> servers) {
+    this.peers = new PeerRpc(peers);
+    this.servers = servers;
+    this.peers.serve(
+        HEARD,
+        (from, question) ->
+            CompletableFuture.completedFuture(
+                new Answer(contactsHere(self, targets, question.volume()))));
+  }
+
+  public Survey survey(VolumeId volume) {
+    Set<ServerId> asked = servers.get();
+    Map<ServerId, Answer> answers = peers.askAll(asked, HEARD, new Question(volume), LIMIT).join();
+    return new Survey(
+        answers.values().stream().flatMap(answer -> answer.contacts().stream()).toList(),
+        asked.stream().filter(server -> !answers.containsKey(server)).sorted().toList());
+  }
+
+  /** The identifier by which Linux knows the volume's disk, as in sysfs. */
+  public static String wwid(VolumeId volume) {
+    return "naa." + HexFormat.of().formatHex(DiskIdentity.naaDesignator(volume.value()));
+  }
+
+  private static List<Contact> contactsHere(ServerId self, VolumeTargets targets, VolumeId volume) {
+    return targets.sessionsOf(volume).stream()
+        .map(
+            session ->
+                new Contact(session.identity().initiatorName(), self, session.silence().toMillis()))
+        .toList();
+  }
+}

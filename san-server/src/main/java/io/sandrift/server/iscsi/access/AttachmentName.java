@@ -1,0 +1,39 @@
+package io.sandrift.server.iscsi.access;
+
+import io.sandrift.volume.catalog.VolumeName;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * The initiator names of attachments: {@code iqn.2026-11.io.sandrift:attachment.ID.MODE.HOST}. The
+ * id is random, so no name is used twice. The mode is {@code rw} or {@code ro}. All methods also
+ * take the name of a nexus, which begins with its initiator's.
+ */
+public final class AttachmentName {
+
+  private static final String PREFIX = VolumeName.TARGET_PREFIX + "attachment.";
+  private static final int ID_DIGITS = 16;
+  private static final int MOST_HOST_CHARACTERS = 63;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private AttachmentName() {}
+
+  static String create(String host, boolean isReadOnly) {
+    return PREFIX
+        + HexFormat.of().toHexDigits(RANDOM.nextLong())
+        + (isReadOnly ? ".ro." : ".rw.")
+        + host.substring(0, Math.min(host.length(), MOST_HOST_CHARACTERS)).replace('_', '-');
+  }
+
+  /** Returns the attachment's id; empty if the name is not an attachment's. */
+  public static Optional<String> idOf(String name) {
+    return name.startsWith(PREFIX) && name.length() > PREFIX.length() + ID_DIGITS
+        ? Optional.of(name.substring(PREFIX.length(), PREFIX.length() + ID_DIGITS))
+        : Optional.empty();
+  }
+
+  public static boolean isReadOnly(String name) {
+    return name.startsWith(PREFIX) && name.startsWith(".ro.", PREFIX.length() + ID_DIGITS);
+  }
+}

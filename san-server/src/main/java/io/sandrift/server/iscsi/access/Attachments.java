@@ -1,0 +1,84 @@
+package io.sandrift.server.iscsi.access;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The attachments of one volume, and the rules for changing them. Immutable.
+ *
+ * @param all oldest first; one for each host
+ */
+public record Attachments(List<Attachment> all) {
+
+  /** More would make the access list's znode heavy. */
+  public static final int MOST = 256;
+
+  static final Attachments NONE = new Attachments(List.of());
+
+  public Attachments {
+    all = List.copyOf(all);
+    if (all.size() > MOST) {
+      throw new IllegalArgumentException(
+          "a volume has at most " + MOST + " attachments; detach a host first");
+    }
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  public Optional<Attachment> ofHost(String host) {
+    return all.stream().filter(each -> each.host().equals(host)).findAny();
+  }
+
+  /** Returns the attachment under whose name an initiator may log in. */
+  Optional<Attachment> admitting(String initiator) {
+    return all.stream()
+        .filter(each -> !each.detaching() && each.initiator().equals(initiator))
+        .findAny();
+  }
+
+  /**
+   * Adds an attachment. If its host has an equal one, that keeps its name and takes the new secret.
+   *
+   * @throws AttachmentConflict if an existing attachment is in the way
+   */
+  Attachments with(Attachment wanted) {
+    Attachment own = ofHost(wanted.host()).orElse(null);
+    if (own == null) {
+      for (Attachment other : all) {
+        if (wanted.exclusive() || other.exclusive()) {
+          throw new AttachmentConflict(AttachmentConflict.Reason.OTHER_HOST, other.host());
+        }
+      }
+      return new Attachments(Stream.concat(all.stream(), Stream.of(wanted)).toList());
+    }
+    if (own.detaching()) {
+      throw new AttachmentConflict(AttachmentConflict.Reason.DETACHING, own.host());
+    }
+    if (own.exclusive() != wanted.exclusive() || own.readOnly() != wanted.readOnly()) {
+      throw new AttachmentConflict(AttachmentConflict.Reason.DIFFERS, own.host());
+    }
+    return wanted.sealedSecret() == null
+        ? this
+        : changed(own.host(), same -> same.withSecret(wanted.sealedSecret()));
+  }
+
+  /** Refuses the host's logins. Its attachment stays in the way of others until it is removed. */
+  public Attachments detaching(String host) {
+    return changed(host, Attachment::beingDetached);
+  }
+
+  /** Removes this very attachment, and not a later one of the same host. */
+  public Attachments without(Attachment fenced) {
+    return new Attachments(
+        all.stream().filter(each -> !each.initiator().equals(fenced.initiator())).toList());
+  }
+
+  private Attachments changed(String host, UnaryOperator<Attachment> change) {
+    return new Attachments(
+        all.stream().map(each -> each.host().equals(host) ? change.apply(each) : each).toList());
+  }
+}

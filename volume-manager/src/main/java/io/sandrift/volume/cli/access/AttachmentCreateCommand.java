@@ -1,0 +1,82 @@
+package io.sandrift.volume.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeMixin;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift attachment create}. */
+@Command(
+    name = "create",
+    description =
+        "Attach a volume to a host, and show what the host logs in with. A repeat gives the same answer.",
+    footer = {
+      "  sandrift attachment create db host1 --secret-file host1.secret",
+      "  sandrift attachment create images host2 --shared --read-only"
+    })
+final class AttachmentCreateCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName volume;
+
+  @Parameters(index = "1", paramLabel = "HOST", description = "Name of the host.")
+  private String host = "";
+
+  @Option(names = "--shared", description = "Let other hosts have shared attachments meanwhile.")
+  private boolean isShared;
+
+  @Option(names = "--read-only", description = "Refuse the host's writes.")
+  private boolean isReadOnly;
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description = "File whose first line is the host's CHAP secret; - is standard input.")
+  private @Nullable Path secretFile;
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("exclusive", !isShared)
+            .put("readOnly", isReadOnly);
+    if (secretFile != null) {
+      body.put("secret", AccessChapCommand.secret(secretFile));
+    }
+    JsonNode attachment = shared.connect().put(AttachmentCommand.path(volume, host), body);
+    shared.print(attachment, () -> table(attachment));
+  }
+
+  private static TextTable table(JsonNode attachment) {
+    TextTable table =
+        TextTable.ofPairs()
+            .row(
+                "Host",
+                attachment.path("host").asText() + " (" + AttachmentCommand.mode(attachment) + ")")
+            .row("Initiator name", attachment.path("initiator").asText())
+            .row("Target", attachment.path("target").asText())
+            .row("WWID", attachment.path("wwid").asText());
+    if (attachment.has("chapUser")) {
+      table.row("CHAP user", attachment.path("chapUser").asText());
+    }
+    attachment.path("groupPortals").forEach(portal -> table.row("Group portal", portal.asText()));
+    attachment.path("portals").forEach(portal -> table.row("Portal", portal.asText()));
+    return table;
+  }
+}

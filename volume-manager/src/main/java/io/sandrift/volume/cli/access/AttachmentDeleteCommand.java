@@ -1,0 +1,66 @@
+package io.sandrift.volume.cli.access;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift attachment delete}. */
+@Command(
+    name = "delete",
+    description =
+        "Shut a host out of a volume. Succeeds only when none of its writes can land any more; repeat it until then.",
+    footer = "  sandrift attachment delete db host1")
+final class AttachmentDeleteCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName volume;
+
+  @Parameters(index = "1", paramLabel = "HOST", description = "Name of the host.")
+  private String host = "";
+
+  @Mixin private VolumeMixin shared = new VolumeMixin();
+
+  @Override
+  public void run() {
+    AdminClient server = shared.connect();
+    List<String> hosts =
+        server.get(AttachmentCommand.path(volume)).path("attachments").findValuesAsText("host");
+    // The API takes an unknown host for detached. A person who mistypes must not read that as a
+    // fence.
+    if (!hosts.contains(host.toLowerCase(Locale.ROOT))) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "volume '"
+              + volume
+              + "' is not attached to host '"
+              + host
+              + "'"
+              + (hosts.isEmpty() ? "" : ", but to " + Words.listed(hosts)));
+    }
+    server.delete(AttachmentCommand.path(volume, host));
+    shared.print(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("volume", String.valueOf(volume))
+            .put("detached", host),
+        () ->
+            TextTable.ofPairs()
+                .row("Detached", host + "; none of its writes can reach " + volume + " any more"));
+  }
+}
