@@ -46,6 +46,8 @@ import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.admin.volumes.ParseResource;
+import io.sandrift.server.admin.volumes.QuotaResource;
+import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.RecoveryResource;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.admin.volumes.ServiceClasses;
@@ -68,6 +70,7 @@ import io.sandrift.server.monitoring.metrics.PrometheusPage;
 import io.sandrift.server.monitoring.metrics.QosGauges;
 import io.sandrift.server.monitoring.metrics.RedundancyGauges;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.monitoring.trend.Space;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.server.settings.HostPort;
@@ -82,6 +85,8 @@ import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * The fifth stage of a start: the admin API listens. Until this server is a member, it says that
@@ -191,6 +196,12 @@ record AdminStage(
             volumes.imports(),
             link,
             clock);
+    Quotas quotas = new Quotas(storage.zookeeper(), catalog);
+    Supplier<Optional<UUID>> clusterId =
+        () ->
+            Optional.of(storage.catalog().check().identity())
+                .filter(known -> !known.equals(ClusterIdentity.NONE))
+                .map(ClusterIdentity::id);
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
@@ -229,7 +240,8 @@ record AdminStage(
                             () ->
                                 status.members().stream()
                                     .flatMap(member -> member.services().stream())
-                                    .toList())))
+                                    .toList())),
+                    quotas)
                 .showing(all -> imports.addedTo(use.fieldsOf(all)))
                 .warningOf(history::warnings),
             new SnapshotsResource(
@@ -248,6 +260,11 @@ record AdminStage(
             new DisconnectResource(distribution, ending),
             new VolumeDefaultsResource(admission),
             new ParseResource(),
+            new QuotaResource(
+                quotas,
+                () -> Space.total(history.capacity().servers().values(), 0).freeBytes(),
+                clusterId,
+                link),
             new OperationsResource(repartitioner, distribution, removal, moves),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(
@@ -274,10 +291,7 @@ record AdminStage(
                     redundancies,
                     link,
                     new NodeRoles(distribution, cluster.portals().group()),
-                    () ->
-                        Optional.of(storage.catalog().check().identity())
-                            .filter(known -> !known.equals(ClusterIdentity.NONE))
-                            .map(ClusterIdentity::id))
+                    clusterId)
                 .warningOf(() -> imports.warningsAfter(history.warnings())),
             new UsersResource(users, clock));
     AdminServer server =

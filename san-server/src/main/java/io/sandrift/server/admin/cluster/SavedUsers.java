@@ -10,6 +10,7 @@ import io.sandrift.volume.catalog.CatalogException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.apache.zookeeper.data.Stat;
 
@@ -47,7 +48,7 @@ public final class SavedUsers implements Users {
   }
 
   @Override
-  public boolean replace(User user) {
+  public Optional<User> update(String name, UnaryOperator<User> change) {
     throw readOnly();
   }
 

@@ -5,17 +5,21 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/users}: the API's users; and {@code /v1/whoami}. */
 public final class UsersResource implements AdminResource {
@@ -37,15 +41,19 @@ public final class UsersResource implements AdminResource {
         .get("/v1/users", Role.ADMIN, this::list)
         .post("/v1/users", Role.ADMIN, this::create)
         .delete("/v1/users/{user}", Role.ADMIN, this::delete)
+        .put("/v1/users/{user}/quota", Role.ADMIN, this::setQuota)
         .post("/v1/users/{user}/token", Role.ADMIN, this::rotate);
   }
 
   private static void whoami(Exchange exchange) {
+    Caller caller = exchange.caller();
     exchange.answer(
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("name", exchange.caller().name())
-            .put("role", exchange.caller().role().toString()));
+        withScope(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("name", caller.name())
+                .put("role", caller.role().toString()),
+            caller.scope()));
   }
 
   private void list(Exchange exchange) {
@@ -54,12 +62,19 @@ public final class UsersResource implements AdminResource {
   }
 
   private void create(Exchange exchange) {
-    RequestBody body = exchange.body("name", "role");
+    RequestBody body = exchange.body("name", "role", "prefix", "quotaBytes");
     String token = Tokens.make();
     User user;
     try {
       var now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-      user = new User(body.text("name"), role(body.text("role")), Tokens.hash(token), now, now);
+      user =
+          new User(
+              body.text("name"),
+              role(body.text("role")),
+              Tokens.hash(token),
+              now,
+              now,
+              scope(body));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }
@@ -75,6 +90,44 @@ public final class UsersResource implements AdminResource {
     exchange.created("/v1/users/" + user.name(), view(user).put("token", token));
   }
 
+  private @Nullable Scope scope(RequestBody body) {
+    if (!body.has("prefix")) {
+      if (body.has("quotaBytes")) {
+        throw new IllegalArgumentException(
+            "a quota needs a prefix, which says whose volumes count");
+      }
+      return null;
+    }
+    Scope scope = new Scope(body.text("prefix"), body.amount("quotaBytes", 0));
+    for (User other : users.list()) {
+      Scope theirs = other.scope();
+      if (theirs != null && theirs.overlaps(scope)) {
+        throw new Problem(
+            409,
+            "prefixes-overlap",
+            "user '%s' has the prefix '%s', so one of the two could use the other's volumes; choose another prefix"
+                .formatted(other.name(), theirs.prefix()));
+      }
+    }
+    return scope;
+  }
+
+  private void setQuota(Exchange exchange) {
+    User user = find(exchange);
+    long bytes = exchange.body("quotaBytes").amount("quotaBytes");
+    Scope scope = user.scope();
+    if (scope == null || bytes < 0) {
+      throw new Problem(
+          422, "a quota is 0 or more bytes, for a user who was created with a prefix");
+    }
+    User changed =
+        users
+            .update(user.name(), now -> now.withQuota(bytes))
+            .orElseThrow(() -> missing(user.name()));
+    exchange.changed(view(user), view(changed));
+    exchange.answer(view(changed));
+  }
+
   private void delete(Exchange exchange) {
     User user = find(exchange);
     if (!users.remove(user.name())) {
@@ -86,16 +139,11 @@ public final class UsersResource implements AdminResource {
   private void rotate(Exchange exchange) {
     User user = find(exchange);
     String token = Tokens.make();
+    Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
     User changed =
-        new User(
-            user.name(),
-            user.role(),
-            Tokens.hash(token),
-            user.created(),
-            clock.instant().truncatedTo(ChronoUnit.MILLIS));
-    if (!users.replace(changed)) {
-      throw missing(user.name());
-    }
+        users
+            .update(user.name(), former -> former.withToken(Tokens.hash(token), now))
+            .orElseThrow(() -> missing(user.name()));
     exchange.secret();
     exchange.answer(view(changed).put("token", token));
   }
@@ -123,11 +171,19 @@ public final class UsersResource implements AdminResource {
   }
 
   private static ObjectNode view(User user) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("name", user.name())
-        .put("role", user.role().toString())
-        .put("created", user.created().toString())
-        .put("rotated", user.rotated().toString());
+    return withScope(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("name", user.name())
+            .put("role", user.role().toString())
+            .put("created", user.created().toString())
+            .put("rotated", user.rotated().toString()),
+        user.scope());
+  }
+
+  private static ObjectNode withScope(ObjectNode view, @Nullable Scope scope) {
+    return scope == null
+        ? view
+        : view.put("prefix", scope.prefix()).put("quotaBytes", scope.quotaBytes());
   }
 }

@@ -1,9 +1,11 @@
 package io.sandrift.server.admin.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sandrift.load.ensemble.ZnodeTable;
 import io.sandrift.load.json.Json;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.Scope;
 import io.sandrift.server.admin.http.Tokens;
 import io.sandrift.server.admin.http.User;
 import io.sandrift.server.admin.http.Users;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.cache.ChildData;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +31,21 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ZooKeeperUsers.class);
   private static final int FORMAT = 1;
 
+  /** Versions that don't know scopes can't read this format, and so refuse the token. */
+  private static final int FORMAT_WITH_SCOPE = 2;
+
   /** Every token that arrives is compared with that of each user. */
   private static final int MOST = 1000;
 
   /** The znode's JSON. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
   private record Stored(
-      String name, String role, String tokenHash, String created, String rotated) {}
+      String name,
+      String role,
+      String tokenHash,
+      String created,
+      String rotated,
+      @Nullable Scope scope) {}
 
   private final ZnodeTable<User> table;
 
@@ -80,8 +92,8 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
   }
 
   @Override
-  public boolean replace(User user) {
-    return table.update(user.name(), before -> before.map(former -> user)).isPresent();
+  public Optional<User> update(String name, UnaryOperator<User> change) {
+    return table.update(name, before -> before.map(change));
   }
 
   @Override
@@ -101,25 +113,27 @@ public final class ZooKeeperUsers implements Users, AutoCloseable {
 
   private static byte[] encode(User user) {
     return Json.stored(
-        FORMAT,
+        user.scope() == null ? FORMAT : FORMAT_WITH_SCOPE,
         new Stored(
             user.name(),
             user.role().toString(),
             user.tokenHash(),
             user.created().toString(),
-            user.rotated().toString()));
+            user.rotated().toString(),
+            user.scope()));
   }
 
   /** A user whose record can't be read has no access, which is the safe side. */
   static @Nullable User decode(ChildData znode) {
     try {
-      Stored stored = Json.readStored(znode.getData(), FORMAT, Stored.class);
+      Stored stored = Json.readStored(znode.getData(), FORMAT_WITH_SCOPE, Stored.class);
       return new User(
           stored.name(),
           Role.valueOf(stored.role().toUpperCase(Locale.ROOT)),
           Objects.requireNonNull(stored.tokenHash()),
           Instant.parse(stored.created()),
-          Instant.parse(stored.rotated()));
+          Instant.parse(stored.rotated()),
+          stored.scope());
     } catch (IOException | RuntimeException e) {
       log.error("Ignoring {}: {}", znode.getPath(), e.toString());
       return null;

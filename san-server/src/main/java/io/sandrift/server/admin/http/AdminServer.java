@@ -207,14 +207,17 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** Wraps the route's endpoint to refuse query parameters that its description doesn't list. */
+  /**
+   * Wraps the route's endpoint to refuse requests outside the caller's scope, and query parameters
+   * that its description doesn't list.
+   */
   private AdminRoutes.Endpoint strict(AdminRoutes.Route route) {
     Set<String> known = parameters.get(route);
-    if (known == null) {
-      return route.endpoint();
-    }
     return exchange -> {
-      exchange.expectParameters(known);
+      ScopeCheck.requireRoute(exchange);
+      if (known != null) {
+        exchange.expectParameters(known);
+      }
       route.endpoint().answer(exchange);
     };
   }

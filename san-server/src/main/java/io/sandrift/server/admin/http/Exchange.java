@@ -197,7 +197,9 @@ public final class Exchange {
    */
   RequestBody unwrittenBody(String... fields) {
     expectJson();
-    return RequestBody.parse(bytes(), Set.of(fields));
+    RequestBody parsed = RequestBody.parse(bytes(), Set.of(fields));
+    ScopeCheck.requireBody(caller, parsed.object());
+    return parsed;
   }
 
   /**

@@ -176,7 +176,7 @@ public final class RequestAuthenticator {
     }
     return users
         .ofToken(token)
-        .map(user -> new Caller(user.name(), user.role(), address))
+        .map(user -> new Caller(user.name(), user.role(), address, user.scope()))
         .orElse(null);
   }
 

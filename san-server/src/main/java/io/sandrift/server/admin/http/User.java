@@ -2,6 +2,7 @@ package io.sandrift.server.admin.http;
 
 import java.time.Instant;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Somebody, or some program, that uses the admin API.
@@ -12,8 +13,15 @@ import java.util.regex.Pattern;
  * @param tokenHash SHA-256 of the token, in hexadecimal: the token itself is kept nowhere
  * @param created when the user was made
  * @param rotated when the present token was made
+ * @param scope null if the role holds for the whole cluster
  */
-public record User(String name, Role role, String tokenHash, Instant created, Instant rotated) {
+public record User(
+    String name,
+    Role role,
+    String tokenHash,
+    Instant created,
+    Instant rotated,
+    @Nullable Scope scope) {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@+-]{0,61}[a-z0-9])?");
 
@@ -22,6 +30,17 @@ public record User(String name, Role role, String tokenHash, Instant created, In
     if (role == Role.ANYONE) {
       throw new IllegalArgumentException("a user's role is viewer, operator or admin");
     }
+  }
+
+  public User withToken(String hash, Instant now) {
+    return new User(name, role, hash, created, now, scope);
+  }
+
+  /** Leaves a user without a scope as it is. */
+  public User withQuota(long bytes) {
+    return scope == null
+        ? this
+        : new User(name, role, tokenHash, created, rotated, new Scope(scope.prefix(), bytes));
   }
 
   /** The name, if a user can have it. */

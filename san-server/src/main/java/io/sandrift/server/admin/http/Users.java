@@ -2,6 +2,7 @@ package io.sandrift.server.admin.http;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** The users of the admin API. Safe for all threads; changes wait for ZooKeeper. */
 public interface Users {
@@ -25,7 +26,7 @@ public interface Users {
         }
 
         @Override
-        public boolean replace(User user) {
+        public Optional<User> update(String name, UnaryOperator<User> change) {
           throw new UnsupportedOperationException("there are no users here");
         }
 
@@ -50,11 +51,11 @@ public interface Users {
   boolean add(User user);
 
   /**
-   * Gives the user of that name another role or token.
+   * Changes a user by compare-and-set.
    *
-   * @return false if there is none
+   * @return the changed user; empty if there is none
    */
-  boolean replace(User user);
+  Optional<User> update(String name, UnaryOperator<User> change);
 
   /**
    * @return false if there is none

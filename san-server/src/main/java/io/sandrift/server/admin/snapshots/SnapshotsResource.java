@@ -98,7 +98,10 @@ public final class SnapshotsResource implements AdminResource {
             .page()
             .of(
                 "snapshots",
-                found.stream().filter(each -> selector.matches(labels.apply(each))).toList(),
+                found.stream()
+                    .filter(each -> exchange.caller().sees(each.volume().name()))
+                    .filter(each -> selector.matches(labels.apply(each)))
+                    .toList(),
                 Snapshot::key,
                 each -> views.of(each, labels.apply(each))));
   }

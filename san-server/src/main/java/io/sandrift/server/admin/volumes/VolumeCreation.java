@@ -18,6 +18,7 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Makes the volume that a request asks for: an empty one, or a clone. Blocks on ZooKeeper. */
 public final class VolumeCreation {
@@ -33,13 +34,16 @@ public final class VolumeCreation {
   private final VolumeAccess access;
   private final LineageLookup lineageLookup;
   private final Clones clones;
+  private final Quotas quotas;
 
   VolumeCreation(
       VolumeCatalog catalog,
       ReplicaAdmission admission,
       VolumeAccess access,
       LineageLookup lineageLookup,
-      Clones clones) {
+      Clones clones,
+      Quotas quotas) {
+    this.quotas = quotas;
     this.catalog = catalog;
     this.admission = admission;
     this.access = access;
@@ -53,14 +57,20 @@ public final class VolumeCreation {
    * @throws Problem 403, 404, 409 or 422
    */
   VolumeCatalog.Creation create(RequestBody body, Caller caller) {
-    return body.has("from") ? cloned(body, caller) : empty(body);
+    return body.has("from") ? cloned(body, caller) : empty(body, caller);
   }
 
-  private VolumeCatalog.Creation empty(RequestBody body) {
+  private VolumeCatalog.Creation empty(RequestBody body, Caller caller) {
     VolumeSpec spec = spec(body, JsonNodeFactory.instance.objectNode());
     boolean isOpen = body.bool("open", false);
     VolumeCatalog.Creation creation =
-        existing(spec).orElseGet(() -> catalog.create(admission.admit(spec, body.has("replicas"))));
+        existing(spec)
+            .orElseGet(
+                () ->
+                    withinQuota(
+                        caller,
+                        spec,
+                        () -> catalog.create(admission.admit(spec, body.has("replicas")))));
     requireSame(spec, VolumeProperties.difference(creation.volume().spec(), body.object()));
     if (creation.created() && body.has("open")) {
       access.open(creation.volume().id(), isOpen);
@@ -86,7 +96,8 @@ public final class VolumeCreation {
               .formatted(parent.name(), foreign));
     }
     Optional<Boolean> isOpen = openness(from, body, caller);
-    VolumeCatalog.Creation creation = existing(spec).orElseGet(() -> enter(from, spec, isOpen));
+    VolumeCatalog.Creation creation =
+        existing(spec).orElseGet(() -> withinQuota(caller, spec, () -> enter(from, spec, isOpen)));
     Volume clone = creation.volume();
     if (!creation.created()) {
       requireSame(
@@ -130,6 +141,10 @@ public final class VolumeCreation {
       access.forget(id);
       throw refused;
     }
+  }
+
+  private <T> T withinQuota(Caller caller, VolumeSpec spec, Supplier<T> creation) {
+    return quotas.within(caller, spec.name(), spec.live().sizeBytes(), creation);
   }
 
   private boolean isCloneOf(Volume volume, Snapshot from) {

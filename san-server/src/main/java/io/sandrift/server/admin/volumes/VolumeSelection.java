@@ -1,6 +1,7 @@
 package io.sandrift.server.admin.volumes;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.ListRequest;
 import io.sandrift.server.admin.query.NamedLineage;
@@ -47,6 +48,7 @@ final class VolumeSelection {
   private static final int ID_CHARACTERS = 36;
 
   private final ListRequest request;
+  private final Caller caller;
   private final Sort<Column> sort;
   private final String serviceClass;
   private final LabelSelector labels;
@@ -65,6 +67,7 @@ final class VolumeSelection {
     this.usageQuery = usageQuery;
     this.redundancies = redundancies;
     request = ListRequest.of(exchange);
+    caller = exchange.caller();
     sort = Sort.parse(request.sort(), Column.values());
     serviceClass = word(exchange, "class").orElse("");
     labels = LabelRequests.selector(exchange);
@@ -78,7 +81,8 @@ final class VolumeSelection {
 
   List<Volume> matching(List<Volume> volumes) {
     String typed = request.search().toLowerCase(Locale.ROOT).replace(VolumeName.TARGET_PREFIX, "");
-    Stream<Volume> matching = volumes.stream().filter(each -> labels.matches(each.labels()));
+    Stream<Volume> matching =
+        volumes.stream().filter(each -> caller.sees(each.name()) && labels.matches(each.labels()));
     if (!typed.isEmpty()) {
       Search search = new Search(typed);
       matching =

@@ -58,6 +58,7 @@ public final class VolumesResource implements AdminResource {
   private final RedundancyQuery redundancies;
   private final LineageLookup lineageLookup;
   private final VolumeCreation creations;
+  private final Quotas quotas;
   private final DeletionGuard deletions;
   private final ServiceClasses classes;
   private MoreFields more = volumes -> volume -> JsonNodeFactory.instance.objectNode();
@@ -82,11 +83,13 @@ public final class VolumesResource implements AdminResource {
       LineageLookup lineageLookup,
       VolumeCreation.Clones clones,
       DeletionGuard.SnapshotMounts mounts,
-      ServiceClasses classes) {
+      ServiceClasses classes,
+      Quotas quotas) {
+    this.quotas = quotas;
     this.deletions = new DeletionGuard(usageQuery, lineageLookup, mounts);
     this.classes = classes;
     this.lineageLookup = Objects.requireNonNull(lineageLookup);
-    this.creations = new VolumeCreation(catalog, admission, access, lineageLookup, clones);
+    this.creations = new VolumeCreation(catalog, admission, access, lineageLookup, clones, quotas);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.admission = Objects.requireNonNull(admission);
     this.access = Objects.requireNonNull(access);
@@ -227,7 +230,14 @@ public final class VolumesResource implements AdminResource {
       Volume after = before.changed(body.object());
       admission.admitChange(before, after);
       requireOldestToLower(before, after.live());
-      volume = catalog.change(name, body.object()).orElseThrow(() -> missing(name));
+      volume =
+          quotas
+              .within(
+                  exchange.caller(),
+                  name,
+                  after.sizeBytes(),
+                  () -> catalog.change(name, body.object()))
+              .orElseThrow(() -> missing(name));
       exchange.changed(
           VolumeProperties.write(before.spec()), VolumeProperties.write(volume.spec()));
     } catch (IllegalArgumentException e) {

@@ -12,6 +12,7 @@ import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.server.admin.volumes.LineageLookup;
+import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.admin.volumes.ServiceClasses;
 import io.sandrift.server.admin.volumes.VolumeAccess;
@@ -39,6 +40,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -512,7 +515,9 @@ class AdminServerTest {
               throw new AssertionError("there is no snapshot to clone");
             },
             (snapshot, override) -> {},
-            new ServiceClasses(volumes::list, List.of(() -> List.of("gold")))),
+            new ServiceClasses(volumes::list, List.of(() -> List.of("gold"))),
+            new Quotas(
+                CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)), volumes)),
         new ServerResource(status));
   }
 

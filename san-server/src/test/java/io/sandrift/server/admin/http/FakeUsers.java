@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 
 /** Users in memory. */
 final class FakeUsers implements Users {
@@ -31,10 +32,11 @@ final class FakeUsers implements Users {
   }
 
   @Override
-  public boolean replace(User user) {
-    boolean replaced = users.replace(user.name(), user) != null;
+  public Optional<User> update(String name, UnaryOperator<User> change) {
+    Optional<User> changed =
+        Optional.ofNullable(users.computeIfPresent(name, (key, user) -> change.apply(user)));
     listeners.forEach(Runnable::run);
-    return replaced;
+    return changed;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.TextTable;
 import java.net.URLEncoder;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Spec;
       UserCreateCommand.class,
       UserListCommand.class,
       UserRotateCommand.class,
+      UserQuotaCommand.class,
       UserDeleteCommand.class
     },
     mixinStandardHelpOptions = true,
@@ -47,11 +49,19 @@ public final class UserCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: create, list, rotate or delete");
+        spec.commandLine(), "say what to do: create, list, rotate, quota or delete");
   }
 
   static String path(String name) {
     return USERS + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+  }
+
+  /** Says which volumes a user may use. */
+  static String scope(JsonNode user) {
+    long quota = user.path("quotaBytes").asLong();
+    return user.has("prefix")
+        ? user.path("prefix").asText() + "*" + (quota > 0 ? ", up to " + new ByteSize(quota) : "")
+        : "all";
   }
 
   /** Shows a user with its token, which is displayed only this once. */
@@ -59,6 +69,7 @@ public final class UserCommand implements Runnable {
     return TextTable.ofPairs()
         .row("Name", user.path("name").asText())
         .row("Role", user.path("role").asText())
+        .row("Volumes", scope(user))
         .row("Token", user.path("token").asText());
   }
 }

@@ -2,8 +2,12 @@ package io.sandrift.volume.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.SizeConverter;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  sandrift user create ann@example.com --role operator",
+      "  sandrift user create k8s --role admin --prefix k8s- --quota 10TiB",
       "  sandrift user create prometheus --role viewer -o json | jq -r .token > token"
     })
 final class UserCreateCommand implements Runnable {
@@ -52,16 +57,33 @@ final class UserCreateCommand implements Runnable {
       description = "One of: ${COMPLETION-CANDIDATES}.")
   private Role role = Role.viewer;
 
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description =
+          "Bind the user to volumes whose names begin so. It can't see or change anything else.")
+  private @Nullable String prefix;
+
+  @Option(
+      names = "--quota",
+      paramLabel = "SIZE",
+      converter = SizeConverter.class,
+      description = "The most that the sizes of those volumes may add up to.")
+  private @Nullable ByteSize quota;
+
   @Mixin private AdminMixin shared = new AdminMixin();
 
   @Override
   public void run() {
-    JsonNode user =
-        shared
-            .connect()
-            .post(
-                UserCommand.USERS,
-                JsonNodeFactory.instance.objectNode().put("name", name).put("role", role.name()));
+    ObjectNode body =
+        JsonNodeFactory.instance.objectNode().put("name", name).put("role", role.name());
+    if (prefix != null) {
+      body.put("prefix", prefix);
+    }
+    if (quota != null) {
+      body.put("quotaBytes", quota.bytes());
+    }
+    JsonNode user = shared.connect().post(UserCommand.USERS, body);
     shared.print(user, () -> UserCommand.withToken(user));
   }
 }

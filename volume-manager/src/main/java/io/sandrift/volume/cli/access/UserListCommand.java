@@ -22,13 +22,14 @@ final class UserListCommand implements Runnable {
     shared.print(
         answer,
         () -> {
-          TextTable table = TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE");
+          TextTable table = TextTable.headed("NAME", "ROLE", "CREATED", "TOKEN SINCE", "VOLUMES");
           for (JsonNode user : answer.path("users")) {
             table.row(
                 user.path("name").asText(),
                 user.path("role").asText(),
                 user.path("created").asText(),
-                user.path("rotated").asText());
+                user.path("rotated").asText(),
+                UserCommand.scope(user));
           }
           return table;
         });

@@ -1,0 +1,93 @@
+package io.sandrift.server.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a user with a {@link Scope} inside it. A route that isn't listed here is refused, so a new
+ * route is closed to such users until someone has considered what it reveals.
+ */
+final class ScopeCheck {
+
+  /** Routes that name no volume in their path. Their lists show only what the caller may see. */
+  private static final Set<String> GENERAL =
+      Set.of(
+          "GET /v1/whoami",
+          "GET /v1/quota",
+          "GET /v1/volume-defaults",
+          "GET /v1/parse/{kind}",
+          "GET /v1/volumes",
+          "POST /v1/volumes",
+          "GET /v1/snapshots",
+          "POST /v1/snapshots");
+
+  /** Routes about the volume or snapshot in their path. */
+  private static final Pattern NAMED =
+      Pattern.compile(
+          "[A-Z]+ /v1/(volumes/\\{name}(/(access|attachments|changes|import|labels|limits|multipath|name|properties|protection|schedules|size)(/.*)?)?"
+              + "|snapshots/\\{snapshot}(/(changes|labels|rollback|target))?)");
+
+  private static final List<String> NAMING_VARIABLES = List.of("name", "snapshot");
+  private static final List<String> NAMING_FIELDS = List.of("name", "names", "from");
+
+  private ScopeCheck() {}
+
+  /**
+   * @throws Problem 403 unless the route, its path and its query are inside the caller's scope
+   */
+  static void requireRoute(Exchange exchange) {
+    Scope scope = exchange.caller().scope();
+    if (scope == null) {
+      return;
+    }
+    if (!GENERAL.contains(exchange.action()) && !NAMED.matcher(exchange.action()).matches()) {
+      throw refusal(exchange.caller(), scope, "may not " + exchange.action());
+    }
+    Map<String, String> path = exchange.context().pathParamMap();
+    Stream.concat(
+            NAMING_VARIABLES.stream().map(path::get).filter(Objects::nonNull),
+            exchange.parameter("volume").stream())
+        .forEach(name -> requireOwn(exchange.caller(), scope, name));
+  }
+
+  /**
+   * @throws Problem 403 if the body names a volume or snapshot outside the caller's scope
+   */
+  static void requireBody(Caller caller, JsonNode body) {
+    Scope scope = caller.scope();
+    if (scope == null) {
+      return;
+    }
+    for (String field : NAMING_FIELDS) {
+      JsonNode value = body.path(field);
+      if (value.isArray()) {
+        value.forEach(name -> requireOwn(caller, scope, name.asText()));
+      } else if (body.hasNonNull(field)) {
+        requireOwn(caller, scope, value.asText());
+      }
+    }
+  }
+
+  private static void requireOwn(Caller caller, Scope scope, String name) {
+    if (!scope.contains(name)) {
+      throw refusal(caller, scope, "may not use '" + Exchange.shortened(name) + "'");
+    }
+  }
+
+  private static Problem refusal(Caller caller, Scope scope, String what) {
+    return new Problem(
+        403,
+        "out-of-scope",
+        "user '"
+            + caller.name()
+            + "' is bound to volumes whose names begin with '"
+            + scope.prefix()
+            + "', and "
+            + what);
+  }
+}

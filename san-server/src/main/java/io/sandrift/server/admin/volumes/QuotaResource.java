@@ -1,0 +1,56 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.Scope;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** {@code /v1/quota}: all that a platform's driver needs to know of the cluster as a whole. */
+public final class QuotaResource implements AdminResource {
+
+  private final Quotas quotas;
+  private final LongSupplier freeBytes;
+  private final Supplier<Optional<UUID>> clusterId;
+  private final ZooKeeperStatus coordination;
+
+  /**
+   * @param freeBytes the free space of all servers
+   */
+  public QuotaResource(
+      Quotas quotas,
+      LongSupplier freeBytes,
+      Supplier<Optional<UUID>> clusterId,
+      ZooKeeperStatus coordination) {
+    this.quotas = quotas;
+    this.freeBytes = freeBytes;
+    this.clusterId = clusterId;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes.link("quota", "/v1/quota").get("/v1/quota", Role.VIEWER, this::show);
+  }
+
+  private void show(Exchange exchange) {
+    coordination.require();
+    ObjectNode answer = Json.MAPPER.createObjectNode().put("freeBytes", freeBytes.getAsLong());
+    clusterId.get().ifPresent(id -> answer.put("clusterId", id.toString()));
+    Scope scope = exchange.caller().scope();
+    if (scope != null) {
+      answer
+          .put("prefix", scope.prefix())
+          .put("quotaBytes", scope.quotaBytes())
+          .put("usedBytes", quotas.usedBytes(scope));
+    }
+    exchange.answer(answer);
+  }
+}

@@ -1,0 +1,93 @@
+package io.sandrift.server.admin.volumes;
+
+import io.sandrift.server.admin.http.Caller;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Scope;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.Znodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+
+/** Holds users to their scopes' quotas, across all servers. Blocks on ZooKeeper. */
+public final class Quotas {
+
+  private static final String LOCKS = "/sandrift/quota-locks/";
+  private static final Duration LOCK_LIMIT = Duration.ofSeconds(30);
+
+  private final CuratorFramework zookeeper;
+  private final VolumeCatalog catalog;
+
+  public Quotas(CuratorFramework zookeeper, VolumeCatalog catalog) {
+    this.zookeeper = zookeeper;
+    this.catalog = catalog;
+  }
+
+  /** The sizes of the scope's volumes, added up. */
+  long usedBytes(Scope scope) {
+    return counted(scope).mapToLong(Volume::sizeBytes).sum();
+  }
+
+  /**
+   * Makes a change that creates or grows a volume, if the caller's quota has room for it.
+   *
+   * @param sizeBytes the volume's size afterwards
+   * @throws Problem 403 if the quota has no room
+   */
+  <T> T within(Caller caller, VolumeName name, long sizeBytes, Supplier<T> change) {
+    Scope scope = caller.scope();
+    if (scope == null || scope.quotaBytes() == 0) {
+      return change.get();
+    }
+    InterProcessMutex lock = new InterProcessMutex(zookeeper, LOCKS + scope.prefix());
+    if (!Znodes.asking(
+        "lock the quota", () -> lock.acquire(LOCK_LIMIT.toMillis(), TimeUnit.MILLISECONDS))) {
+      throw new Problem(503, "other requests of this user are ahead; repeat in a moment");
+    }
+    try {
+      requireRoom(scope, name, sizeBytes);
+      return change.get();
+    } finally {
+      Znodes.asking(
+          "unlock the quota",
+          () -> {
+            lock.release();
+            return true;
+          });
+    }
+  }
+
+  private void requireRoom(Scope scope, VolumeName name, long sizeBytes) {
+    List<Volume> volumes = counted(scope).toList();
+    long used = volumes.stream().mapToLong(Volume::sizeBytes).sum();
+    long more =
+        sizeBytes
+            - volumes.stream()
+                .filter(each -> each.name().equals(name))
+                .mapToLong(Volume::sizeBytes)
+                .sum();
+    if (more > 0 && more > scope.quotaBytes() - used) {
+      throw new Problem(
+          403,
+          "quota-exceeded",
+          "volume '%s' needs %s more, and volumes named '%s...' have %s of their quota of %s; delete some, or have an admin raise it with 'sandrift user quota'"
+              .formatted(
+                  name,
+                  new ByteSize(more),
+                  scope.prefix(),
+                  new ByteSize(used),
+                  new ByteSize(scope.quotaBytes())));
+    }
+  }
+
+  private Stream<Volume> counted(Scope scope) {
+    return catalog.list().stream().filter(volume -> scope.contains(volume.name().value()));
+  }
+}
