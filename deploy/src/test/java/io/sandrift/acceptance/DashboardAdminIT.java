@@ -1,0 +1,133 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The dashboard's users, roles, CHAP users, limits and History, over one server. */
+@Tag("long")
+@Timeout(300)
+class DashboardAdminIT {
+  @TempDir static Path directory;
+  private static RunningCluster cluster;
+  private static Browser browser;
+  private static Dashboard dashboard;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Tool.require("chromedriver", "chromium-driver");
+    cluster = RunningCluster.start(1, directory);
+    cluster.createVolume("db", 1 << 20, 1);
+    browser = Browser.start(directory);
+    dashboard = new Dashboard(browser, cluster.liveAdmin());
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  private static String run(String command) {
+    return Sandrift.runHere(cluster.liveAdmin(), 0, command);
+  }
+
+  @Test
+  void aUserIsCreatedGivenANewTokenAndDeleted() throws Exception {
+    dashboard.open("/users?search=ann");
+
+    dashboard.act("create-user", "name=ann", "role=operator");
+    assertThat(run("user list")).containsPattern("ann +operator");
+    dashboard.plan("rotate-token");
+    dashboard.submit();
+    dashboard.awaitText("#progress", "sdt_");
+    dashboard.open("/users?search=ann");
+    dashboard.act("delete-user");
+
+    assertThat(run("user list")).doesNotContain("ann");
+  }
+
+  @Test
+  void anOperatorIsOfferedNothingThatNeedsAnAdmin() throws Exception {
+    String token =
+        Json.MAPPER.readTree(run("user create bob --role operator -o json")).path("token").asText();
+    dashboard.open("/");
+    browser.script("sessionStorage.setItem('sandrift.token', '" + token + "'); location.reload()");
+    try {
+      dashboard.awaitText("#who", "bob (operator)");
+      dashboard.open("/volumes/db");
+      assertThat(dashboard.text("nav")).contains("Replicas").doesNotContain("Users");
+      assertThat(dashboard.text(".tabs")).doesNotContain("History");
+
+      dashboard.open("/users");
+      dashboard.awaitText("#page", "needs the role admin");
+    } finally {
+      browser.script("sessionStorage.clear(); location.reload()");
+    }
+  }
+
+  @Test
+  void aChapUserIsTiedToAnInitiator() throws Exception {
+    String host = "iqn.2026-11.com.example:one";
+    dashboard.open("/volumes/db/access");
+
+    Dashboard.Done done =
+        dashboard.act("chap", "user=one", "secret=twelve-bytes-or-more", "tied=" + host);
+
+    assertThat(done.command()).contains("--initiator " + host);
+    assertThat(run("access list db")).contains(host);
+    dashboard.act("chap", "user=one", "secret=another-long-secret");
+    assertThat(run("access list db")).contains(host);
+    dashboard.run(dashboard.act("chap", "user=one", "tied=iqn.2026-11.com.example:two").command());
+    assertThat(run("access list db")).contains("example:two").doesNotContain(host);
+  }
+
+  @Test
+  void aDecimalRateComesBackAsItWasTyped() throws Exception {
+    dashboard.open("/volumes/db");
+
+    Dashboard.Done done = dashboard.act("limit-volume", "maxBytesPerSecond=200MB/s");
+
+    assertThat(done.command()).contains("--max-bandwidth 200MB/s");
+    dashboard.awaitText(".figures", "limit 200 MB/s");
+  }
+
+  @Test
+  void historyNamesChangesInPlainLanguage() throws Exception {
+    run("snapshot create db:monday");
+    run("snapshot delete db:monday --yes");
+    dashboard.open("/history");
+
+    dashboard.awaitText(".feed", "Delete a snapshot (db:monday");
+    assertThat(dashboard.text(".feed p")).doesNotContain("/v1/");
+  }
+
+  @Test
+  void anAlertOfTheWholeClusterNamesNoServer() throws Exception {
+    run("volume create huge --size 64TiB");
+    dashboard.open("/history?kind=alert");
+
+    dashboard.awaitText(".feed", "Overcommitted");
+    assertThat(dashboard.text(".feed :is(small, summary)")).doesNotContainPattern("\\bat$");
+  }
+
+  @Test
+  void aScrubIsStartedAndItsResultShown() throws Exception {
+    dashboard.open("/servers");
+
+    dashboard.run(dashboard.act("scrub").command());
+
+    dashboard.awaitText("[data-key=Scrubs]", "no damage none differed");
+  }
+}
