@@ -47,7 +47,9 @@ class DashboardAdminIT {
   void aUserIsCreatedGivenANewTokenAndDeleted() throws Exception {
     dashboard.open("/users?search=ann");
 
-    dashboard.act("create-user", "name=ann", "role=operator");
+    dashboard.act("create-user", "name=ann", "role=operator", "prefix=ann-", "quota=1GiB");
+    dashboard.run(dashboard.act("quota", "quota=2GiB").command());
+    dashboard.awaitText("td", "ann-* 2 GiB");
     assertThat(run("user list")).containsPattern("ann +operator");
     dashboard.plan("rotate-token");
     dashboard.submit();

@@ -1,6 +1,8 @@
 // Create and delete users of the admin API, and replace their tokens.
 import { get, hasToken, send, setToken } from "../data/api.js";
 import { connect, connection } from "../data/connection.js";
+import { parseSize } from "../data/parse.js";
+import { exactSize, size } from "../ui/format.js";
 import { asChoices } from "../ui/table.js";
 import { copyable } from "../ui/widgets.js";
 import { choiceField, textField } from "./fields.js";
@@ -13,6 +15,11 @@ export const ROLES = {
 
 const pathOf = (name) => `/v1/users/${encodeURIComponent(name)}`;
 const isMe = (name) => hasToken() && connection.me?.name === name;
+
+export const quotaOf = ({ quotaBytes }) => (quotaBytes ? size(quotaBytes) : "none");
+
+const quotaField = (more) =>
+  textField("quota", "Quota", { isOptional: true, hint: "The sum of its volumes' sizes. Empty for none.", ...more });
 
 const withToken = (text, token) => ({
   text,
@@ -29,12 +36,40 @@ export const createUser = {
     fields: [
       textField("name", "Name", { hint: "A name or a mail address, in lower case." }),
       choiceField("role", "Role", asChoices(Object.keys(ROLES)), { value: "viewer" }),
+      textField("prefix", "Only volumes that begin with", { isOptional: true, hint: "For example k8s-. Empty for all." }),
+      quotaField({ when: ({ prefix }) => prefix !== "" }),
     ],
-    plan: ({ name, role }) => ({
-      notes: [ROLES[role]],
-      command: ["user", "create", name, { role }],
-      run: async () => withToken(`User ${name} is created.`, (await send("POST", "/v1/users", { name, role })).token),
-    }),
+    async plan({ name, role, prefix, quota }) {
+      const quotaBytes = quota ? await parseSize(quota) : 0;
+      const user = { name, role, ...(prefix && { prefix, quotaBytes }) };
+      return {
+        notes: [ROLES[role], prefix && `The role holds only for volumes whose names begin with ${prefix}.`],
+        command: ["user", "create", name, { role, prefix, quota: quotaBytes && exactSize(quotaBytes) }],
+        run: async () => withToken(`User ${name} is created.`, (await send("POST", "/v1/users", user)).token),
+      };
+    },
+  }),
+};
+
+export const setQuota = {
+  id: "quota",
+  label: "Quota",
+  role: "admin",
+  open: (user) => ({
+    title: `Quota of ${user.name}`,
+    submit: "Set quota",
+    fields: [quotaField({ value: user.quotaBytes > 0 && exactSize(user.quotaBytes) })],
+    async plan({ quota }) {
+      const quotaBytes = quota ? await parseSize(quota) : 0;
+      return {
+        numbers: [["Quota", quotaOf(user), quotaOf({ quotaBytes })]],
+        command: ["user", "quota", user.name, quotaBytes ? exactSize(quotaBytes) : "0"],
+        async run() {
+          await send("PUT", `${pathOf(user.name)}/quota`, { quotaBytes });
+          return { text: `The quota of ${user.name} is set.` };
+        },
+      };
+    },
   }),
 };
 

@@ -1,6 +1,6 @@
 // Who may use the admin API.
 import { actionButton } from "../actions/dialog.js";
-import { createUser, deleteUser, ROLES, rotateToken } from "../actions/users.js";
+import { createUser, deleteUser, quotaOf, ROLES, rotateToken, setQuota } from "../actions/users.js";
 import { read } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { box } from "../ui/dom.js";
@@ -10,9 +10,14 @@ import { badge, empty, facts, moment, pageHead, panel } from "../ui/widgets.js";
 const COLUMNS = [
   column("Name", (user) => user.name, { kind: "name" }),
   column("Role", (user) => badge(user.role, user.role === "admin" ? "info" : "")),
+  column("Volumes", (user) => (user.prefix ? `${user.prefix}*` : "all"), { kind: "wide" }),
+  column("Quota", (user) => (user.prefix ? quotaOf(user) : "–"), { kind: "wide" }),
   column("Created", (user) => moment(user.created), { kind: "wide" }),
   column("Token since", (user) => moment(user.rotated), { kind: "wide" }),
-  buttonColumn(({ name }) => [rotateToken, deleteUser].map((action) => actionButton(action, name, "quiet"))),
+  buttonColumn((user) => [
+    user.prefix && actionButton(setQuota, user, "quiet"),
+    [rotateToken, deleteUser].map((action) => actionButton(action, user.name, "quiet")),
+  ]),
 ];
 
 export function usersPage() {
