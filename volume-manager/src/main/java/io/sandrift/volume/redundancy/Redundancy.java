@@ -277,7 +277,7 @@ public final class Redundancy {
   }
 
   /** The servers that should have a copy, and answer that they can't serve it. */
-  Set<ServerId> failed() {
+  public Set<ServerId> failed() {
     return servers(cases(), each -> each.having(CopyState.FAILED));
   }
 
@@ -301,7 +301,7 @@ public final class Redundancy {
   }
 
   /** The servers at which missing copies aren't made, for lack of room. */
-  Set<ServerId> withoutRoom() {
+  public Set<ServerId> withoutRoom() {
     return reports.values().stream()
         .flatMap(report -> report.withoutRoom().stream())
         .map(ServerId::new)

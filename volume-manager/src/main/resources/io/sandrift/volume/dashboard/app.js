@@ -1,24 +1,27 @@
 // The entry point: picks the page for the address, and draws it whenever something has changed.
 import { drawOutcome } from "./actions/dialog.js";
-import { connect, connection } from "./data/connection.js";
+import { awaitsRecovery } from "./data/cluster.js";
+import { connect, connection, hasRole } from "./data/connection.js";
 import { onRedraw, redraw } from "./data/queries.js";
 import { route } from "./data/route.js";
 import { classesPage } from "./pages/classes.js";
 import { historyPage } from "./pages/history.js";
 import { loadPage } from "./pages/load.js";
 import { overviewPage } from "./pages/overview.js";
+import { recoveryPage } from "./pages/recovery.js";
 import { repartitionPage } from "./pages/repartition.js";
 import { serverPage, serversPage } from "./pages/servers.js";
 import { sessionPage, sessionsPage } from "./pages/sessions.js";
 import { signInPage } from "./pages/sign-in.js";
 import { trendsPage } from "./pages/trends.js";
+import { usersPage } from "./pages/users.js";
 import { volumePage } from "./pages/volume/page.js";
 import { volumesPage } from "./pages/volumes.js";
 import { sidebar, troubleNotices } from "./parts/shell.js";
 import { at, fill, make } from "./ui/dom.js";
-import { link, loading, notFound } from "./ui/widgets.js";
+import { link, loading, notAllowed, notFound } from "./ui/widgets.js";
 
-/** By the first part of the address: the section's page, and the page of one thing in it. */
+/** By the first part of the address: the section's page, the page of one thing in it, and the role they need. */
 const SECTIONS = new Map([
   ["", { title: "Overview", page: overviewPage }],
   ["volumes", { title: "Volumes", page: volumesPage, one: volumePage }],
@@ -29,6 +32,7 @@ const SECTIONS = new Map([
   ["classes", { title: "Service classes", page: classesPage }],
   ["repartition", { title: "Repartition", page: repartitionPage }],
   ["history", { title: "History", page: historyPage, one: historyPage }],
+  ["users", { title: "Users", page: usersPage, role: "admin" }],
 ]);
 
 /** Names from the address go into API paths and commands, so nothing else is taken. */
@@ -39,6 +43,8 @@ function content() {
   if (!connection.me) return loading();
   const [first = "", name, tab] = route().parts;
   const section = SECTIONS.get(first);
+  if (section && !hasRole(section.role)) return notAllowed(section);
+  if (awaitsRecovery()) return recoveryPage();
   if (section && !name) return section.page();
   if (section?.one && NAME.test(name)) return section.one(name, tab);
   return notFound("There is no such page.", link("#/", "Go to the overview"));

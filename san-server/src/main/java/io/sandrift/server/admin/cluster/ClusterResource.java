@@ -20,11 +20,9 @@ import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.redundancy.Redundancy;
-import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
 import io.sandrift.volume.text.Words;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +36,6 @@ import java.util.stream.Collectors;
 
 /** {@code /v1/cluster}: all servers, and what is wrong with them in words. */
 public final class ClusterResource implements AdminResource {
-
-  /** How many volumes get a line of their own among the problems, the worst first. */
-  private static final int VOLUMES_TOLD = 10;
 
   private final ServerStatus status;
   private final UsageQuery usageQuery;
@@ -111,8 +106,11 @@ public final class ClusterResource implements AdminResource {
     versions(members, problems);
     List<Redundancy> volumes = survey.all();
     gone(members, volumes, servers, problems);
-    incomplete(volumes, problems);
     unreadable(problems);
+    ArrayNode causes = answer.putArray("causes");
+    problems.forEach(causes::add);
+    VolumeProblems.byCause(volumes, redundancies::advice).forEach(causes::add);
+    problems.addAll(VolumeProblems.byVolume(volumes, redundancies::advice));
     answer.set("notes", Views.names(notes(volumes)));
     byState(volumes, doubt.isEmpty(), mostNames, answer);
     boolean isFailing = volumes.stream().anyMatch(this::isFailing);
@@ -256,29 +254,6 @@ public final class ClusterResource implements AdminResource {
                               ? "it stands for a data directory that an older one has replaced"
                               : "start that server"));
         });
-  }
-
-  private void incomplete(List<Redundancy> volumes, List<String> problems) {
-    List<Redundancy> incomplete = volumes.stream().filter(each -> !each.isComplete()).toList();
-    Set<String> advised = new HashSet<>();
-    for (Redundancy volume : incomplete.subList(0, Math.min(VOLUMES_TOLD, incomplete.size()))) {
-      Optional<String> advice = redundancies.advice(volume).filter(advised::add);
-      problems.add(problem(volume) + advice.map(words -> " (" + words + ")").orElse(""));
-    }
-    if (incomplete.size() > VOLUMES_TOLD) {
-      problems.add(
-          incomplete.size() + " volumes lack copies in all; 'sandrift volume list' shows them");
-    }
-  }
-
-  private static String problem(Redundancy volume) {
-    return "volume %s has %d of %s: %s"
-            .formatted(
-                volume.volume().name(),
-                volume.copies(),
-                Words.counted(volume.wanted(), "copy", "copies"),
-                RedundancyWords.summary(volume))
-        + (volume.isServed() ? "; " + RedundancyWords.nextLoss(volume) : "");
   }
 
   /** Risks that may be deliberate. They don't affect the health status. */

@@ -45,7 +45,7 @@ public final class UsersResource implements AdminResource {
         .post("/v1/users/{user}/token", Role.ADMIN, this::rotate);
   }
 
-  private static void whoami(Exchange exchange) {
+  static void whoami(Exchange exchange) {
     Caller caller = exchange.caller();
     exchange.answer(
         withScope(

@@ -56,6 +56,7 @@ public final class AdminRoutes {
 
   private final List<Route> routes = new ArrayList<>();
   private final Map<String, String> links = new LinkedHashMap<>();
+  private final RouteTitles titles = new RouteTitles();
 
   /** Reads; must change nothing. */
   public AdminRoutes get(String path, Role role, Endpoint endpoint) {
@@ -142,6 +143,11 @@ public final class AdminRoutes {
       throw new IllegalStateException("two links are named '" + name + "'");
     }
     return this;
+  }
+
+  /** The titles of all routes, including those that are declared later. */
+  public RouteTitles titles() {
+    return titles;
   }
 
   List<Route> all() {

@@ -31,5 +31,6 @@ final class ApiResource implements AdminResource {
     routes.links().forEach(all::put);
     links = all;
     document = description;
+    routes.titles().readFrom(description);
   }
 }

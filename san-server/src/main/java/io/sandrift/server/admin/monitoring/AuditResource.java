@@ -9,9 +9,11 @@ import io.sandrift.server.admin.http.AuditLog;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.RouteTitles;
 import io.sandrift.server.admin.query.Gathered;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.monitoring.audit.AuditJson;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.server.monitoring.audit.AuditQuery;
 import java.time.Instant;
@@ -58,10 +60,12 @@ public final class AuditResource implements AdminResource {
 
   @Override
   public void routes(AdminRoutes routes) {
-    routes.link("audit", "/v1/audit").get("/v1/audit", Role.ADMIN, this::show);
+    routes
+        .link("audit", "/v1/audit")
+        .get("/v1/audit", Role.ADMIN, exchange -> show(exchange, routes.titles()));
   }
 
-  private void show(Exchange exchange) {
+  private void show(Exchange exchange, RouteTitles titles) {
     AuditQuery query =
         new AuditQuery(
             kinds(exchange),
@@ -74,7 +78,9 @@ public final class AuditResource implements AdminResource {
     Gathered gathered = Gathered.ask(status, peers, TOPIC, query.encode());
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ArrayNode shown = answer.putArray("entries");
-    shown.addAll(query.choose(gathered.elements().stream()));
+    query
+        .choose(gathered.elements().stream())
+        .forEach(entry -> shown.add(AuditJson.described(entry, titles::of)));
     if (query.kinds().contains(AuditKind.CHANGE) || query.kinds().contains(AuditKind.LOGIN)) {
       for (String server : goneSince.apply(query.since())) {
         gathered

@@ -5,10 +5,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.volume.text.Visible;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,12 +82,53 @@ public final class AuditJson {
     }
     JsonNode body = parse(entry.path("body").asText());
     ObjectNode change = entry.deepCopy();
-    change.put("kind", AuditKind.CHANGE.toString()).put("summary", summary(entry, body));
+    change
+        .put("kind", AuditKind.CHANGE.toString())
+        .put("summary", sentence(entry.path("request").asText(), entry, body));
     volumes(entry, body).forEach(change.putArray("volumes")::add);
     return change;
   }
 
-  private static String summary(JsonNode entry, JsonNode body) {
+  /**
+   * Adds {@code description}: the summary, with the title of a change's route in place of its
+   * method and path.
+   *
+   * @param titles gives the title of an action, if it is known
+   */
+  public static JsonNode described(JsonNode entry, Function<String, Optional<String>> titles) {
+    if (!entry.isObject()) {
+      return entry;
+    }
+    ObjectNode copy = entry.deepCopy();
+    return copy.put(
+        "description",
+        titles
+            .apply(entry.path("action").asText())
+            .map(title -> description(entry, title))
+            .orElse(entry.path("summary").asText(entry.path("request").asText())));
+  }
+
+  private static String description(JsonNode entry, String title) {
+    String target = entry.path("target").asText();
+    String[] request = entry.path("request").asText().split("\\?", 2);
+    String options = request.length < 2 ? "" : options(request[1]);
+    String subject = target + (target.isEmpty() || options.isEmpty() ? "" : ", ") + options;
+    return sentence(
+        subject.isEmpty() ? title : title + " (" + subject + ")",
+        entry,
+        parse(entry.path("body").asText()));
+  }
+
+  private static String options(String query) {
+    String words = query.replace("&", ", ").replace('=', ' ');
+    try {
+      return URLDecoder.decode(words, StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException malformed) {
+      return words;
+    }
+  }
+
+  private static String sentence(String opening, JsonNode entry, JsonNode body) {
     String what =
         Differences.inWords(
             entry.has("changes")
@@ -94,7 +139,7 @@ public final class AuditJson {
     }
     String detail = entry.path("detail").asText();
     return Visible.line(
-        entry.path("request").asText()
+        opening
             + (what.isEmpty() ? "" : ": " + what)
             + (detail.isEmpty() ? "" : " (" + detail + ")"));
   }

@@ -340,7 +340,10 @@ public final class ServerMetrics {
 
   public static final Metric VOLUME_MIN_IOPS =
       gauge(
-          "sandrift_volume_min_iops", "", "volume", "The volume's guaranteed minimum; 0 for none.");
+          "sandrift_volume_min_iops",
+          "",
+          "volume",
+          "The volume's min-iops, which guides placement; 0 for none.");
 
   public static final Metric GUARANTEED_IOPS =
       gauge(

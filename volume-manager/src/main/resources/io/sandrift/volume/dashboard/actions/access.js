@@ -129,30 +129,61 @@ export const closeVolume = setOpen(false, "Close to others");
 
 const chapPath = (access, mutual) => pathOf(access, mutual ? "mutual-chap" : "chap");
 
+const SECRET_NOTE = "The command reads the secret from standard input.";
+
+const targetChapPlan = (access, { user, secret }) => ({
+  numbers: [["The target's user", access.mutualUser ?? "none", user]],
+  notes: [SECRET_NOTE],
+  obstacle: !secret && "Fill in “Secret”.",
+  command: ["access", "chap", access.volume, { user, "secret-file": "-", mutual: true }],
+  run: async () => outcome(access, await send("PUT", chapPath(access, true), { user, secret })),
+});
+
+function hostChapPlan(access, { user, secret, tied }) {
+  const isNew = !access.chapUsers.includes(user);
+  const before = (!isNew && access.chapInitiators?.[user]) || [];
+  const initiators = !tied ? before : tied === "*" ? [] : tied.split(/[\s,]+/).filter(Boolean);
+  const words = (names) => names.join(", ") || "any";
+  const flags = (initiators.length ? initiators : tied ? [""] : []).flatMap((name) => ["--initiator", name]);
+  return {
+    numbers: [
+      ...compared(access, { ...access, chapUsers: [...new Set([...access.chapUsers, user])] }),
+      [`Initiators of ${user}`, isNew ? "–" : words(before), words(initiators)],
+    ],
+    warnings: [
+      !access.chapUsers.length && "Every host then needs CHAP at its next login, also when its session is moved.",
+      !initiators.length && "Whoever has this secret can log in under another host's name. Tie it to an initiator.",
+    ],
+    notes: [secret ? SECRET_NOTE : !isNew && "The user keeps its secret."],
+    obstacle: !secret && (isNew || !tied) && "Fill in “Secret”.",
+    command: ["access", "chap", access.volume, { user, "secret-file": secret && "-" }, ...flags],
+    run: async () =>
+      outcome(access, await send("PUT", chapPath(access), { user, initiators, ...(secret && { secret }) })),
+  };
+}
+
 export const setChap = {
   id: "chap",
   label: "Set a CHAP user",
   role: "admin",
-  open: (access) => ({
+  open: async (access) => ({
     title: `Set a CHAP user of ${access.volume}`,
     fields: [
       textField("user", "User"),
-      textField("secret", "Secret", { type: "password", hint: "12 to 255 bytes. It is never shown again." }),
+      textField("secret", "Secret", {
+        type: "password",
+        isOptional: true,
+        hint: "12 to 255 bytes. It is never shown again.",
+      }),
       checkField("mutual", "Mutual CHAP: the target proves itself with it"),
+      textField("tied", "Initiators that may use it", {
+        isOptional: true,
+        suggestions: (await sessionsOf(access)).sessions.map((session) => session.client),
+        hint: "Separate several by spaces; * allows any. If empty, a user keeps those that it has.",
+        when: ({ mutual }) => !mutual,
+      }),
     ],
-    plan: ({ user, secret, mutual }) => ({
-      numbers: mutual
-        ? [["The target's user", access.mutualUser ?? "none", user]]
-        : compared(access, { ...access, chapUsers: [...new Set([...access.chapUsers, user])] }),
-      warnings: [
-        !mutual &&
-          !access.chapUsers.length &&
-          "Every host then needs CHAP at its next login, also when its session is moved.",
-      ],
-      notes: ["The command reads the secret from standard input."],
-      command: ["access", "chap", access.volume, { user, "secret-file": "-", mutual }],
-      run: async () => outcome(access, await send("PUT", chapPath(access, mutual), { user, secret })),
-    }),
+    plan: (values) => (values.mutual ? targetChapPlan : hostChapPlan)(access, values),
   }),
 };
 

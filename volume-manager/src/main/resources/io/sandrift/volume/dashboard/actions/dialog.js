@@ -47,9 +47,10 @@ async function begin(action, subject) {
   // One at a time, so that no outcome is lost.
   if (current?.isRunning) return dialog.showModal();
   const state = (current = { action });
-  show(action.label, loading(), closeButton("Cancel"));
+  show(action.label, loading("Loading…"), closeButton("Cancel"));
   try {
     state.form = { fields: [], submit: action.label, ...(await action.open(subject)) };
+    state.form.fields = listed(state.form.fields).filter((field) => hasRole(field.role));
     if (current === state && dialog.open) showForm(state);
   } catch (error) {
     if (current === state && dialog.open) show(action.label, notice("bad", error.message), closeButton("Close"));
@@ -73,7 +74,7 @@ function showForm(state) {
     form.title,
     [
       make("form", { id: "form", class: "fields", oninput, onsubmit }, listed(form.fields).map(drawField)),
-      make("div", { id: "plan", "aria-live": "polite" }, loading()),
+      make("div", { id: "plan", "aria-live": "polite" }, loading("Loading…")),
       make("div", { id: "dialog-error", role: "alert" }),
     ],
     closeButton("Cancel"),

@@ -1,5 +1,5 @@
-// The fields of a form. `more` may have value, hint, placeholder, suggestions, isOptional, and when(values) for a
-// field that applies only sometimes.
+// The fields of a form. `more` may have value, hint, placeholder, suggestions, isOptional, when(values) for a
+// field that applies only sometimes, and role for one that not everybody who may run the action may set.
 import { at, box, make } from "../ui/dom.js";
 import { asChoices, options } from "../ui/table.js";
 

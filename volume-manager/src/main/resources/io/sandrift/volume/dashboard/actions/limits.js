@@ -1,7 +1,7 @@
-// Limits and guarantees of a volume or a service class.
+// Limits of a volume or a service class.
 import { get, send } from "../data/api.js";
 import { parseCount, parseRate } from "../data/parse.js";
-import { count, exactSize, many, rate } from "../ui/format.js";
+import { count, exactSize, many, rate, setRate } from "../ui/format.js";
 import { textField } from "./fields.js";
 
 const LIMITS = [
@@ -23,7 +23,7 @@ const LIMITS = [
     unset: 0,
     parse: parseRate,
     write: (bytes) => `${exactSize(bytes)}/s`,
-    show: rate,
+    show: setRate,
   },
   {
     name: "burst",
@@ -38,8 +38,8 @@ const LIMITS = [
   {
     name: "minIops",
     flag: "min-iops",
-    label: "Guaranteed IOPS",
-    example: "500",
+    label: "Expected IOPS",
+    example: "500. Its hosts are sent to quiet servers; nothing is reserved",
     unset: 0,
     parse: parseCount,
     write: String,

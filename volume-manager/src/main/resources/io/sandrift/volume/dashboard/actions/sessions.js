@@ -1,6 +1,5 @@
 // Move and disconnect sessions.
 import { get, send } from "../data/api.js";
-import { hasRole } from "../data/connection.js";
 import { ratio, shortName } from "../ui/format.js";
 import { rulePlan } from "./access.js";
 import { checkField, choiceField, textField } from "./fields.js";
@@ -79,7 +78,7 @@ export const disconnectSession = {
     });
     return {
       title: `Disconnect ${shortName(client)} from ${volume}`,
-      fields: [access && hasRole("admin") && checkField("deny", "Keep it out: deny this initiator")],
+      fields: [access && checkField("deny", "Keep it out: deny this initiator", { role: "admin" })],
       plan: ({ deny }) => (deny ? forGood() : once),
     };
   },

@@ -1,6 +1,7 @@
 // Create, clone, grow, replicate and delete volumes.
 import { get, send, withQuery } from "../data/api.js";
 import { classNames, usedBytesOf } from "../data/cluster.js";
+import { hasRole } from "../data/connection.js";
 import { parseNewSize, parseSize } from "../data/parse.js";
 import { read } from "../data/queries.js";
 import { exactSize, many, size } from "../ui/format.js";
@@ -45,11 +46,12 @@ async function create(spec) {
     throw new Error(`Volume ${spec.name} exists already. Choose another name.`);
   const { name, sizeBytes, replicas, warnings } = await send("POST", "/v1/volumes", spec);
   const { open } = await get(`/v1/volumes/${name}/access`);
+  const mayAllow = hasRole("admin");
   return {
     text: `Volume ${name} is created: ${size(sizeBytes)}, ${many(replicas, "replica")}.`,
-    notes: [open ? "Every host may mount it." : "No host may mount it until you allow one."],
+    notes: [open ? "Every host may mount it." : `No host may mount it until ${mayAllow ? "you allow" : "an admin allows"} one.`],
     warnings,
-    next: open ? link(`#/volumes/${name}`, `Open ${name}`) : link(`#/volumes/${name}/access`, "Allow a host"),
+    next: open || !mayAllow ? link(`#/volumes/${name}`, `Open ${name}`) : link(`#/volumes/${name}/access`, "Allow a host"),
   };
 }
 

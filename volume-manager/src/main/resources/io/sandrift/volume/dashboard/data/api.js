@@ -10,9 +10,9 @@ const ANSWER_MILLIS = 65000;
 
 /** An answer that is an error; its message says what to do. */
 class ApiError extends Error {
-  constructor(status, message) {
+  constructor(status, message, type) {
     super(message);
-    this.status = status;
+    Object.assign(this, { status, type });
   }
 }
 
@@ -30,14 +30,9 @@ function headers(more) {
 }
 
 async function failure(answer) {
-  let message = `${answer.status} ${answer.statusText}`;
-  try {
-    const problem = await answer.json();
-    message = problem.detail || problem.title || message;
-  } catch {
-    // Not a problem document; the status says it.
-  }
-  return new ApiError(answer.status, message);
+  const problem = await answer.json().catch(() => null);
+  const message = problem?.detail || problem?.title || `${answer.status} ${answer.statusText}`;
+  return new ApiError(answer.status, message, problem?.type);
 }
 
 async function request(path, options, ifSilent) {

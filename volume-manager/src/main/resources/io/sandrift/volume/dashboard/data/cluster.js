@@ -3,6 +3,7 @@ import { currentLoad } from "./load.js";
 import { read } from "./queries.js";
 
 export const readCluster = () => read("/v1/cluster?names=10", ["volumes", "maps", "servers", "alerts"]);
+export const awaitsRecovery = () => readCluster()?.awaitsRecovery === true;
 export const readCapacity = () => read("/v1/capacity", ["volumes", "servers"]);
 export const readPolicies = () => read("/v1/policies", ["policies", "servers", "volumes"]);
 export const readAssignments = (limit) => read(`/v1/assignments?limit=${limit}`, ["sessions", "policies"])?.assignments;

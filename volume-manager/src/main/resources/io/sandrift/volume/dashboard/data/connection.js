@@ -4,11 +4,13 @@ import { takeLoad } from "./load.js";
 import { redraw, refreshAll, refreshDue } from "./queries.js";
 
 const MOST_PAUSE_SECONDS = 15;
+const POLL_SECONDS = 3;
 const ROLES = ["viewer", "operator", "admin"];
 
 export const connection = { me: null, needsToken: false, isLive: false, silentSince: null };
 
-export const hasRole = (role) => ROLES.indexOf(connection.me?.role) >= ROLES.indexOf(role);
+/** Without a role, whether the user is signed in. Actions, fields, sections and tabs name theirs as `role`. */
+export const hasRole = (role = "viewer") => ROLES.indexOf(connection.me?.role) >= ROLES.indexOf(role);
 
 let stream = null;
 let retry = 0;
@@ -43,9 +45,17 @@ export async function connect() {
     redraw();
     await listen("/v1/events?changes=true", mine, onEvent);
   } catch (error) {
+    // A server that waits for a recovery answers, but has no events.
+    if (stream === mine && error.type?.endsWith("catalog-outdated")) return pollSoon();
     if (stream === mine && error.status === 401) Object.assign(connection, { me: null, needsToken: true });
   }
   if (stream === mine) onLoss();
+}
+
+function pollSoon() {
+  Object.assign(connection, { isLive: false, silentSince: null });
+  retry = setTimeout(connect, POLL_SECONDS * 1000);
+  redraw();
 }
 
 function onLoss() {

@@ -78,6 +78,12 @@ export const errorOf = (slot) => queries.get(slot)?.error;
 
 export const isNotFound = (slot) => errorOf(slot)?.status === 404;
 
+/** Whether what has no answer has failed, so that there is nothing to wait for. */
+export function isStuck() {
+  const lacking = [...queries.values()].filter((query) => query.isRead && query.value === undefined);
+  return lacking.length > 0 && lacking.every((query) => query.error);
+}
+
 /** Why what is shown may be old or incomplete. A page says itself what is not found. */
 export function troubles() {
   const shown = [...queries.values()].filter((query) => query.isRead);

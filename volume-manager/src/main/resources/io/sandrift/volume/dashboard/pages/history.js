@@ -1,5 +1,6 @@
 // What happened, and what was decided about sessions.
 import { readAssignments } from "../data/cluster.js";
+import { hasRole } from "../data/connection.js";
 import { chosen, route } from "../data/route.js";
 import { decisionList } from "../parts/decisions.js";
 import { eventLog } from "../parts/events.js";
@@ -34,8 +35,7 @@ function decisions() {
   );
 }
 
-export const historyPage = (tab = "") => [
-  pageHead("History"),
-  tabs("#/history", TITLES, tab),
-  tab === "decisions" ? decisions() : eventLog(),
-];
+export function historyPage(tab = "") {
+  if (!hasRole("admin")) return [pageHead("History", { about: "Placement decisions. Admins also see events." }), decisions()];
+  return [pageHead("History"), tabs("#/history", TITLES, tab), tab === "decisions" ? decisions() : eventLog()];
+}

@@ -7,7 +7,7 @@ import { hasRole } from "../data/connection.js";
 import { iopsOf, loadPoints, throughputOf } from "../data/load.js";
 import { read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
-import { healthNotice } from "../parts/health.js";
+import { healthNotice, isInHealthNotice } from "../parts/health.js";
 import { ioChart, pressureChart } from "../parts/live-charts.js";
 import { volumeBadges } from "../parts/volumes.js";
 import { box, make } from "../ui/dom.js";
@@ -51,23 +51,25 @@ const VOLUME_COLUMNS = [
   numberColumn("Sessions", (volume) => count(volume.sessions), { kind: "wide" }),
 ];
 
-function volumesPanel({ volumeCounts }) {
+function volumesPanel({ volumeCounts, zookeeper }) {
   const states = Object.entries(volumeCounts ?? {}).filter(([, number]) => number > 0);
-  const list = read(`/v1/volumes?sort=-sessions&limit=${TOP_VOLUMES}`, ["volumes", "maps", "sessions"]);
+  const top = () =>
+    table(
+      VOLUME_COLUMNS,
+      read(`/v1/volumes?sort=-sessions&limit=${TOP_VOLUMES}`, ["volumes", "maps", "sessions"])?.volumes,
+      { key: (volume) => volume.name, none: empty("There is no volume yet.", actionButton(createVolume)) },
+    );
   return panel(
     "Volumes",
     states.map(([state, number]) =>
       link(state === "unconfirmed" ? "#/volumes" : `#/volumes?state=${state}`, stateBadge(state, `${count(number)} `)),
     ),
-    table(VOLUME_COLUMNS, list?.volumes, {
-      key: (volume) => volume.name,
-      none: empty("There is no volume yet.", actionButton(createVolume)),
-    }),
+    zookeeper.connected ? top() : empty("Volumes can't be listed until ZooKeeper is back."),
   );
 }
 
-function alertsPanel({ warnings = [] }) {
-  const alerts = (read("/v1/alerts", ["alerts"])?.alerts ?? []).filter((alert) => !warnings.includes(alert.summary));
+function alertsPanel(cluster) {
+  const alerts = (read("/v1/alerts", ["alerts"])?.alerts ?? []).filter((alert) => !isInHealthNotice(alert, cluster));
   const line = ({ name, severity, since, summary }) =>
     make(
       "li",
@@ -122,7 +124,7 @@ export function overviewPage() {
       ["Latency, p99", slowest ? micros(slowest) : "–", "at the slowest server"],
       ...capacityFigures(capacity),
     ),
-    operationsPanel(),
+    cluster.zookeeper.connected && operationsPanel(),
     box(
       "columns",
       ioChart(points),

@@ -6,6 +6,7 @@ import { loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
 import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
+import { scrubPanel } from "../parts/scrub.js";
 import { box, make } from "../ui/dom.js";
 import { ago, count, many, micros, rate, ratio, time } from "../ui/format.js";
 import {
@@ -91,7 +92,7 @@ const card = (server) =>
 
 export function serversPage() {
   const servers = readServers();
-  return [pageHead("Servers"), servers ? box("cards", servers.map(card)) : loading()];
+  return [pageHead("Servers"), servers ? box("cards", servers.map(card)) : loading(), scrubPanel()];
 }
 
 function stopPanel(id) {

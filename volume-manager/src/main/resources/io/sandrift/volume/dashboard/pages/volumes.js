@@ -8,13 +8,13 @@ import { route } from "../data/route.js";
 import { limitMeter, volumeBadges } from "../parts/volumes.js";
 import { colourOf } from "../ui/colours.js";
 import { box, make } from "../ui/dom.js";
-import { count, rate, size } from "../ui/format.js";
+import { count, rate, setRate, size } from "../ui/format.js";
 import { asChoices, column, filter, numberColumn, pager, pageWindow, searchBox, table } from "../ui/table.js";
 import { empty, link, pageHead, row, small, volumeLink } from "../ui/widgets.js";
 
-function besideLimit(used = 0, limit, format) {
+function besideLimit(used = 0, limit, format, formatLimit = format) {
   return limit
-    ? box("with-meter", format(used), small(` of ${format(limit)}`), limitMeter(used, limit))
+    ? box("with-meter", format(used), small(` of ${formatLimit(limit)}`), limitMeter(used, limit))
     : used
       ? format(used)
       : "–";
@@ -47,7 +47,7 @@ const COLUMNS = [
   numberColumn("Copies", copies, { sort: "-replicas", kind: "wide" }),
   numberColumn("Sessions", (volume) => count(volume.sessions), { sort: "-sessions", kind: "wide" }),
   numberColumn("IOPS", ({ use, limits }) => besideLimit(use?.iops, limits?.maxIops, count), { kind: "wide" }),
-  numberColumn("Throughput", ({ use, limits }) => besideLimit(use?.bytesPerSecond, limits?.maxBytesPerSecond, rate), {
+  numberColumn("Throughput", ({ use, limits }) => besideLimit(use?.bytesPerSecond, limits?.maxBytesPerSecond, rate, setRate), {
     kind: "wide",
   }),
   column("Class", (volume) => volume.serviceClass, { sort: "class", kind: "wide" }),

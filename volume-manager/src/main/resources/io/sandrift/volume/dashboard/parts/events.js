@@ -31,9 +31,9 @@ function toneOf({ kind, action, outcome, severity }) {
 }
 
 function entry(event) {
-  const { at, kind, action, outcome, summary, user, from, server, request, detail, trace, volumes = [] } = event;
+  const { at, kind, action, outcome, description, user, from, server, request, detail, trace, volumes = [] } = event;
   const label = kind !== "change" ? action : outcome === "done" ? "change" : outcome;
-  const origin = [user && `by ${user}`, from && `from ${from}`, `at ${server}`].filter(Boolean).join(" ");
+  const origin = [user && `by ${user}`, from && `from ${from}`, server && `at ${server}`].filter(Boolean).join(" ");
   const more = {
     Request: request,
     Detail: detail,
@@ -42,12 +42,12 @@ function entry(event) {
   };
   return make(
     "li",
-    { "data-key": `${at} ${server} ${summary}` },
+    { "data-key": `${at} ${server} ${description}` },
     moment(at),
     box(
       "",
-      make("p", {}, badge(label, toneOf(event)), " ", prose(summary)),
-      Object.values(more).some(Boolean) ? disclosure(origin, facts(more)) : small(origin),
+      make("p", {}, badge(label, toneOf(event)), " ", prose(description)),
+      Object.values(more).some(Boolean) ? disclosure(origin || "Details", facts(more)) : small(origin),
     ),
   );
 }

@@ -13,10 +13,19 @@ function serverWarning({ id, state, load }) {
   return load?.pressure > 1 ? [`${id} is saturated (${load.limitedBy})`] : [];
 }
 
+/** Alerts that the cluster's problems describe in more detail. */
+const AMONG_PROBLEMS = ["CopiesMissing", "VolumeUnreachable", "WritesWaiting", "ZooKeeperAway"];
+
+/** Whether the health notice says what the alert says. */
+export function isInHealthNotice({ name, server, summary }, { problems, warnings = [], servers }) {
+  if (name === "ServerDown") return servers.some((each) => each.id === server);
+  return warnings.includes(summary) || (problems.length > 0 && AMONG_PROBLEMS.includes(name));
+}
+
 export function healthNotice(cluster, servers) {
   const warnings = [...(cluster.warnings ?? []), ...servers.flatMap(serverWarning)];
   const { tone, title } = healthOf({ ...cluster, warnings });
-  const lines = [...cluster.problems, ...warnings];
+  const lines = [...(cluster.causes ?? cluster.problems), ...warnings];
   return make(
     "div",
     { id: "health", role: "status", "data-health": cluster.health },

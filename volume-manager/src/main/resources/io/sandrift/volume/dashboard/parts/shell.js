@@ -1,7 +1,7 @@
 // What surrounds every page: the navigation, and notices that what is shown may be old.
 import { hasToken, setToken } from "../data/api.js";
 import { readCluster } from "../data/cluster.js";
-import { connect, connection } from "../data/connection.js";
+import { connect, connection, hasRole } from "../data/connection.js";
 import { redraw, troubles } from "../data/queries.js";
 import { route } from "../data/route.js";
 import { theme, toggleTheme } from "../ui/colours.js";
@@ -63,7 +63,7 @@ export function sidebar(sections) {
     ),
     box(
       isMenuOpen ? "menu open" : "menu",
-      make("nav", { "aria-label": "Pages" }, [...sections].map(entry)),
+      make("nav", { "aria-label": "Pages" }, [...sections].filter(([, { role }]) => !role || hasRole(role)).map(entry)),
       box(
         "account",
         me && make("p", { id: "who" }, `${me.name} (${me.role})`),

@@ -1,6 +1,7 @@
 // Numbers, sizes and times as text.
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+const DECIMAL_UNITS = ["B", "kB", "MB", "GB", "TB", "PB"];
 
 export function size(bytes) {
   if (bytes == null) return "–";
@@ -10,10 +11,21 @@ export function size(bytes) {
   return `${Number(value.toFixed(unit === 0 || value >= 100 ? 0 : value >= 10 ? 1 : 2))} ${UNITS[unit]}`;
 }
 
-/** Without rounding, as commands take it: 1536MiB. */
-export function exactSize(bytes) {
-  const unit = UNITS.findLastIndex((_, power) => bytes % 1024 ** power === 0);
-  return `${bytes / 1024 ** unit}${UNITS[unit]}`;
+/** The smallest whole number that a binary or decimal unit makes of it. */
+function wholeUnits(bytes) {
+  const [binary, decimal] = [1024, 1000].map((base) => UNITS.findLastIndex((_, power) => bytes % base ** power === 0));
+  return bytes / 1000 ** decimal < bytes / 1024 ** binary
+    ? [bytes / 1000 ** decimal, DECIMAL_UNITS[decimal]]
+    : [bytes / 1024 ** binary, UNITS[binary]];
+}
+
+/** Without rounding, as commands take it: 1536MiB, 200MB. */
+export const exactSize = (bytes) => wholeUnits(bytes).join("");
+
+/** A rate that somebody has set, in the unit that they will have typed. */
+export function setRate(bytes) {
+  const [amount, unit] = wholeUnits(bytes);
+  return amount < 10000 ? `${amount} ${unit}/s` : rate(bytes);
 }
 
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });

@@ -1,4 +1,5 @@
 // The pieces that pages are made of. A tone is good, info, warn or bad.
+import { isStuck } from "../data/queries.js";
 import { colourOf } from "./colours.js";
 import { box, make } from "./dom.js";
 import { time } from "./format.js";
@@ -32,7 +33,8 @@ export const soft = (...children) => make("p", { class: "soft" }, children);
 export const small = (...children) => make("small", {}, children);
 export const row = (...children) => box("row", children);
 export const button = (label, onclick, more = {}) => make("button", { type: "button", onclick, ...more }, label);
-export const loading = (words = "Loading…") => box("loading", words);
+export const loading = (words) =>
+  !words && isStuck() ? empty("Not available at the moment.") : box("loading", words ?? "Loading…");
 export const empty = (words, ...more) => box("empty", make("p", {}, words), more);
 export const badge = (words, tone = "") => make("span", { class: `badge ${tone}` }, words);
 export const moment = (instant) => make("time", { datetime: instant, title: instant }, time(instant));
@@ -76,6 +78,11 @@ export function pageHead(title, { parent, badges, about, actions } = {}) {
 }
 
 export const notFound = (words, way) => [pageHead("Not found"), box("panel", empty(words, way))];
+
+export const notAllowed = ({ title, role }) => [
+  pageHead(title),
+  box("panel", empty(`This page needs the role ${role}.`)),
+];
 
 /** A titled card; `tools` stand beside the title. */
 export function panel(title, tools, ...children) {

@@ -3,6 +3,7 @@ import { actionButton } from "../../actions/dialog.js";
 import { giveUpImport } from "../../actions/imports.js";
 import { takeSnapshot } from "../../actions/snapshots.js";
 import { deleteVolume, growVolume } from "../../actions/volumes.js";
+import { hasRole } from "../../data/connection.js";
 import { isNotFound, read } from "../../data/queries.js";
 import { eventLog } from "../../parts/events.js";
 import { volumeBadges } from "../../parts/volumes.js";
@@ -18,7 +19,7 @@ const TABS = new Map([
   ["access", ["Hosts", accessTab]],
   ["snapshots", ["Snapshots", snapshotsTab]],
   ["replicas", ["Replicas", replicasTab]],
-  ["history", ["History", (volume) => eventLog(volume.name)]],
+  ["history", ["History", (volume) => eventLog(volume.name), "admin"]],
 ]);
 
 function importNotice({ name, import: { source, began } }) {
@@ -34,10 +35,11 @@ export function volumePage(name, tab = "") {
   const path = `/v1/volumes/${name.toLowerCase()}`;
   const volume = read(path, ["volumes", "maps", "snapshots", "sessions"], { seconds: tab ? 10 : 2 });
   if (isNotFound(path))
-    return notFound(`There is no volume ${name}.`, link(`#/history?volume=${name}`, "See what happened to it"));
+    return notFound(`There is no volume ${name}.`, hasRole("admin") && link(`#/history?volume=${name}`, "See what happened to it"));
   if (!TABS.has(tab)) return notFound("There is no such page.", volumeLink(name));
   if (!volume) return loading();
-  const titles = Object.fromEntries([...TABS].map(([key, [title]]) => [key, title]));
+  const offered = [...TABS].filter(([, [, , role]]) => hasRole(role));
+  const titles = Object.fromEntries(offered.map(([key, [title]]) => [key, title]));
   const [, drawTab] = TABS.get(tab);
   return [
     pageHead(volume.name, {

@@ -5,7 +5,7 @@ import { setClass } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
 import { limitMeter } from "../../parts/volumes.js";
 import { box } from "../../ui/dom.js";
-import { count, many, micros, percent, rate, size } from "../../ui/format.js";
+import { count, many, micros, percent, rate, setRate, size } from "../../ui/format.js";
 import {
   copyable,
   empty,
@@ -31,10 +31,10 @@ function usedFigure(volume) {
   return [`Used${included}`, size(used), `of ${size(volume.sizeBytes)}`, meter(used / volume.sizeBytes, "Space used")];
 }
 
-const useFigure = (name, used = 0, limit, format) => [
+const useFigure = (name, used = 0, limit, format, formatLimit = format) => [
   name,
   format(used),
-  limit ? `limit ${format(limit)}` : "no limit",
+  limit ? `limit ${formatLimit(limit)}` : "no limit",
   limitMeter(used, limit),
 ];
 
@@ -99,7 +99,7 @@ export function summaryTab(volume) {
     figures(
       usedFigure(volume),
       useFigure("IOPS", use?.iops, limits?.maxIops, count),
-      useFigure("Throughput", use?.bytesPerSecond, limits?.maxBytesPerSecond, rate),
+      useFigure("Throughput", use?.bytesPerSecond, limits?.maxBytesPerSecond, rate, setRate),
       ["Latency", use?.latencyMicros ? micros(use.latencyMicros) : "–", `mean; ${many(volume.sessions, "session")}`],
     ),
     box("columns", propertiesPanel(volume), limitsPanel(volume)),
