@@ -68,8 +68,8 @@
     <argLine/>
     <!-- Test classes that run side by side, each in a process of its own: much of their time they wait. -->
     <test.forks>2</test.forks>
-    <!-- Without the optimizing compiler, as Maven itself: on few cores it takes more than it gives. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=20 -Djava.net.preferIPv4Stack=true</test.jvm.flags>
+    <!-- Without the optimizing compiler, as Maven itself: on few cores it takes more than it gives. No test cuts the power of a ZooKeeper in its own process. -->
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=20 -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
