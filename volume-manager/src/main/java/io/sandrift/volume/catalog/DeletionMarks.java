@@ -273,13 +273,16 @@ public final class DeletionMarks {
   }
 
   private void remove(List<String> names) throws Exception {
+    List<String> left = new ArrayList<>();
+    Znodes.forEach(
+        zookeeper,
+        BY_ID.stream().flatMap(place -> names.stream().map(place::concat)).toList(),
+        znode -> left.add(znode.getPath()));
+    for (String path : left) {
+      zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(path);
+    }
     List<CuratorOp> operations = new ArrayList<>();
     for (String name : names) {
-      for (String place : BY_ID) {
-        if (zookeeper.checkExists().forPath(place + name) != null) {
-          zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(place + name);
-        }
-      }
       operations.add(zookeeper.transactionOp().delete().forPath(MARKS + "/" + name));
     }
     try {
