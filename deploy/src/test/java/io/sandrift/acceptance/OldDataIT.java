@@ -1,6 +1,7 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.server.hosting.catalog.CatalogPaths;
@@ -78,6 +79,23 @@ class OldDataIT {
     awaitTwoCopies();
     a.close();
     b.awaitData("db", 2);
+  }
+
+  @Test
+  void aCopyOfARunningServerIsRefusedAndLeavesTheOriginalInSync() throws Exception {
+    b.close();
+    backUp(b.data);
+    b.start();
+    awaitTwoCopies();
+
+    try (RestartableNode copy =
+        new RestartableNode(directory.resolve("backup"), "b", zookeeper.getConnectString())) {
+      assertThatThrownBy(copy::start).hasMessageContaining("server b, which is running");
+    }
+
+    assertThat(a.run("volume show db")).contains("every partition has 2 copies in sync");
+    a.close();
+    b.awaitData("db", 1);
   }
 
   @Test

@@ -14,11 +14,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.ThrowingRunnable;
 
 /**
  * A server inside the test's process that keeps its ports across restarts, and whose start may wait
@@ -26,7 +27,6 @@ import java.util.concurrent.TimeoutException;
  */
 final class RestartableNode implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(20);
 
   final Path data;
   private final String id;
@@ -99,20 +99,22 @@ final class RestartableNode implements AutoCloseable {
 
   /** Repeats a command until it succeeds and prints that. */
   void eventually(String command, String pattern) {
-    await()
-        .atMost(LIMIT)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(250))
-        .ignoreExceptionsInstanceOf(TimeoutException.class)
-        .untilAsserted(() -> assertThat(attempt(command)).containsPattern(pattern));
+    waitFor(() -> assertThat(run(command)).containsPattern(pattern));
   }
 
-  /** A request that arrives just as the server restarts may get no answer, and is then repeated. */
-  private String attempt(String command) throws Exception {
-    try (Worker thread = new Worker("command-" + id)) {
-      return thread.submit(() -> run(command)).get(ATTEMPT_LIMIT.toSeconds(), TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      throw new AssertionError(e.getCause().getMessage(), e.getCause());
+  /** Fails at once if the start has failed, and prints all threads' stacks at the deadline. */
+  private void waitFor(ThrowingRunnable assertion) {
+    try {
+      await()
+          .atMost(LIMIT)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(250))
+          .failFast((ThrowingRunnable) () -> started.getNow(null))
+          .untilAsserted(assertion);
+    } catch (ConditionTimeoutException e) {
+      Thread.getAllStackTraces()
+          .forEach((thread, stack) -> System.err.println(thread + " " + Arrays.toString(stack)));
+      throw e;
     }
   }
 
@@ -132,10 +134,17 @@ final class RestartableNode implements AutoCloseable {
 
   /** Waits until a volume's first 4 MiB can be read, and hold that byte. */
   void awaitData(String volume, int pattern) {
-    await(volume + " holds " + pattern)
-        .atMost(LIMIT)
-        .pollDelay(Duration.ZERO)
-        .until(() -> qemu(volume, "read -P " + pattern + " 0 4M"));
+    waitFor(
+        () ->
+            assertThat(qemu(volume, "read -P " + pattern + " 0 4M"))
+                .as(
+                    () ->
+                        volume
+                            + " holds "
+                            + pattern
+                            + "\n"
+                            + run("volume map " + volume + " --partitions"))
+                .isTrue());
   }
 
   @Override

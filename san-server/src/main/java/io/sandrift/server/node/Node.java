@@ -3,7 +3,6 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
-import io.sandrift.load.task.Worker;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.net.peer.PeerVersions;
@@ -16,9 +15,10 @@ import io.sandrift.volume.catalog.Volume;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>Membership comes last, because other servers may send initiators here as soon as they see it.
  *
  * <p>While ZooKeeper is empty or old, a start waits after the first stage; see {@link
- * RecoveryWait}. A running server that finds it so closes everything and starts again, and what
- * {@link #start} has returned is then out of date.
- *
- * <p>{@link #start} and {@link #close} exclude each other, so that a stop in the middle of a start
- * waits for its end and then undoes all of it.
+ * RecoveryWait}. A running server that finds it so starts again, see {@link StartLoop}. What {@link
+ * #start} has returned is then out of date.
  */
 public final class Node implements AutoCloseable {
 
@@ -55,10 +52,13 @@ public final class Node implements AutoCloseable {
   private final Consumer<Volume> onOnline;
   private final Clock clock = Clock.systemUTC();
   private final CountDownLatch stopping = new CountDownLatch(1);
+  private final StartLoop<Running> loop =
+      new StartLoop<>(
+          this::attempt,
+          again -> LOG.info("Serving again; the admin API is at {}", again.self().admin()),
+          stopping,
+          RESTART_PAUSE);
   private volatile boolean isAwaitingRecovery;
-
-  /** Guarded by this. */
-  private final OpenParts parts = new OpenParts();
 
   /**
    * @param version this software's version, as other members see it
@@ -76,25 +76,18 @@ public final class Node implements AutoCloseable {
    * @return what is running now
    * @throws StartupException saying what is wrong and what to do
    */
-  public synchronized Running start() throws StartupException {
+  public Running start() throws StartupException {
     try {
-      return open();
+      return loop.start();
     } catch (SetupException e) {
-      parts.close();
       throw new StartupException(String.valueOf(e.getMessage()), e);
-    } catch (RuntimeException e) {
-      parts.close();
-      throw e;
     }
   }
 
   /** Stops everything, in the reverse order. May be called twice. */
   @Override
   public void close() {
-    stopping.countDown();
-    synchronized (this) {
-      parts.close();
-    }
+    loop.close();
   }
 
   /** Whether the start waits for the catalog's recovery, or was stopped while it did. */
@@ -102,58 +95,22 @@ public final class Node implements AutoCloseable {
     return isAwaitingRecovery;
   }
 
-  /** Tries until it succeeds or the server is stopped, since the cause may be ZooKeeper's. */
-  private synchronized void restart(String reason) {
-    LOG.error("This server stops serving, and starts again: {}", reason);
-    try {
-      for (Duration pause = Duration.ZERO;
-          !stopping.await(pause.toMillis(), TimeUnit.MILLISECONDS);
-          pause = RESTART_PAUSE) {
-        parts.close();
-        try {
-          LOG.info("Serving again; the admin API is at {}", start().self().admin());
-          return;
-        } catch (StartupException | RuntimeException e) {
-          LOG.error("Not started: {}", e.getMessage());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private StorageStage openStorage() throws SetupException {
-    StorageStage storage = StorageStage.open(settings, parts);
-    while (storage.catalog().outdated().isPresent()) {
-      isAwaitingRecovery = true;
-      RecoveryWait.await(settings, storage, stopping, clock, parts);
-      isAwaitingRecovery = false;
-      parts.close();
-      storage = StorageStage.open(settings, parts);
-    }
-    return storage;
-  }
-
-  private Running open() throws SetupException {
+  private Optional<Running> attempt(OpenParts parts, CompletableFuture<String> outdated)
+      throws SetupException {
     InetSocketAddress address = AdminSetup.address(settings);
-    while (true) {
-      StorageStage ground = openStorage();
-      try {
-        return open(address, ground);
-      } catch (SetupException | RuntimeException e) {
-        if (!ground.catalog().check().contradiction().toCompletableFuture().isDone()
-            || stopping.getCount() == 0) {
-          throw e;
-        }
-        // Another server has found the catalog old meanwhile. This one must wait for the recovery,
-        // too.
-        LOG.warn("The start begins again: {}", e.getMessage());
-        parts.close();
-      }
+    StorageStage ground = StorageStage.open(settings, parts);
+    if (ground.catalog().outdated().isPresent()) {
+      isAwaitingRecovery = true;
+      RecoveryWait.await(settings, ground, stopping, clock, parts);
+      isAwaitingRecovery = false;
+      return Optional.empty();
     }
+    ground.catalog().check().contradiction().thenAccept(outdated::complete);
+    return Optional.of(open(address, ground, parts));
   }
 
-  private Running open(InetSocketAddress address, StorageStage ground) throws SetupException {
+  private Running open(InetSocketAddress address, StorageStage ground, OpenParts parts)
+      throws SetupException {
     ClusterStage cluster = ClusterStage.open(settings, ground, parts);
     VolumeStage volumes = VolumeStage.open(settings, ground, cluster, onOnline, clock, parts);
     BalancingStage balancing =
@@ -161,15 +118,9 @@ public final class Node implements AutoCloseable {
     AdminStage admin =
         AdminStage.open(settings, address, ground, cluster, volumes, balancing, clock, parts);
     Member self = self(ground, cluster, admin);
-    join(self, ground, cluster, volumes, balancing, admin);
+    join(self, ground, cluster, volumes, balancing, admin, parts);
     admin.status().registered(self, cluster.membership());
     admin.history().start();
-    Worker restarts = parts.add(new Worker("restart"));
-    ground
-        .catalog()
-        .check()
-        .contradiction()
-        .thenAccept(reason -> restarts.execute(() -> restart(reason)));
     return new Running(
         self,
         cluster.peers().address(),
@@ -209,7 +160,8 @@ public final class Node implements AutoCloseable {
       ClusterStage cluster,
       VolumeStage volumes,
       BalancingStage balancing,
-      AdminStage admin)
+      AdminStage admin,
+      OpenParts parts)
       throws SetupException {
     NodeLoad load = volumes.load();
     Distribution distribution = balancing.distribution();

@@ -178,8 +178,11 @@ record StorageStage(
 
   /** An empty directory may be the mount point of a missing disk, so a refusal must not fill it. */
   private static void checkBeforeFirstWrite(NodeSettings settings) throws SetupException {
-    if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()
-        || !DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)))) {
+    if (!DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)))) {
+      return;
+    }
+    FirstStart.check(settings);
+    if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
       return;
     }
     Ensemble ensemble = ZooKeeperAccess.ofSettings(settings);

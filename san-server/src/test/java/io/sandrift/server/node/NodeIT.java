@@ -105,6 +105,19 @@ class NodeIT {
   }
 
   @Test
+  void aStartThatIsRefusedForAPortInUseLeavesAnEmptyDirectoryEmpty() throws Exception {
+    Path mountPoint = Files.createDirectory(directory.resolve("unmounted"));
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Node node =
+            node(
+                settings("unmounted")
+                    .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:" + taken.getLocalPort()))) {
+      assertThatThrownBy(node::start).hasMessageContaining("admin.address: can't listen at");
+    }
+    assertThat(mountPoint).isEmptyDirectory();
+  }
+
+  @Test
   void aRefusedStartLeavesAnEmptyDirectoryEmpty() throws Exception {
     Path mountPoint = Files.createDirectory(directory.resolve("unmounted"));
     try (TestingServer ensemble = new TestingServer()) {

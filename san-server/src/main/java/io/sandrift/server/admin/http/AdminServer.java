@@ -5,6 +5,7 @@ import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.sandrift.server.admin.http.connection.ClosingConnector;
 import io.sandrift.server.admin.http.connection.RequestLimiter;
 import io.sandrift.server.admin.http.connection.RequestLimits;
 import java.io.IOException;
@@ -226,7 +227,7 @@ public final class AdminServer implements AutoCloseable {
     configuration.getCustomizers().removeIf(SecureRequestCustomizer.class::isInstance);
     HttpConnectionFactory plain = new HttpConnectionFactory(configuration);
     if (tls == null) {
-      return new ServerConnector(server, 1, 1, plain);
+      return new ClosingConnector(server, plain);
     }
     // One certificate serves every name and address. Checking it is up to the client, and
     // probes don't check.
@@ -234,8 +235,8 @@ public final class AdminServer implements AutoCloseable {
     SslContextFactory.Server factory = new SslContextFactory.Server();
     factory.setSslContext(tls);
     factory.setIncludeProtocols("TLSv1.3", "TLSv1.2");
-    return new ServerConnector(
-        server, 1, 1, new SslConnectionFactory(factory, plain.getProtocol()), plain);
+    return new ClosingConnector(
+        server, new SslConnectionFactory(factory, plain.getProtocol()), plain);
   }
 
   private static Throwable rootCause(Throwable thrown) {

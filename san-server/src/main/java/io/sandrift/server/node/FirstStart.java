@@ -1,0 +1,55 @@
+package io.sandrift.server.node;
+
+import io.sandrift.server.node.setup.ChapFiles;
+import io.sandrift.server.node.setup.PeerTls;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.HostPort;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import java.io.IOException;
+import java.net.ServerSocket;
+
+/**
+ * Tries a server's addresses and key files before it first writes into its data directory. An empty
+ * directory may be the mount point of a missing disk, so a refused start must leave it empty.
+ */
+final class FirstStart {
+  private FirstStart() {}
+
+  /**
+   * @throws SetupException if a later stage would refuse these settings
+   */
+  static void check(NodeSettings settings) throws SetupException {
+    ChapFiles.authentication(settings);
+    PeerTls.security(settings, new byte[32]);
+    // All are held at once, so that two settings with the same port are found too.
+    try (OpenParts sockets = new OpenParts()) {
+      for (HostPort portal : settings.get(ServerSettings.PORTALS)) {
+        bind(ServerSettings.PORTALS.key(), portal, sockets);
+      }
+      bind(ServerSettings.PEER_ADDRESS.key(), settings.get(ServerSettings.PEER_ADDRESS), sockets);
+      bind(ServerSettings.ADMIN_ADDRESS.key(), settings.get(ServerSettings.ADMIN_ADDRESS), sockets);
+      int embedded = settings.get(ServerSettings.ZOOKEEPER_EMBEDDED_PORT);
+      if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
+        bind(
+            ServerSettings.ZOOKEEPER_EMBEDDED_PORT.key(),
+            new HostPort("127.0.0.1", embedded),
+            sockets);
+      }
+    }
+  }
+
+  private static void bind(String setting, HostPort address, OpenParts sockets)
+      throws SetupException {
+    try {
+      ServerSocket socket = sockets.add(new ServerSocket());
+      socket.setReuseAddress(true);
+      socket.bind(address.resolve());
+    } catch (IOException e) {
+      throw new SetupException(
+          "%s: can't listen at %s (%s); stop what listens there, or choose another address"
+              .formatted(setting, address, e.getMessage()),
+          e);
+    }
+  }
+}
