@@ -159,8 +159,9 @@ class OldDataIT {
 
   @Test
   void aRecoveryWithoutAServerNeedsTheOperatorsWordAndGivesItsCopiesUp() throws Exception {
-    a.close();
+    // In the other order, a slow stop lets a record that b went on alone, and a's copy is stale.
     b.close();
+    a.close();
     emptyZooKeeper();
     a.launch();
     a.eventually("cluster status", "ZooKeeper is empty");

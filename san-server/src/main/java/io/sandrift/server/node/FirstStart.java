@@ -25,10 +25,10 @@ final class FirstStart {
     // All are held at once, so that two settings with the same port are found too.
     try (OpenParts sockets = new OpenParts()) {
       for (HostPort portal : settings.get(ServerSettings.PORTALS)) {
-        bind(ServerSettings.PORTALS.key(), portal, sockets);
+        bind("portal", portal, sockets);
       }
-      bind(ServerSettings.PEER_ADDRESS.key(), settings.get(ServerSettings.PEER_ADDRESS), sockets);
-      bind(ServerSettings.ADMIN_ADDRESS.key(), settings.get(ServerSettings.ADMIN_ADDRESS), sockets);
+      bind("peer address", settings.get(ServerSettings.PEER_ADDRESS), sockets);
+      bind("admin address", settings.get(ServerSettings.ADMIN_ADDRESS), sockets);
       int embedded = settings.get(ServerSettings.ZOOKEEPER_EMBEDDED_PORT);
       if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
         bind(
@@ -39,16 +39,15 @@ final class FirstStart {
     }
   }
 
-  private static void bind(String setting, HostPort address, OpenParts sockets)
-      throws SetupException {
+  private static void bind(String what, HostPort address, OpenParts sockets) throws SetupException {
     try {
       ServerSocket socket = sockets.add(new ServerSocket());
       socket.setReuseAddress(true);
       socket.bind(address.resolve());
     } catch (IOException e) {
       throw new SetupException(
-          "%s: can't listen at %s (%s); stop what listens there, or choose another address"
-              .formatted(setting, address, e.getMessage()),
+          "the %s %s can't be used (%s); stop what listens there, or choose another %s"
+              .formatted(what, address, e.getMessage(), what),
           e);
     }
   }

@@ -65,7 +65,7 @@ final class StartLoop<T> implements AutoCloseable {
 
   private synchronized T untilServing(boolean isFirstStart) throws SetupException {
     Duration wait = Duration.ZERO;
-    for (boolean isFirst = isFirstStart; !isStoppedWithin(wait); isFirst = false) {
+    for (boolean isFirst = isFirstStart; isFirst || !isStoppedWithin(wait); isFirst = false) {
       parts.close();
       wait = Duration.ZERO;
       CompletableFuture<String> outdated = new CompletableFuture<>();
@@ -87,6 +87,7 @@ final class StartLoop<T> implements AutoCloseable {
         }
       }
     }
+    parts.close();
     throw new SetupException("stopped during the start");
   }
 

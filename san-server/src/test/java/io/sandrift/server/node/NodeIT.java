@@ -112,7 +112,7 @@ class NodeIT {
             node(
                 settings("unmounted")
                     .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:" + taken.getLocalPort()))) {
-      assertThatThrownBy(node::start).hasMessageContaining("admin.address: can't listen at");
+      assertThatThrownBy(node::start).hasMessageContaining("choose another admin address");
     }
     assertThat(mountPoint).isEmptyDirectory();
   }

@@ -65,11 +65,11 @@ class StartLoopTest {
   }
 
   @Test
-  void aStoppedServerOpensNothing() {
-    StartLoop<String> loop = loop(List.of(SERVES));
+  void aStopEndsTheAttempts() {
+    StartLoop<String> loop = loop(List.of(RECOVERS, SERVES));
     loop.close();
     assertThatThrownBy(loop::start).hasMessageContaining("stopped");
-    assertThat(events).isEmpty();
+    assertThat(events).containsExactly("open", "close");
   }
 
   private StartLoop<String> loop(List<StartLoop.Attempt<String>> attempts) {
