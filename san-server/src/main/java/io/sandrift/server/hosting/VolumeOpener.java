@@ -18,11 +18,9 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.Znodes;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Lineages;
-import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
-import io.sandrift.volume.placement.RendezvousPlacement;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +32,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 
@@ -51,7 +48,7 @@ public final class VolumeOpener {
   private final PeerLinks links;
   private final Replication replication;
   private final EventLoop loop;
-  private final Supplier<Map<ServerId, Double>> weights;
+  private final VolumePlacer placer;
   private final Duration patience;
   private final Consumer<Lineage> guard;
 
@@ -64,7 +61,6 @@ public final class VolumeOpener {
   /**
    * @param loop for what this server itself does with volumes
    * @param guard runs before a lineage is opened, and throws to refuse it
-   * @param weights the servers that a new volume may be placed at, this one among them
    * @param patience how long a request may wait for an owner that can't be reached
    */
   public VolumeOpener(
@@ -75,7 +71,7 @@ public final class VolumeOpener {
       PeerLinks links,
       Replication replication,
       EventLoop loop,
-      Supplier<Map<ServerId, Double>> weights,
+      VolumePlacer placer,
       Consumer<Lineage> guard,
       Duration patience) {
     this.guard = guard;
@@ -89,7 +85,7 @@ public final class VolumeOpener {
     this.links = links;
     this.replication = replication;
     this.loop = loop;
-    this.weights = weights;
+    this.placer = placer;
     this.patience = patience;
   }
 
@@ -98,7 +94,7 @@ public final class VolumeOpener {
    * of it to the others. Blocks on ZooKeeper.
    */
   OpenLineage open(LineageSpec volume) throws StoreException {
-    PartitionMap map = place(volume);
+    PartitionMap map = placer.placeOnPresentServers(volume);
     int unitBytes = volume.stripeUnitBytes();
     StripeLayout layout = new StripeLayout(unitBytes, volume.partitions());
     LineageStore replica = store.replica(volume.id(), unitBytes);
@@ -113,7 +109,7 @@ public final class VolumeOpener {
     guard.accept(lineage);
     share.lineageGate().begin(lineage, () -> lineages.fresh(volume.id()));
     LineageReplicas replicas = replication.open(volume, map, replica, share, epochs);
-    PartitionMapFollower follower = maps.follower(volume.name(), map, replicas::follow);
+    PartitionMapFollower follower = maps.follower(volume.key(), map, replicas::follow);
     replicas.use(follower);
     OpenLineage opened =
         new OpenLineage(
@@ -128,7 +124,7 @@ public final class VolumeOpener {
 
   /** A lineage's map; places its partitions if nobody has yet. Blocks on ZooKeeper. */
   PartitionMap place(LineageSpec volume) {
-    return maps.findOrPlace(volume, () -> placement(volume));
+    return placer.place(volume);
   }
 
   /** Closes a lineage whose gates are retired. Blocks on the disk. */
@@ -187,12 +183,5 @@ public final class VolumeOpener {
   /** The extents of a lineage that has ended are free. */
   void freed(VolumeId id) {
     replication.delete(id);
-  }
-
-  private List<PartitionEntry> placement(LineageSpec volume) {
-    return new RendezvousPlacement(weights.get())
-        .place(volume.id(), volume.partitions()).stream()
-            .map(server -> PartitionEntry.first(List.of(server)))
-            .toList();
   }
 }

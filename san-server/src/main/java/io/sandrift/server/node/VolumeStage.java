@@ -10,6 +10,7 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.TargetSearch;
 import io.sandrift.server.hosting.VolumeGuard;
 import io.sandrift.server.hosting.VolumeOpener;
+import io.sandrift.server.hosting.VolumePlacer;
 import io.sandrift.server.hosting.VolumeTargets;
 import io.sandrift.server.hosting.catalog.CatalogGuard;
 import io.sandrift.server.hosting.catalog.LineageFiles;
@@ -32,6 +33,7 @@ import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.LeaseSetting;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.reconcile.KnownVersions;
 import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.settings.NodeSettings;
@@ -170,6 +172,13 @@ record VolumeStage(
     parts.add(replication).start();
     UnresponsiveServers unresponsive =
         new UnresponsiveServers(storage.self(), cluster.peers().calls(), System::nanoTime);
+    KnownVersions versions =
+        new KnownVersions(
+            storage.zookeeper(),
+            VolumePlacer.PROTOCOL,
+            "maps of format 3",
+            id -> load.isDraining(id) && mirror.replicasAt(id) == 0,
+            System::nanoTime);
     VolumeOpener opener =
         new VolumeOpener(
             storage.self(),
@@ -179,7 +188,12 @@ record VolumeStage(
             cluster.peers().links(),
             replication,
             portals.server().eventLoops().next(),
-            () -> weights(settings, storage.self(), cluster, load, unresponsive),
+            new VolumePlacer(
+                storage.zookeeper(),
+                cluster.membership()::members,
+                () -> weights(settings, storage.self(), cluster, load, unresponsive),
+                versions::areAllNew,
+                guard),
             guard::beforeOpening,
             settings.get(ServerSettings.PEER_PATIENCE));
 

@@ -129,15 +129,17 @@ final class WireFields {
     return view;
   }
 
+  /** A blank entry's epoch is negated. None exists while a server of an earlier version does. */
   static void putEntry(ByteBuf out, PartitionEntry entry) {
-    out.writeLong(entry.epoch());
+    out.writeLong(entry.isBlank() ? -entry.epoch() : entry.epoch());
     putList(out, entry.replicas(), WireFields::putServer);
     putList(out, entry.inSync(), WireFields::putServer);
   }
 
   static PartitionEntry entry(ByteBuf in) {
+    long epoch = in.readLong();
     return new PartitionEntry(
-        in.readLong(), list(in, WireFields::server), list(in, WireFields::server));
+        Math.abs(epoch), list(in, WireFields::server), list(in, WireFields::server), epoch < 0);
   }
 
   private static void putServer(ByteBuf out, ServerId server) {

@@ -684,7 +684,12 @@ class HostingTest {
                 Duration.ofMinutes(5),
                 Splits.NONE),
             loops.next(),
-            () -> Map.of(SELF, 1.0),
+            new VolumePlacer(
+                zookeeper,
+                List::of,
+                () -> Map.of(SELF, 1.0),
+                members -> true,
+                new TrustedCatalog()),
             lineage -> {},
             Duration.ofMillis(200)),
         store,

@@ -31,6 +31,7 @@ import io.sandrift.volume.partition.EntryChanges;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +112,12 @@ public final class StorageServer implements AutoCloseable {
             links,
             replication,
             io.next(),
-            () -> Map.of(first, 1.0),
+            new VolumePlacer(
+                zookeeper,
+                List::of,
+                () -> Map.of(first, 1.0),
+                members -> true,
+                new TrustedCatalog()),
             lineage -> {},
             Duration.ofSeconds(30));
   }

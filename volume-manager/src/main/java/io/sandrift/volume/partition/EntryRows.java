@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryRows {
 
-  /** An entry's numbers: the epoch, then each of its two lists after its length. */
+  /** An entry's numbers: the epoch, each of its two lists after its length, and 1 if blank. */
   private static final class Row {
     long[] numbers;
     int size;
@@ -52,7 +52,7 @@ final class EntryRows {
   }
 
   /** Room for the numbers of an entry with three replicas. */
-  private static final int USUAL_ROW = 10;
+  private static final int USUAL_ROW = 11;
 
   private final Row current = new Row(new long[USUAL_ROW], 0);
   private final Map<Row, Row> distinct = new HashMap<>();
@@ -81,7 +81,10 @@ final class EntryRows {
         LongBuffer numbers = LongBuffer.wrap(row.numbers);
         row.entry =
             new PartitionEntry(
-                numbers.get(), referenced(numbers, servers), referenced(numbers, servers));
+                numbers.get(),
+                referenced(numbers, servers),
+                referenced(numbers, servers),
+                numbers.get() == 1);
       }
       entries.add(row.entry);
     }
@@ -95,8 +98,10 @@ final class EntryRows {
     current.add(parser.getLongValue());
     readList(parser);
     readList(parser);
+    JsonToken next = parser.nextToken();
+    current.add(next == JsonToken.VALUE_TRUE ? 1 : 0);
     // A newer version may add to an entry.
-    while (parser.nextToken() != JsonToken.END_ARRAY) {
+    for (; next != JsonToken.END_ARRAY; next = parser.nextToken()) {
       parser.skipChildren();
     }
   }

@@ -33,7 +33,10 @@ public final class PackedMap {
   /** The epochs of the distinct entries. */
   private final long[] epochs;
 
-  /** For each distinct entry its replicas, then its set: a length, then indexes of servers. */
+  /**
+   * For each distinct entry its replicas and its set, each as a length and indexes of servers; then
+   * 1 if it is blank.
+   */
   private final char[] lists;
 
   /**
@@ -129,7 +132,7 @@ public final class PackedMap {
     CharBuffer packed = CharBuffer.wrap(lists);
     List<PartitionEntry> entries = new ArrayList<>(epochs.length);
     for (long epoch : epochs) {
-      entries.add(new PartitionEntry(epoch, nextList(packed), nextList(packed)));
+      entries.add(new PartitionEntry(epoch, nextList(packed), nextList(packed), packed.get() == 1));
     }
     return entries;
   }
@@ -174,6 +177,7 @@ public final class PackedMap {
         packed.append((char) list.size());
         list.forEach(server -> packed.append(indexIn(named, server)));
       }
+      packed.append((char) (entry.isBlank() ? 1 : 0));
     }
     return packed.toString().toCharArray();
   }

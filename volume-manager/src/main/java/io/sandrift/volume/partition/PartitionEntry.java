@@ -14,8 +14,11 @@ import java.util.stream.Stream;
  *     preference, none twice
  * @param inSync those of them that hold every acknowledged write, at least one: the <i>set</i>. It
  *     has an order of its own; the first is the primary
+ * @param isBlank whether the partition has never had a primary. Nothing was written or read yet, so
+ *     an empty disk is in sync. Only a replicated partition can be blank
  */
-public record PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId> inSync) {
+public record PartitionEntry(
+    long epoch, List<ServerId> replicas, List<ServerId> inSync, boolean isBlank) {
 
   /**
    * A loss of writes adds this to the epoch. So every version and format that keeps epochs keeps
@@ -39,6 +42,14 @@ public record PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId>
       throw new IllegalArgumentException(
           "in sync " + inSync + " is not a part of the replicas " + replicas);
     }
+    if (isBlank && replicas.size() < 2) {
+      throw new IllegalArgumentException("a blank entry has only the replica " + replicas);
+    }
+  }
+
+  /** Creates an entry that isn't blank. */
+  public PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId> inSync) {
+    this(epoch, replicas, inSync, false);
   }
 
   /** Without a set: the lists are short, and every map that is read has hundreds. */
@@ -51,9 +62,14 @@ public record PartitionEntry(long epoch, List<ServerId> replicas, List<ServerId>
     return false;
   }
 
-  /** A partition's first entry: all its replicas are in sync, since all are empty. */
+  /** An entry of epoch 1 whose replicas are all in sync. It isn't blank. */
   public static PartitionEntry first(List<ServerId> replicas) {
     return new PartitionEntry(1, replicas, replicas);
+  }
+
+  /** The same entry, but blank. All other methods return entries that aren't. */
+  public PartitionEntry blank() {
+    return new PartitionEntry(epoch, replicas, inSync, true);
   }
 
   /** The server that acknowledges writes. */

@@ -65,6 +65,11 @@ public record PartitionMap(VolumeId volume, int version, List<PartitionEntry> en
     return false;
   }
 
+  /** Whether some partition is {@linkplain PartitionEntry#isBlank blank}. */
+  public boolean hasBlankEntries() {
+    return entries.stream().anyMatch(PartitionEntry::isBlank);
+  }
+
   /** The sum of its entries' {@linkplain PartitionEntry#losses() losses}; it never falls. */
   public long losses() {
     long losses = 0;

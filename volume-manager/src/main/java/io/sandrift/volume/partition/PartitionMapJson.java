@@ -20,16 +20,16 @@ import org.apache.curator.framework.recipes.cache.ChildData;
 
 /**
  * A {@link PartitionMap} as JSON. Servers are named once, in a list, and entries give their numbers
- * there: {@code [epoch, [replicas], [in sync]]}. So the largest map, 1024 partitions, stays two
- * orders of magnitude below ZooKeeper's limit for a znode.
+ * there: {@code [epoch, [replicas], [in sync]]}, followed by {@code true} if blank. So the largest
+ * map, 1024 partitions, stays two orders of magnitude below ZooKeeper's limit for a znode.
  */
 final class PartitionMapJson {
 
-  /**
-   * The newest format. Maps with replicas, migrated maps and pointers use it, so that servers which
-   * don't support them refuse them.
-   */
-  static final int FORMAT = 2;
+  /** The newest format. A map has it only while some entry is blank. */
+  static final int FORMAT = 3;
+
+  /** The format of maps with replicas, of migrated maps and of pointers. */
+  private static final int REPLICAS = 2;
 
   /** The format of a map without replicas, which all versions read. */
   private static final int SINGLE_COPIES = 1;
@@ -48,7 +48,7 @@ final class PartitionMapJson {
     ObjectNode node =
         Json.MAPPER
             .createObjectNode()
-            .put("format", stored.isById() || map.isReplicated() ? FORMAT : SINGLE_COPIES)
+            .put("format", formatOf(stored))
             .put("volume", map.volume().toString());
     if (stored.isById()) {
       node.put("firstVersion", stored.firstVersion());
@@ -69,6 +69,9 @@ final class PartitionMapJson {
           references.add(number);
         }
       }
+      if (entry.isBlank()) {
+        encoded.add(true);
+      }
     }
     byte[] bytes = node.toString().getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= MAX_BYTES) {
@@ -84,10 +87,18 @@ final class PartitionMapJson {
     return bytes;
   }
 
+  /** The oldest format that holds the map, so that only servers which can't use it refuse it. */
+  private static int formatOf(StoredMap stored) {
+    if (stored.map().hasBlankEntries()) {
+      return FORMAT;
+    }
+    return stored.isById() || stored.map().isReplicated() ? REPLICAS : SINGLE_COPIES;
+  }
+
   /** Encodes the pointer that stays beneath a volume's name when its map migrates. */
   static byte[] pointer(VolumeId map) {
     ObjectNode node =
-        Json.MAPPER.createObjectNode().put("format", FORMAT).put("map", map.toString());
+        Json.MAPPER.createObjectNode().put("format", REPLICAS).put("map", map.toString());
     return node.toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -98,7 +109,7 @@ final class PartitionMapJson {
   static Optional<VolumeId> pointsTo(byte[] bytes) {
     try {
       JsonNode node = Json.MAPPER.readTree(bytes);
-      return node.path("format").asInt() == FORMAT && node.has("map")
+      return node.path("format").asInt() == REPLICAS && node.has("map")
           ? Optional.of(VolumeId.parse(node.path("map").asText()))
           : Optional.empty();
     } catch (IOException | IllegalArgumentException e) {

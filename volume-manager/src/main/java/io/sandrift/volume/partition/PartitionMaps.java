@@ -55,31 +55,31 @@ public final class PartitionMaps {
    * @throws CatalogException if ZooKeeper doesn't answer, or the volume doesn't exist any more
    */
   public PartitionMap findOrPlace(LineageSpec volume, Supplier<List<PartitionEntry>> placement) {
-    String path = path(volume.name());
-    catchUp(volume.name());
+    String path = path(volume.key());
+    catchUp(volume.key());
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      Optional<StoredMap> stored = read(volume.name());
+      Optional<StoredMap> stored = read(volume.key());
       if (stored.filter(StoredMap::isById).isEmpty()) {
-        makeParents(volume.name(), volume.id());
+        makeParents(volume.key(), volume.id());
       }
       Optional<PartitionMap> found = stored.map(StoredMap::map);
       if (found.isPresent() && found.get().volume().equals(volume.id())) {
         return found.get();
       }
-      Optional<StoredMap> shared = readShared(volume.name(), volume.id());
+      Optional<StoredMap> shared = readShared(volume.key(), volume.id());
       if (shared.isPresent()) {
         return shared.get().map();
       }
       requireThere(volume);
-      PartitionMap placed = new PartitionMap(volume.id(), 0, placement.get());
+      int version = found.isPresent() ? found.get().version() + 1 : 0;
+      PartitionMap placed = new PartitionMap(volume.id(), version, placement.get());
       if (placed.size() != volume.partitions()) {
         throw new IllegalArgumentException(
             "placement gave " + placed.size() + " entries for " + volume);
       }
       try {
         place(path, placed, found);
-        int version = found.isPresent() ? found.get().version() + 1 : 0;
-        return new PartitionMap(volume.id(), version, placed.entries());
+        return placed;
       } catch (KeeperException.NodeExistsException | KeeperException.BadVersionException e) {
         // Either another server was quicker, and the next attempt finds its map; or the volume
         // is being deleted, and the next attempt finds its record gone.
@@ -94,11 +94,17 @@ public final class PartitionMaps {
   }
 
   /**
+   * Writes a new map. One with replicas gets a znode of its own at once.
+   *
    * @param found a map that an earlier volume of the same name left in this place
    */
   private void place(String path, PartitionMap placed, Optional<PartitionMap> found)
       throws Exception {
-    byte[] encoded = PartitionMapJson.encode(StoredMap.beneathName(placed));
+    StoredMap stored = StoredMap.beneathName(placed);
+    byte[] encoded =
+        placed.isReplicated()
+            ? PartitionMapJson.pointer(placed.volume())
+            : PartitionMapJson.encode(stored);
     CuratorOp write =
         found.isPresent()
             ? zookeeper
@@ -107,9 +113,17 @@ public final class PartitionMaps {
                 .withVersion(found.get().version())
                 .forPath(path, encoded)
             : zookeeper.transactionOp().create().forPath(path, encoded);
-    zookeeper
-        .transaction()
-        .forOperations(MapZnodes.unlessDeleted(zookeeper, placed.volume(), write));
+    List<CuratorOp> operations = MapZnodes.unlessDeleted(zookeeper, placed.volume(), write);
+    if (placed.isReplicated()) {
+      operations.add(
+          zookeeper
+              .transactionOp()
+              .create()
+              .forPath(
+                  ZooKeeperVolumeCatalog.mapPath(placed.volume()),
+                  PartitionMapJson.encode(stored.migrated())));
+    }
+    zookeeper.transaction().forOperations(operations);
   }
 
   /**
@@ -151,7 +165,7 @@ public final class PartitionMaps {
    */
   private void requireThere(LineageSpec volume) {
     try {
-      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.name(), volume.id())) {
+      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
         throw new CatalogException("volume '" + volume.name() + "' doesn't exist any more");
       }
     } catch (Exception e) {

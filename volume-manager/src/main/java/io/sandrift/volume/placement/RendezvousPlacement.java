@@ -75,7 +75,7 @@ public final class RendezvousPlacement {
    * differs from volume to volume. Marks are placed one partition apart, from a random start, and
    * each mark counts for the server whose share it falls into.
    */
-  private Map<ServerId, Integer> shares(VolumeId volume, int partitions) {
+  Map<ServerId, Integer> shares(VolumeId volume, int partitions) {
     double all = weights.values().stream().mapToDouble(Double::doubleValue).sum();
     double end = uniform(hash(volume, WHOLE));
     int counted = 0;

@@ -16,6 +16,9 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
 
   /** Whether some server serves it now. That one may know a newer entry. */
   public boolean isLed() {
+    if (entry.isBlank() && isUsable(entry.primary())) {
+      return true; // it leads as soon as the volume is used
+    }
     // A primary with a failed disk hands over at its first error, if it has a member to hand to.
     if (hasFailed(entry.primary()) && entry.inSync().stream().noneMatch(this::isUsable)) {
       return false;
@@ -48,7 +51,7 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
       return CopyState.FAILED;
     }
     boolean isMember = entry.inSync().contains(server);
-    if (isMember && isLed()) {
+    if (isMember && (isLed() || entry.isBlank())) {
       // A primary keeps no others in its set, and reports lag a little.
       return CopyState.IN_SYNC;
     }

@@ -34,6 +34,20 @@ class PartitionMapTest {
   }
 
   @Test
+  void aMapHasFormatThreeOnlyWhileAnEntryIsBlank() {
+    PartitionEntry used = PartitionEntry.first(List.of(A, B));
+    PartitionMap map = new PartitionMap(VolumeId.random(), 0, List.of(used, used.blank()));
+    StoredMap stored = StoredMap.beneathName(map).migrated();
+
+    assertThat(PartitionMapJson.decode(PartitionMapJson.encode(stored), 0)).isEqualTo(stored);
+    assertThat(PackedMap.of(map).unpack()).isEqualTo(map);
+    assertThat(PartitionMapJson.encode(stored)).asString().contains("\"format\":3");
+    assertThat(PartitionMapJson.encode(stored.next(List.of(used, used))))
+        .asString()
+        .contains("\"format\":2");
+  }
+
+  @Test
   void aServerThatReturnsToTheSetDoesNotBecomePrimaryAgain() {
     PartitionEntry entry = PartitionEntry.first(List.of(A, B)).without(Set.of(A)).with(A);
     assertThat(entry).isEqualTo(new PartitionEntry(3, List.of(A, B), List.of(B, A)));
@@ -101,11 +115,11 @@ class PartitionMapTest {
 
   @Test
   void aMapOfANewerFormatIsRefusedWithAdvice() {
-    byte[] newer = "{\"format\":3,\"zones\":[]}".getBytes(StandardCharsets.UTF_8);
+    byte[] newer = "{\"format\":4,\"zones\":[]}".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> PartitionMapJson.decode(newer, 0))
         .isInstanceOf(CatalogException.class)
-        .hasMessageContaining("format 3")
-        .hasMessageContaining("reads up to 2")
+        .hasMessageContaining("format 4")
+        .hasMessageContaining("reads up to 3")
         .hasMessageContaining("newer one");
   }
 

@@ -44,6 +44,10 @@ final class LocalCopies {
     for (int partition = 0; partition < map.size(); partition++) {
       PartitionEntry entry = map.entry(partition);
       ReplicaRecord record = records == null ? ReplicaRecord.NONE : records.record(partition);
+      if (entry.isBlank() && entry.inSync().contains(self)) {
+        // The copy gets this record when the volume is opened.
+        record = ReplicaRecord.empty(entry.epoch());
+      }
       boolean isDoubtful = record.isNone() || record.isUnsure() || hasDiskFailed;
       boolean isMarked = !isOpen && records != null && records.isMarked(partition);
       if (!entry.isReplicated() || !entry.replicas().contains(self)) {

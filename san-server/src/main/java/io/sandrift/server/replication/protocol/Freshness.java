@@ -62,7 +62,7 @@ public final class Freshness {
       return entry;
     }
     if (entry.inSync().size() > 1) {
-      return entry.without(Set.of(server));
+      return blankLike(entry, entry.without(Set.of(server)));
     }
     ServerId missing = MissingDisk.of(server);
     return new PartitionEntry(
@@ -98,7 +98,15 @@ public final class Freshness {
   /** The entry in a rebuilt catalog. Other servers leave the set, unless that would empty it. */
   public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
-    return new PartitionEntry(
-        newest.epoch() + JUMP, newest.replicas(), set.isEmpty() ? newest.inSync() : set);
+    return set.isEmpty()
+        ? new PartitionEntry(newest.epoch() + JUMP, newest.replicas(), newest.inSync())
+        : blankLike(newest, new PartitionEntry(newest.epoch() + JUMP, newest.replicas(), set));
+  }
+
+  /** The remaining members of a blank entry may have no record, and then couldn't lead. */
+  private PartitionEntry blankLike(PartitionEntry before, PartitionEntry after) {
+    return before.isBlank() && rules.has(SafetyRule.RECOVERIES_KEEP_ENTRIES_BLANK)
+        ? after.blank()
+        : after;
   }
 }

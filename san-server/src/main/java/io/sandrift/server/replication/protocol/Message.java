@@ -96,7 +96,10 @@ public sealed interface Message {
   record Release(PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole)
       implements OfPartition {}
 
-  /** Asks for the receiver's record of its replica. Sent by a replica that may have lost writes. */
+  /**
+   * Asks for the receiver's record of its replica. Sent by a replica that may have lost writes, or
+   * that wants to become the first primary.
+   */
   record AskStanding(PartitionId partition, PartitionEntry entry) implements OfPartition {}
 
   /**

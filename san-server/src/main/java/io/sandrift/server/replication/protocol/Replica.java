@@ -44,6 +44,10 @@ public final class Replica {
   private final TrackedCopy copy;
   private final SecondaryRole secondary;
   private final Candidacy candidacy;
+
+  /** Null unless the entry was blank when this replica was opened. */
+  private final @Nullable BlankCopy blankCopy;
+
   private final RequestIds ids = new RequestIds();
   private PartitionEntry entry;
 
@@ -71,6 +75,7 @@ public final class Replica {
     this.copy = new TrackedCopy(store, host.rules());
     this.secondary = new SecondaryRole(this, copy);
     this.candidacy = new Candidacy(this, host);
+    this.blankCopy = entry.isBlank() ? new BlankCopy(this) : null;
     this.openedAt = now();
     this.promisedUntil = now();
     if (rules().has(SafetyRule.A_NEW_PROCESS_PROMISES) && !entry.inSync().equals(List.of(self()))) {
@@ -101,8 +106,26 @@ public final class Replica {
       primaryRole.tick(now);
     } else if (takeover != null) {
       takeover.tick(now);
+    } else if (blankCopy != null && entry.isBlank()) {
+      leadFirst(blankCopy, now);
     } else if (!hasPromised(now - headStartOfOthers()) && candidacy.mayLead(now)) {
       takeOver(null, "the primary is silent");
+    }
+  }
+
+  /**
+   * The entry's primary begins at once: if its compare-and-set succeeds, nobody has led before, and
+   * no lease exists. The other members give it a head start.
+   */
+  private void leadFirst(BlankCopy blank, long now) {
+    if (!blank.isRecorded()) {
+      blank.record();
+    } else if (entry.primary().equals(self())
+        || (entry.inSync().contains(self()) && !hasPromised(now - headStartOfOthers()))) {
+      knowsIds = false;
+      become(Role.TAKING_OVER, "the partition is new");
+      takeover = Takeover.first(this);
+      takeover.tick(now);
     }
   }
 
@@ -182,6 +205,7 @@ public final class Replica {
    */
   public void resume() {
     if (mayFollow()
+        && !entry.isBlank()
         && secondary.following() == null
         && entry.primary().equals(self())
         && isSureMember()
@@ -201,6 +225,9 @@ public final class Replica {
   public CloseReadiness readiness() {
     // A new replica would not know of a failed sync, and could record the copy as sure.
     if (copy.hasFailed() || takeover != null || (primaryRole != null && !primaryRole.isIdle())) {
+      return CloseReadiness.BUSY;
+    }
+    if (blankCopy != null && blankCopy.isRecording()) {
       return CloseReadiness.BUSY;
     }
     if (store.marks().isEmpty()) {
@@ -311,6 +338,10 @@ public final class Replica {
     copy.whenQuiet(quiet);
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   boolean mayFollow() {
     return !isClosed && primaryRole == null && takeover == null;
   }
@@ -411,8 +442,13 @@ public final class Replica {
     return primaryRole;
   }
 
-  Answer standing(long epoch) {
-    return candidacy.standing(epoch);
+  /** Answers a member that asks whether this copy has everything, by the entry of that epoch. */
+  void tellStanding(long epoch, Consumer<Answer> reply) {
+    if (blankCopy != null && entry.isBlank() && epoch == entry.epoch()) {
+      blankCopy.answer(reply);
+    } else {
+      reply.accept(candidacy.standing(epoch));
+    }
   }
 
   PartitionId partition() {

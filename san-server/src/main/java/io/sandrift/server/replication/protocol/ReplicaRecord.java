@@ -14,6 +14,11 @@ public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
   /** The record of a store that knows nothing of the partition. */
   public static final ReplicaRecord NONE = new ReplicaRecord(0, 0, false);
 
+  /** The record of an empty copy in the set of a blank entry. */
+  public static ReplicaRecord empty(long epoch) {
+    return new ReplicaRecord(epoch, epoch, false);
+  }
+
   public boolean isNone() {
     return member == 0;
   }

@@ -94,6 +94,20 @@ enum SafetyRule {
   FAILED_SYNCS_ARE_RECORDED,
   /** A new disk is empty, whatever ZooKeeper says of its server. */
   EMPTY_DISKS_DONT_LEAD,
+
+  /** Otherwise a new disk would count as in sync with a partition that has data. */
+  THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG,
+  /** Otherwise the first writes have one copy, although all servers run. */
+  THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS,
+  /** Once the entry isn't blank, a member without a record can't lead. */
+  BLANK_COPIES_ARE_RECORDED_FIRST,
+  /** After a power cut, the ledger drops the records of a volume that the store has forgotten. */
+  BLANK_COPIES_ARE_SYNCED_FIRST,
+  /** Leftovers in one copy would differ from the others' zeros, without a mark. */
+  ONLY_EMPTY_COPIES_ARE_BLANK,
+  /** Otherwise a volume that was never opened has no copy that may lead. */
+  RECOVERIES_KEEP_ENTRIES_BLANK,
+
   /** A request that was under way when its primary was replaced must not land in a later term. */
   REQUESTS_BELONG_TO_A_TERM,
   /**

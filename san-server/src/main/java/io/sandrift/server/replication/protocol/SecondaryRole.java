@@ -60,7 +60,7 @@ final class SecondaryRole {
       settle(settle, reply);
     } else if (message instanceof Message.AskStanding ask) {
       replica.learn(ask.entry());
-      reply.accept(replica.standing(ask.entry().epoch()));
+      replica.tellStanding(ask.entry().epoch(), reply);
     }
   }
 

@@ -24,6 +24,12 @@ final class Takeover {
    */
   static final long SETTLING = Duration.ofMillis(300).toNanos();
 
+  /** The same for a new partition, whose members must first open the volume and sync it. */
+  static final long FIRST_SETTLING = Duration.ofSeconds(5).toNanos();
+
+  /** How long a new partition waits for a member that can't be reached at all. */
+  private static final long UNREACHABLE = Duration.ofSeconds(1).toNanos();
+
   /** Between two attempts to write the entry. */
   private static final long PAUSE = Duration.ofMillis(100).toNanos();
 
@@ -31,7 +37,12 @@ final class Takeover {
   private final Set<Range> unfinished = new LinkedHashSet<>();
   private final Map<ServerId, List<Range>> settled = new HashMap<>();
   private final Set<ServerId> asked = new LinkedHashSet<>();
-  private final long settleUntil;
+
+  /** The members of a blank entry that weren't ready, and are asked again at the next tick. */
+  private final List<ServerId> unready = new ArrayList<>(0);
+
+  private final long began;
+  private long settleUntil;
   private boolean isResumed;
   private boolean isChanging;
   private long changeFrom;
@@ -44,7 +55,8 @@ final class Takeover {
    */
   Takeover(Replica replica, @Nullable List<Range> unfinished, @Nullable ServerId released) {
     this.replica = replica;
-    this.settleUntil = replica.now() + SETTLING;
+    this.began = replica.now();
+    this.settleUntil = began + SETTLING;
     this.changeFrom = replica.now();
     if (released != null) {
       settled.put(released, List.of());
@@ -63,6 +75,38 @@ final class Takeover {
         .skip(1)
         .forEach(server -> takeover.settled.put(server, List.of()));
     return takeover;
+  }
+
+  /** The takeover of a blank entry. It keeps the members that have recorded their empty copies. */
+  static Takeover first(Replica replica) {
+    Takeover takeover = new Takeover(replica, null, null);
+    takeover.isResumed = true;
+    takeover.settleUntil = takeover.began + FIRST_SETTLING;
+    if (replica.rules().has(SafetyRule.THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS)) {
+      takeover.asked.addAll(replica.entry().inSync());
+      takeover.asked.remove(replica.self());
+      takeover.unready.addAll(takeover.asked);
+    }
+    return takeover;
+  }
+
+  private void askForRecord(ServerId server) {
+    replica
+        .around()
+        .send(
+            server,
+            new Message.AskStanding(replica.partition(), replica.entry()),
+            answer -> recordAnswered(server, answer));
+  }
+
+  private void recordAnswered(ServerId server, Answer answer) {
+    // A member refuses until it has heard of the volume.
+    if (answer == Answer.Plain.REFUSED
+        || (answer == Answer.Plain.LOST && replica.now() - began < UNREACHABLE)) {
+      unready.add(server);
+    } else if (asked.remove(server) && answer == Answer.Standing.SURE) {
+      settled.put(server, List.of());
+    }
   }
 
   boolean isResumed() {
@@ -97,6 +141,10 @@ final class Takeover {
     if (asked.isEmpty() || now - settleUntil >= 0) {
       asked.clear();
       change(now);
+    } else {
+      List<ServerId> again = List.copyOf(unready);
+      unready.clear();
+      again.forEach(this::askForRecord);
     }
   }
 
@@ -110,6 +158,10 @@ final class Takeover {
     boolean isLoss =
         replica.copy().record().isUnsure() && replica.rules().has(SafetyRule.LOSSES_ARE_COUNTED);
     wanted = isLoss ? entry.afterLoss(set) : entry.next(set);
+    if (entry.isBlank()
+        && !replica.rules().has(SafetyRule.THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG)) {
+      wanted = wanted.blank();
+    }
     isChanging = true;
     replica
         .around()

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether all servers support replicas. An absent server can't be asked, so each server
- * leaves a note beneath its persistent znode. Without the notes, a restart while another server is
- * dead would stop all rebuilding. Used by one thread; blocks on ZooKeeper until the answer is yes.
+ * Checks whether all servers speak a version of the peer protocol. An absent server can't be asked,
+ * so each server leaves a note beneath its persistent znode. Without the notes, a restart while
+ * another server is dead would stop all rebuilding. Used by one thread; blocks on ZooKeeper until
+ * the answer is yes.
  */
 public final class KnownVersions {
 
@@ -28,37 +29,54 @@ public final class KnownVersions {
   private static final long ASK_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final CuratorFramework zookeeper;
+  private final int protocol;
+  private final String feature;
   private final Predicate<ServerId> hasLeft;
   private final LongSupplier nanoTime;
   private long askAt;
   private boolean areAllNew;
   private List<ServerId> awaited = List.of();
 
+  /** Checks for the version that brought replicas. */
+  public KnownVersions(
+      CuratorFramework zookeeper, Predicate<ServerId> hasLeft, LongSupplier nanoTime) {
+    this(zookeeper, ReplicaControl.PROTOCOL, "replicas", hasLeft, nanoTime);
+  }
+
   /**
+   * @param feature what waits for that version, as a plural for the log
    * @param hasLeft whether an absent server was permanently removed
    */
   public KnownVersions(
-      CuratorFramework zookeeper, Predicate<ServerId> hasLeft, LongSupplier nanoTime) {
+      CuratorFramework zookeeper,
+      int protocol,
+      String feature,
+      Predicate<ServerId> hasLeft,
+      LongSupplier nanoTime) {
     this.zookeeper = zookeeper;
+    this.protocol = protocol;
+    this.feature = feature;
     this.hasLeft = hasLeft;
     this.nanoTime = nanoTime;
     this.askAt = nanoTime.getAsLong();
   }
 
-  /** Notes that a server knows replicas; its lasting znode is there. */
+  /** Notes the versions that this server speaks. Its persistent znode must exist. */
   public static void note(CuratorFramework zookeeper, ServerId server) throws Exception {
-    zookeeper.create().orSetData().forPath(path(server), new byte[0]);
+    for (int version = ReplicaControl.PROTOCOL; version <= PeerVersions.OURS.newest(); version++) {
+      zookeeper.create().orSetData().forPath(path(server, version), new byte[0]);
+    }
   }
 
   /**
-   * Whether all servers support replicas, as of a second ago.
+   * Whether all servers speak the version, as of a second ago.
    *
    * @param members the servers that are registered now
    */
   public boolean areAllNew(List<Member> members) {
     List<ServerId> older =
         members.stream()
-            .filter(member -> !PeerVersions.knows(member, ReplicaControl.PROTOCOL))
+            .filter(member -> !PeerVersions.knows(member, protocol))
             .map(Member::id)
             .toList();
     areAllNew &= older.isEmpty();
@@ -91,7 +109,7 @@ public final class KnownVersions {
 
   private void await(List<ServerId> servers) {
     if (!servers.isEmpty() && !servers.equals(awaited)) {
-      LOG.info("no replicas are made until {} run this version or are removed", servers);
+      LOG.info("no {} are made until {} run this version or are removed", feature, servers);
     }
     awaited = servers;
     areAllNew = servers.isEmpty();
@@ -101,7 +119,7 @@ public final class KnownVersions {
   private List<ServerId> withdrawNotes(List<ServerId> older) throws Exception {
     for (ServerId server : older) {
       if (!awaited.contains(server)) {
-        zookeeper.delete().quietly().forPath(path(server));
+        zookeeper.delete().quietly().forPath(path(server, protocol));
       }
     }
     return older;
@@ -112,7 +130,7 @@ public final class KnownVersions {
     for (String name : new TreeSet<>(zookeeper.getChildren().forPath(DeletionMarks.SERVERS))) {
       ServerId server = new ServerId(name);
       if (members.stream().noneMatch(member -> member.id().equals(server))
-          && zookeeper.checkExists().forPath(path(server)) == null
+          && zookeeper.checkExists().forPath(path(server, protocol)) == null
           && !hasLeft.test(server)) {
         found.add(server);
       }
@@ -120,7 +138,7 @@ public final class KnownVersions {
     return found;
   }
 
-  private static String path(ServerId server) {
-    return DeletionMarks.SERVERS + "/" + server + "/peer-" + ReplicaControl.PROTOCOL;
+  private static String path(ServerId server, int version) {
+    return DeletionMarks.SERVERS + "/" + server + "/peer-" + version;
   }
 }

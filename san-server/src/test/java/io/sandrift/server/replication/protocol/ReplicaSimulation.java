@@ -5,6 +5,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -65,6 +66,10 @@ final class ReplicaSimulation {
 
   /** Six seeds in a row have two, three and four servers, each with leases and without. */
   private ReplicaSimulation(long seed, SafetyRule.Book rules, boolean isRecorded) {
+    this(seed, rules, isRecorded, false);
+  }
+
+  private ReplicaSimulation(long seed, SafetyRule.Book rules, boolean isRecorded, boolean isNew) {
     boolean hasLeases = seed % 2 == 0;
     int servers = 2 + Math.floorMod(seed, 3);
     this.rules = rules;
@@ -85,7 +90,8 @@ final class ReplicaSimulation {
     List<ServerId> ids = world.servers().stream().map(server -> server.id).toList();
     for (PartitionId partition : partitions) {
       int replicas = Math.max(2, servers - partition.number());
-      world.create(partition, PartitionEntry.first(ids.subList(0, replicas)));
+      PartitionEntry first = PartitionEntry.first(ids.subList(0, replicas));
+      world.create(partition, isNew ? first.blank() : first);
       world.servers().forEach(server -> server.create(partition, check.pieces()));
     }
     for (int i = 0; i <= SimulatedClient.WRITERS; i++) {
@@ -142,6 +148,47 @@ final class ReplicaSimulation {
         .map(
             end ->
                 "seed " + seed + ": " + end + "\n" + String.join("\n", simulation.world.lines()));
+  }
+
+  /**
+   * A schedule that begins with blank entries. Servers open them late, and have many faults in
+   * their first moments. Every other pair of seeds has restores instead of new disks.
+   */
+  static Optional<String> violationOfNewVolume(long seed, boolean isRecorded) {
+    ReplicaSimulation simulation =
+        new ReplicaSimulation(seed, SafetyRule.Book.ALL, isRecorded, true);
+    World world = simulation.world;
+    simulation.faults.addAll(List.of(Fault.KILL, Fault.POWER_CUT));
+    if (seed % 4 < 2) {
+      simulation.faults.add(Fault.NEW_DISK);
+    } else {
+      simulation.faults.replaceAll(fault -> fault == Fault.NEW_DISK ? Fault.KILL : fault);
+      world.restores.begin(simulation.partitions, SafetyRule.Book.ALL);
+    }
+    long firstUse = world.random(0, 6 * World.SECOND);
+    for (SimulatedServer server : world.servers()) {
+      server.opensAt = firstUse + world.random(0, 200 * World.MILLI);
+      world.after(
+          firstUse + world.random(0, 600 * World.MILLI), () -> simulation.fault(simulation.any()));
+    }
+    world.after(world.random(0, firstUse), simulation::placeBlankEntriesAnew);
+    world.after(firstUse + world.random(0, 200 * World.MILLI), simulation::placeBlankEntriesAnew);
+    return simulation
+        .run()
+        .map(end -> "seed " + seed + ": " + end + "\n" + String.join("\n", world.lines()));
+  }
+
+  private void placeBlankEntriesAnew() {
+    for (PartitionId partition : partitions) {
+      PartitionEntry entry = world.entry(partition);
+      if (entry.isBlank() && !world.restores.isInDoubt() && world.happens(0.5)) {
+        List<ServerId> servers =
+            new ArrayList<>(world.servers().stream().map(each -> each.id).toList());
+        Collections.rotate(servers, world.random(servers.size()));
+        List<ServerId> replicas = servers.subList(0, entry.replicas().size());
+        world.replace(partition, new PartitionEntry(entry.epoch() + 1, replicas, replicas).blank());
+      }
+    }
   }
 
   /** A schedule in which replicas are also closed and opened again. */
@@ -387,6 +434,10 @@ final class ReplicaSimulation {
     world.after(time, server::start);
   }
 
+  private boolean isChanging() {
+    return world.servers().stream().anyMatch(server -> server.changesUnderWay > 0);
+  }
+
   /** Never the last one that has everything. */
   private void replaceDisk(SimulatedServer server, long time) {
     if (server.changesUnderWay > 0) {
@@ -394,8 +445,7 @@ final class ReplicaSimulation {
       return;
     }
     for (PartitionId partition : partitions) {
-      boolean isKept = false;
-
+      boolean isKept = world.entry(partition).isBlank() && !isChanging();
       for (ServerId id : world.entry(partition).inSync()) {
         isKept |= !id.equals(server.id) && world.server(id).copy(partition).keeps();
       }

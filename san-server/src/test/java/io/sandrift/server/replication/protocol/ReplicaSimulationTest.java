@@ -55,6 +55,16 @@ class ReplicaSimulationTest {
   }
 
   @Test
+  void newVolumesLoseNothingAndGetAllTheirCopies() {
+    for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {
+      long tried = seed;
+      assertThat(ReplicaSimulation.violationOfNewVolume(seed, false))
+          .withFailMessage(() -> ReplicaSimulation.violationOfNewVolume(tried, true).orElseThrow())
+          .isEmpty();
+    }
+  }
+
+  @Test
   void closingDoesNotForgetAFailedSync() {
     assertThat(ReplicaSimulation.violationWithClosings(627, false)).isEmpty();
   }

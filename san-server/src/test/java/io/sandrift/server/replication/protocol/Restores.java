@@ -297,7 +297,9 @@ final class Restores {
   }
 
   private boolean isKeptWithout(SimulatedServer server, PartitionId partition) {
-    return world.entry(partition).inSync().stream()
-        .anyMatch(id -> !id.equals(server.id) && world.server(id).copy(partition).keeps());
+    PartitionEntry entry = world.entry(partition);
+    return entry.inSync().stream()
+        .filter(id -> !id.equals(server.id))
+        .anyMatch(id -> entry.isBlank() || world.server(id).copy(partition).keeps());
   }
 }

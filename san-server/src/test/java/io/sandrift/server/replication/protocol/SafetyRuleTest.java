@@ -23,7 +23,7 @@ class SafetyRuleTest {
 
   private static final int SEARCH = Integer.getInteger("sandrift.search", 3000);
 
-  private interface Schedule {
+  interface Schedule {
     Optional<String> violation(SafetyRule.Book rules);
   }
 
@@ -67,6 +67,17 @@ class SafetyRuleTest {
       case RECOVERY_HEARS_ALL_REPLICAS -> seedWithRestores(rule, 0);
       case FAILED_SYNCS_ARE_RECORDED -> seed(rule, 7);
       case EMPTY_DISKS_DONT_LEAD -> seed(rule, 62);
+      case THE_FIRST_PRIMARY_CLEARS_THE_BLANK_FLAG ->
+          scene(Scene::ofNewVolume, NewVolumeTest::aMemberGetsANewDiskAfterTheFirstWrite);
+      case THE_FIRST_PRIMARY_WAITS_FOR_ALL_MEMBERS ->
+          scene(Scene::ofNewVolume, NewVolumeTest::thePrimaryDiesAfterTheFirstWrite);
+      case BLANK_COPIES_ARE_RECORDED_FIRST ->
+          scene(Scene::ofNewVolume, NewVolumeTest::thePrimaryDiesAsItBeginsToLead);
+      case BLANK_COPIES_ARE_SYNCED_FIRST ->
+          scene(Scene::ofNewVolume, NewVolumeTest::thePowerFailsAsThePrimaryBeginsToLead);
+      case ONLY_EMPTY_COPIES_ARE_BLANK ->
+          scene(Scene::ofNewVolume, NewVolumeTest::aMemberHasLeftovers);
+      case RECOVERIES_KEEP_ENTRIES_BLANK -> NewVolumeTest::theCatalogIsRecoveredBeforeTheFirstUse;
       case FLUSHES_ARE_CONFIRMED -> seed(rule, 313);
       case ACKNOWLEDGEMENTS_NEED_THE_LEASE ->
           scene(2, SafetyRuleTest::aWriteEndsAfterTheSuccessorHasLostIt);
@@ -123,7 +134,7 @@ class SafetyRuleTest {
     return scene(rules -> new Scene(servers, rules), script);
   }
 
-  private static Schedule scene(Function<SafetyRule.Book, Scene> stage, Consumer<Scene> script) {
+  static Schedule scene(Function<SafetyRule.Book, Scene> stage, Consumer<Scene> script) {
     return rules -> {
       Scene scene = stage.apply(rules);
       try {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The simulation's world with one partition, where nothing goes wrong but what a test says. It
@@ -38,7 +39,25 @@ final class Scene {
     return new Scene(2, rules, 0.1, false);
   }
 
+  /** Two servers with a blank entry. Neither has started. */
+  static Scene ofNewVolume(SafetyRule.Book rules) {
+    return new Scene(2, rules, 0.1, true, PartitionEntry::blank);
+  }
+
   private Scene(int servers, SafetyRule.Book rules, double slower, boolean hasLeases) {
+    this(servers, rules, slower, hasLeases, UnaryOperator.identity());
+    a.start();
+    awaitLead(a);
+    world.servers().forEach(SimulatedServer::start);
+    awaitAllInSync();
+  }
+
+  private Scene(
+      int servers,
+      SafetyRule.Book rules,
+      double slower,
+      boolean hasLeases,
+      UnaryOperator<PartitionEntry> first) {
     check = new Check(world, List.of(PARTITION), 2, hasLeases);
     register = check.register(PARTITION, 0);
     world.trouble = 0;
@@ -54,12 +73,24 @@ final class Scene {
     b = world.servers().get(1);
     world.create(
         PARTITION,
-        PartitionEntry.first(world.servers().stream().map(server -> server.id).toList()));
+        first.apply(
+            PartitionEntry.first(world.servers().stream().map(server -> server.id).toList())));
     world.servers().forEach(server -> server.create(PARTITION, check.pieces()));
-    a.start();
-    awaitLead(a);
-    world.servers().forEach(SimulatedServer::start);
-    awaitAllInSync();
+  }
+
+  void replaceEntry(PartitionEntry entry) {
+    world.replace(PARTITION, entry);
+  }
+
+  /** Data that no server serves are as good as lost, so that is a violation too. */
+  void requireLead(SimulatedServer server) {
+    long deadline = world.now() + 20 * World.SECOND;
+    while (leading(server) == null) {
+      if (!world.step(deadline)) {
+        check.fail("%s doesn't lead after 20 s", server.id);
+      }
+      check.lookAtData();
+    }
   }
 
   PartitionEntry entry() {

@@ -64,6 +64,9 @@ final class SimulatedCopy implements LocalCopy {
   private long saved;
   private boolean syncsFail;
 
+  /** A new volume is forgotten in a power cut, with its record, until its first sync. */
+  private boolean isKnownToStore;
+
   /** Counts the replicas that were dropped: what they had under way changes no record or mark. */
   private int dropped;
 
@@ -96,9 +99,10 @@ final class SimulatedCopy implements LocalCopy {
     this.disk = new int[pieces];
     this.isForgotten = new boolean[pieces];
     this.record =
-        world.entry(partition).inSync().contains(server.id)
+        world.entry(partition).inSync().contains(server.id) && !world.entry(partition).isBlank()
             ? new ReplicaRecord(1, 1, false)
             : ReplicaRecord.NONE;
+    this.isKnownToStore = !world.entry(partition).isBlank();
   }
 
   int pieces() {
@@ -329,6 +333,7 @@ final class SimulatedCopy implements LocalCopy {
           if (!isEarly) {
             writeBack();
           }
+          isKnownToStore = true;
           then.accept(true);
         });
   }
@@ -347,6 +352,9 @@ final class SimulatedCopy implements LocalCopy {
   }
 
   void losePower() {
+    if (!isKnownToStore) {
+      replace();
+    }
     record = record.isNone() || isClean ? record : record.unsure();
     world.touch(partition);
     System.arraycopy(disk, 0, cache, 0, disk.length);

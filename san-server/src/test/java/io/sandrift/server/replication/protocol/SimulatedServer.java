@@ -26,6 +26,9 @@ final class SimulatedServer implements ReplicaEnvironment {
 
   int idleSyncs;
 
+  /** Until this time the volume is closed here, and has no replicas. */
+  long opensAt;
+
   private final World world;
   private final SafetyRule.Book rules;
   private final boolean hasLeases;
@@ -81,7 +84,9 @@ final class SimulatedServer implements ReplicaEnvironment {
   }
 
   void hear(PartitionId partition, PartitionEntry entry) {
-    lifecycles.get(partition.number()).follow(entry);
+    if (world.now() >= opensAt) {
+      lifecycles.get(partition.number()).follow(entry);
+    }
   }
 
   /** As a closing that is called off after that time. */
@@ -163,6 +168,12 @@ final class SimulatedServer implements ReplicaEnvironment {
       PartitionEntry entry = world.entry(copy.partition);
       lifecycles.add(new SimulatedLifecycle(this, copy.partition, entry));
       hear(copy.partition, entry);
+      if (world.now() < opensAt) {
+        long which = run;
+        world.after(
+            opensAt - world.now(),
+            () -> run(which, () -> hear(copy.partition, world.entry(copy.partition))));
+      }
     }
     tick(run);
   }

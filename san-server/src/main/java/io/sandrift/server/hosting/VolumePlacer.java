@@ -1,0 +1,111 @@
+package io.sandrift.server.hosting;
+
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.CatalogChecks;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.placement.FirstPlacement;
+import io.sandrift.volume.placement.Topology;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFramework;
+
+/**
+ * Writes the first map of a volume, and moves blank partitions off servers that have gone. For one
+ * thread; blocks on ZooKeeper and on other servers.
+ */
+public final class VolumePlacer {
+
+  /** The version of the peer protocol whose servers know blank entries. */
+  public static final int PROTOCOL = 3;
+
+  private final PartitionMaps maps;
+  private final Supplier<List<Member>> members;
+  private final Supplier<Map<ServerId, Double>> weights;
+  private final Predicate<List<Member>> areAllUpgraded;
+  private final CatalogChecks checks;
+
+  /**
+   * @param members the servers that are registered now
+   * @param weights the servers that partitions may be placed at; at least one
+   * @param areAllUpgraded whether these members, and all absent servers, speak {@link #PROTOCOL}
+   */
+  public VolumePlacer(
+      CuratorFramework zookeeper,
+      Supplier<List<Member>> members,
+      Supplier<Map<ServerId, Double>> weights,
+      Predicate<List<Member>> areAllUpgraded,
+      CatalogChecks checks) {
+    this.maps = new PartitionMaps(zookeeper);
+    this.members = members;
+    this.weights = weights;
+    this.areAllUpgraded = areAllUpgraded;
+    this.checks = checks;
+  }
+
+  /** Returns a lineage's current map; places its partitions if nobody has yet. */
+  PartitionMap place(LineageSpec volume) {
+    return maps.findOrPlace(volume, () -> entries(volume));
+  }
+
+  /**
+   * Like {@link #place}, but first places the blank partitions anew if one of their servers is
+   * away. That copies nothing, and the first write gets all its copies.
+   */
+  PartitionMap placeOnPresentServers(LineageSpec volume) {
+    PartitionMap map = place(volume);
+    Set<ServerId> present = members.get().stream().map(Member::id).collect(Collectors.toSet());
+    if (map.entries().stream()
+        .noneMatch(entry -> entry.isBlank() && !present.containsAll(entry.replicas()))) {
+      return map;
+    }
+    List<PartitionEntry> entries = withBlankOnesAnew(map, entries(volume));
+    // After a restore of ZooKeeper, only the absent server may know that they aren't blank.
+    if (entries.equals(map.entries())
+        || !checks.beforeFreeing(map).handle((done, failure) -> failure == null).join()) {
+      return map;
+    }
+    return maps.replace(volume.key(), new PartitionMap(map.volume(), map.version(), entries))
+        .orElseGet(() -> place(volume));
+  }
+
+  /** A partition keeps its place if the new one has fewer copies. */
+  private static List<PartitionEntry> withBlankOnesAnew(
+      PartitionMap map, List<PartitionEntry> anew) {
+    List<PartitionEntry> entries = new ArrayList<>(map.entries());
+    for (int partition = 0; partition < entries.size(); partition++) {
+      PartitionEntry entry = entries.get(partition);
+      List<ServerId> servers = anew.get(partition).replicas();
+      if (entry.isBlank()
+          && servers.size() >= entry.replicas().size()
+          && !servers.equals(entry.replicas())) {
+        entries.set(partition, new PartitionEntry(entry.epoch() + 1, servers, servers).blank());
+      }
+    }
+    return entries;
+  }
+
+  /** During an upgrade a volume begins with one copy, and the reconciler adds the others. */
+  private List<PartitionEntry> entries(LineageSpec volume) {
+    List<Member> present = members.get();
+    Map<ServerId, String> zones = new HashMap<>();
+    present.forEach(member -> zones.put(member.id(), member.zone()));
+    Map<ServerId, Topology.Site> sites = new HashMap<>();
+    weights
+        .get()
+        .forEach(
+            (server, weight) ->
+                sites.put(server, new Topology.Site(zones.getOrDefault(server, ""), weight)));
+    int copies = volume.replicas() > 1 && areAllUpgraded.test(present) ? volume.replicas() : 1;
+    return FirstPlacement.of(volume, copies, sites);
+  }
+}

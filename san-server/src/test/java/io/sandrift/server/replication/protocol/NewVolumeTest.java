@@ -1,0 +1,151 @@
+package io.sandrift.server.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The start of a blank partition. {@link SafetyRuleTest} plays the static scenes. */
+@Tag("S12")
+class NewVolumeTest {
+
+  private final Scene scene = Scene.ofNewVolume(SafetyRule.Book.ALL);
+
+  @Test
+  void thePrimaryLeadsWithAllMembersAfterOneChangeAndNoPromise() {
+    startBoth(scene);
+
+    scene.awaitLead(scene.a);
+
+    assertThat(scene.entry().inSync()).containsExactly(scene.a.id, scene.b.id);
+    assertThat(scene.entry().epoch()).isEqualTo(2);
+    assertThat(scene.world.now()).isLessThan(Leases.PROMISE / 2);
+  }
+
+  @Test
+  void aSlowMemberIsWaitedFor() {
+    startBoth(scene);
+    scene.disk(scene.b).isStuck = true;
+    scene.b.pause();
+    scene.pass(3000);
+    scene.b.resume();
+    scene.disk(scene.b).unstick();
+
+    scene.await(() -> !scene.entry().isBlank());
+
+    assertThat(scene.entry().inSync()).hasSize(2);
+  }
+
+  @Test
+  void aHungMemberIsLeftOutAndJoinsLater() {
+    startBoth(scene);
+    scene.b.pause();
+
+    scene.awaitLead(scene.a);
+    scene.write(scene.a);
+    assertThat(scene.entry().inSync()).containsExactly(scene.a.id);
+    scene.b.resume();
+    scene.awaitAllInSync();
+
+    assertThat(scene.disk(scene.b).value(0)).isEqualTo(1);
+  }
+
+  @Test
+  void theSecondaryLeadsIfThePrimaryNeverStarts() {
+    scene.b.start();
+
+    scene.awaitLead(scene.b);
+
+    assertThat(scene.entry().inSync()).containsExactly(scene.b.id);
+  }
+
+  @Test
+  void aPowerCutBeforeTheFirstUseCountsNoLoss() {
+    scene.a.start();
+    scene.pass(100);
+    scene.cutPower(scene.a);
+
+    startBoth(scene);
+    scene.awaitLead(scene.a);
+
+    assertThat(scene.entry().losses()).isZero();
+  }
+
+  @Test
+  void anOldDiskLeavesABlankEntryBlank() {
+    PartitionEntry after = Freshness.RULES.withoutOldCopy(scene.entry(), scene.a.id);
+
+    assertThat(after).isEqualTo(scene.entry().without(Set.of(scene.a.id)).blank());
+  }
+
+  @Test
+  void anEntryIsNotBlankAfterARecoveryThatNoMemberAnswered() {
+    assertThat(Freshness.RULES.recovered(scene.entry(), Set.of()).isBlank()).isFalse();
+  }
+
+  static void aMemberGetsANewDiskAfterTheFirstWrite(Scene scene) {
+    startBoth(scene);
+    scene.awaitLead(scene.a);
+    scene.pass(100);
+    scene.write(scene.a);
+    scene.a.kill();
+    scene.disk(scene.a).replace();
+    scene.a.start();
+    scene.requireLead(scene.b);
+  }
+
+  static void thePrimaryDiesAfterTheFirstWrite(Scene scene) {
+    startBoth(scene);
+    scene.awaitLead(scene.a);
+    scene.write(scene.a);
+    scene.a.kill();
+    scene.requireLead(scene.b);
+    scene.read(scene.b);
+  }
+
+  static void thePrimaryDiesAsItBeginsToLead(Scene scene) {
+    startBoth(scene);
+    scene.await(() -> !scene.entry().isBlank());
+    scene.a.kill();
+    scene.requireLead(scene.b);
+  }
+
+  static void thePowerFailsAsThePrimaryBeginsToLead(Scene scene) {
+    startBoth(scene);
+    scene.await(() -> !scene.entry().isBlank());
+    scene.cutPower(scene.a);
+    scene.cutPower(scene.b);
+    startBoth(scene);
+    scene.requireLead(scene.a);
+  }
+
+  static void aMemberHasLeftovers(Scene scene) {
+    scene.disk(scene.b).falsify(0, 7);
+    startBoth(scene);
+    scene.awaitLead(scene.a);
+    scene.awaitAllInSync();
+    scene.a.kill();
+    scene.awaitLead(scene.b);
+    scene.read(scene.b);
+  }
+
+  static Optional<String> theCatalogIsRecoveredBeforeTheFirstUse(SafetyRule.Book rules) {
+    return SafetyRuleTest.scene(
+            Scene::ofNewVolume,
+            scene -> {
+              scene.replaceEntry(
+                  new Freshness(rules).recovered(scene.entry(), Set.of(scene.a.id, scene.b.id)));
+              startBoth(scene);
+              scene.requireLead(scene.a);
+            })
+        .violation(rules);
+  }
+
+  private static void startBoth(Scene scene) {
+    scene.b.start();
+    scene.a.start();
+  }
+}

@@ -1,0 +1,117 @@
+package io.sandrift.volume.placement;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Places all copies of a new volume. Pure, and the same for the same volume and servers.
+ *
+ * <p>A volume is <i>narrow</i>: it uses six servers for each TiB or part of one, however large the
+ * cluster is. So a lost server is in few maps, and a login reaches few servers. Each volume draws
+ * its own servers by weight, which keeps the cluster even. It takes further servers only to keep a
+ * partition's copies on different servers and in different zones.
+ */
+public final class FirstPlacement {
+
+  private static final int SERVERS_PER_TIB = 6;
+  private static final long TIB = 1L << 40;
+
+  private final LineageSpec volume;
+  private final Topology servers;
+
+  /** The servers that the volume has drawn, with their weights within it. */
+  private final Map<ServerId, Double> drawn;
+
+  /** The other servers, in one order for all partitions, so that few of them are used. */
+  private final List<ServerId> spares;
+
+  /** How many copies each drawn server lacks of its share; negative if it has more. */
+  private final Map<ServerId, Double> lacking = new HashMap<>();
+
+  private FirstPlacement(LineageSpec volume, Map<ServerId, Topology.Site> sites) {
+    this.volume = volume;
+    this.servers = new Topology(sites, Set.of(), Set.of(), Set.of());
+    Map<ServerId, Double> weights = new HashMap<>();
+    sites.forEach((server, site) -> weights.put(server, site.weight()));
+    this.drawn = draw(volume, weights);
+    weights.keySet().removeAll(drawn.keySet());
+    this.spares = RendezvousPlacement.byScore(volume.id(), 0, weights);
+  }
+
+  /**
+   * Returns the entry of each partition. Those with several replicas are blank.
+   *
+   * @param copies how many each partition gets, if there are that many servers
+   * @param sites the servers to choose from, at least one
+   */
+  public static List<PartitionEntry> of(
+      LineageSpec volume, int copies, Map<ServerId, Topology.Site> sites) {
+    return new FirstPlacement(volume, sites).place(Math.min(copies, sites.size()));
+  }
+
+  /** How many servers a volume should use. */
+  static int width(long sizeBytes) {
+    return (int) Math.min(Integer.MAX_VALUE, SERVERS_PER_TIB * (1 + (sizeBytes - 1) / TIB));
+  }
+
+  private static Map<ServerId, Double> draw(LineageSpec volume, Map<ServerId, Double> weights) {
+    int width = width(volume.sizeBytes());
+    if (weights.size() <= width) {
+      return Map.copyOf(weights);
+    }
+    // A heavy server may be drawn more than once.
+    Map<ServerId, Double> drawn = new HashMap<>();
+    new RendezvousPlacement(weights)
+        .shares(volume.id(), width)
+        .forEach((server, times) -> drawn.put(server, (double) times));
+    return drawn;
+  }
+
+  private List<PartitionEntry> place(int copies) {
+    double allWeights = drawn.values().stream().mapToDouble(Double::doubleValue).sum();
+    drawn.forEach(
+        (server, weight) ->
+            lacking.put(server, weight / allWeights * volume.partitions() * copies));
+    List<List<ServerId>> partitions = new ArrayList<>();
+    for (ServerId primary :
+        new RendezvousPlacement(drawn).place(volume.id(), volume.partitions())) {
+      partitions.add(new ArrayList<>(List.of(take(primary))));
+    }
+    for (int copy = 1; copy < copies; copy++) {
+      for (int number = 0; number < partitions.size(); number++) {
+        List<ServerId> replicas = partitions.get(number);
+        replicas.add(take(next(number, replicas)));
+      }
+    }
+    return partitions.stream()
+        .map(PartitionEntry::first)
+        .map(entry -> entry.isReplicated() ? entry.blank() : entry)
+        .toList();
+  }
+
+  /** Prefers another zone, then a drawn server, then the one that lacks most of its share. */
+  private ServerId next(int partition, List<ServerId> replicas) {
+    List<ServerId> candidates =
+        new ArrayList<>(RendezvousPlacement.byScore(volume.id(), partition, drawn));
+    candidates.addAll(spares);
+    candidates.removeAll(replicas);
+    return Collections.min(
+        candidates,
+        Comparator.<ServerId, Boolean>comparing(server -> servers.sharesZone(server, replicas))
+            .thenComparingDouble(
+                server -> -lacking.getOrDefault(server, Double.NEGATIVE_INFINITY)));
+  }
+
+  private ServerId take(ServerId server) {
+    lacking.computeIfPresent(server, (same, copies) -> copies - 1);
+    return server;
+  }
+}
