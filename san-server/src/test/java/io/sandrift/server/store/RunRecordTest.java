@@ -1,7 +1,9 @@
 package io.sandrift.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.RunRecord;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.VolatileFiles;
@@ -38,6 +40,18 @@ class RunRecordTest {
   void aFailedSyncCountsAsALoss() throws IOException {
     record().noteFailedSync();
 
+    assertThat(record().hasKeptAllWrites()).isFalse();
+  }
+
+  @Test
+  void aFailedSyncThatTheLastRunCouldNotRecordCountsAsALossAtEachLaterStart() throws IOException {
+    record().noteRunning();
+    files.setSyncFails(true);
+    try (FileLayer.ExtentFile extents = files.open(directory.resolve("extents-1024k-0"))) {
+      assertThatIOException().isThrownBy(extents::sync);
+    }
+
+    assertThat(record().hasKeptAllWrites()).isFalse();
     assertThat(record().hasKeptAllWrites()).isFalse();
   }
 

@@ -35,6 +35,14 @@ public interface FileLayer {
   }
 
   /**
+   * Whether the kernel has failed to write data to this file's file system, and this call hasn't
+   * reported that yet; false if that can't be told. Syncs the file system.
+   */
+  default boolean takeWriteFailure(Path file) {
+    return false;
+  }
+
+  /**
    * One file. Its methods may be called by several threads at once; no thread that calls them may
    * be interrupted.
    */

@@ -152,6 +152,14 @@ final class LinuxFile implements AutoCloseable {
   }
 
   /**
+   * Returns false if any writeback on this file system has failed since the last such call of any
+   * process. Linux tells that since 5.8, even if a sync of the single file has told it already.
+   */
+  boolean syncFileSystem() {
+    return Calls.syncfs(descriptor) == 0 || REFUSALS.contains(Native.getLastError());
+  }
+
+  /**
    * The file's length, without stat(2). After that call Linux gives the next write a time stamp of
    * its own, and ext4 may write the inode with each sync: half as much again for a durable write.
    */
@@ -214,6 +222,8 @@ final class LinuxFile implements AutoCloseable {
     static native long lseek(int descriptor, long position, int from);
 
     static native int sync_file_range(int descriptor, long position, long length, int flags);
+
+    static native int syncfs(int descriptor);
 
     static native int madvise(Pointer address, long length, int advice);
 

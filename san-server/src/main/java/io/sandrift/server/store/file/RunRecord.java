@@ -50,14 +50,20 @@ public final class RunRecord {
     this.mountId = layer.mountId(Objects.requireNonNull(path.toAbsolutePath().getParent()));
   }
 
-  /**
-   * Whether all that the last run wrote is still there, synced or not. To be called first; writes
-   * nothing.
-   */
+  /** Whether all that the last run wrote is still there, synced or not. To be called first. */
   public synchronized boolean hasKeptAllWrites() throws IOException {
     List<String> lines = read();
-    boolean hasKept = lines.contains(CLOSED) || (isSameBoot(lines) && !wasRemounted(lines));
-    followsFailedSync = lines.contains(SYNC_FAILED) || lines.contains(staleCache());
+    boolean isClosed = lines.contains(CLOSED);
+    // The last run may have died, or found its disk failing, before it could record a failed sync.
+    boolean hasSyncFailed = !lines.isEmpty() && !isClosed && layer.takeWriteFailure(path);
+    boolean hasKept = isClosed || (isSameBoot(lines) && !wasRemounted(lines) && !hasSyncFailed);
+    followsFailedSync =
+        hasSyncFailed || lines.contains(SYNC_FAILED) || lines.contains(staleCache());
+    if (hasSyncFailed) {
+      // The kernel tells it only once, and this start may fail.
+      hasUnreportedLoss = true;
+      noteFailedSync();
+    }
     hasUnreportedLoss = !hasKept || lines.contains(LOSS_UNREPORTED);
     return hasKept;
   }

@@ -45,6 +45,13 @@ public final class SystemFiles implements FileLayer {
     return MountId.of(directory);
   }
 
+  @Override
+  public boolean takeWriteFailure(Path file) {
+    try (LinuxFile linux = LinuxFile.open(file)) {
+      return linux != null && !linux.syncFileSystem();
+    }
+  }
+
   private String fileSystemOf(Path file) throws IOException {
     Path directory = file.resolveSibling(".");
     String type = fileSystems.get(directory);

@@ -52,6 +52,7 @@ public final class VolatileFiles implements FileLayer {
 
   private String readFailure;
   private boolean syncFails;
+  private boolean hasWriteFailure;
   private volatile SyncHook syncHook = () -> {};
 
   /** Opens files as a store does that has lost nothing. */
@@ -134,6 +135,13 @@ public final class VolatileFiles implements FileLayer {
   /** From now on this runs at the beginning of each sync; if it throws, then nothing is synced. */
   public void setSyncHook(SyncHook hook) {
     syncHook = hook;
+  }
+
+  @Override
+  public synchronized boolean takeWriteFailure(Path file) {
+    boolean had = hasWriteFailure;
+    hasWriteFailure = false;
+    return had;
   }
 
   public synchronized void setSyncFails(boolean fails) {
@@ -336,6 +344,7 @@ public final class VolatileFiles implements FileLayer {
       }
       synchronized (VolatileFiles.this) {
         if (syncFails && isExtents) {
+          hasWriteFailure = true;
           throw new IOException("Input/output error");
         }
         content.durable.clear();
