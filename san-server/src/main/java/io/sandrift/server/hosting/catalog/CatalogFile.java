@@ -27,11 +27,13 @@ public final class CatalogFile {
   private static final long LEAST_CHANGES_BYTES = 256 << 10;
 
   private final Path path;
+  private final SpareFile spare;
   private long wholeBytes;
   private long changesBytes;
 
   public CatalogFile(Path path) {
     this.path = path;
+    this.spare = new SpareFile(path);
   }
 
   /** The copy; {@link SavedCatalog#NONE} if it is missing or damaged. */
@@ -74,6 +76,18 @@ public final class CatalogFile {
 
   /** Replaces the file. Durable when it returns. */
   public void write(SavedCatalog whole) throws IOException {
+    spare.backUp(() -> replace(whole));
+    holdSpare();
+  }
+
+  /**
+   * Enough for a rewrite, and for the changes until the next one. In steps, to be written seldom.
+   */
+  private void holdSpare() {
+    spare.hold(Math.toIntExact(4 * Long.highestOneBit(wholeBytes + LEAST_CHANGES_BYTES)));
+  }
+
+  private void replace(SavedCatalog whole) throws IOException {
     Path next = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(next);
     Files.createFile(
@@ -94,6 +108,8 @@ public final class CatalogFile {
         throw new IOException(path + " is damaged");
       }
       write(whole);
+    } else {
+      holdSpare();
     }
   }
 

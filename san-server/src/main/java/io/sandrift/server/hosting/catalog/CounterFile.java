@@ -58,17 +58,21 @@ final class CounterFile {
             .putLong(next.confirmed())
             .putLong(next.sent());
     slot.putInt(CatalogFile.checksum(slot.array(), 0, CHECKED_BYTES));
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-      file.seek(writes % 2 * SLOT_BYTES);
-      file.write(slot.array());
-      if (isDurable) {
-        file.getFD().sync();
-      }
-    }
+    new SpareFile(path).backUp(() -> put(slot.array(), isDurable));
     if (writes == 0) {
       DurableFiles.syncName(path);
     }
     writes++;
     state = next;
+  }
+
+  private void put(byte[] slot, boolean isDurable) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.seek(writes % 2 * SLOT_BYTES);
+      file.write(slot);
+      if (isDurable) {
+        file.getFD().sync();
+      }
+    }
   }
 }
