@@ -65,6 +65,11 @@ class PowerCutIT {
     loginAt(1, "unflushed", "reconnects");
     loginAt(1, "unflushed", "restarts");
     loginAt(1, "single", "reconnects");
+    for (String volume : List.of("unflushed", "single")) {
+      try (RawLogin leaves = logins.at(cluster.server(3), volume, "leaves")) {
+        writeEverywhere(leaves);
+      }
+    }
     writeEverywhere(flushed);
     assertThat(command(flushed, FLUSH)).isEqualTo(GOOD);
     assertThat(command(bystander, FLUSH)).isEqualTo(GOOD);
@@ -133,6 +138,13 @@ class PowerCutIT {
   }
 
   @Test
+  @Order(5)
+  void aHostWhoseSessionHadEndedIsToldOnce() {
+    assertThat(command(login("unflushed", "leaves"), FLUSH)).isEqualTo(WRITES_LOST);
+    assertThat(command(login("unflushed", "leaves"), FLUSH)).isEqualTo(GOOD);
+  }
+
+  @Test
   @Order(6)
   void theHostOfASingleCopyIsToldWhenItsServersAreBack() throws Exception {
     cluster.server(2).restart();
@@ -140,6 +152,7 @@ class PowerCutIT {
     assertThat(command(single, FLUSH)).isEqualTo(WRITES_LOST);
     assertThat(command(single, FLUSH)).isEqualTo(GOOD);
     assertThat(command(login("single", "reconnects"), FLUSH)).isEqualTo(WRITES_LOST);
+    assertThat(command(login("single", "leaves"), FLUSH)).isEqualTo(WRITES_LOST);
   }
 
   private static void create(String name, int replicas) throws Exception {

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
  * session starts counting only once all primaries have answered it. Until then only its own writes
  * count.
  *
- * <p>A host that reconnects inherits the notice of its earlier session, see {@link OwedNotices}. A
- * host that has restarted logs in under the same name, but differs in asking for the disk's size.
+ * <p>A host that reconnects, under whatever ISID, inherits the notice that it is owed, see {@link
+ * OwedNotices}. A host that has restarted logs in under the same name, but differs in asking for
+ * the disk's size.
  */
 public final class LossNotice implements Stage {
 
@@ -36,6 +37,8 @@ public final class LossNotice implements Stage {
 
   /** The losses that were noticed. Written under this object's lock, like the fields below. */
   private volatile long known = UNKNOWN;
+
+  private volatile boolean hasWritten;
 
   /** Counts notices, so that all flushes fail that are under way during one. */
   private int notices;
@@ -89,8 +92,13 @@ public final class LossNotice implements Stage {
     if (request.operation() == Operation.FLUSH) {
       int noticesBefore = notices();
       request.onEnd((same, status) -> flushed(same, status, noticesBefore));
-    } else if (known == UNKNOWN && request.operation().isChange()) {
-      request.onEnd(this::writtenEarly);
+    } else if (request.operation().isChange()) {
+      if (!hasWritten) {
+        noteFirstWrite();
+      }
+      if (known == UNKNOWN) {
+        request.onEnd(this::writtenEarly);
+      }
     }
     next.submit(request);
   }
@@ -110,7 +118,7 @@ public final class LossNotice implements Stage {
 
   private synchronized boolean unlessNewHost(boolean isInherited) {
     if (isInherited && isNewHost) {
-      owed.remove(nexus);
+      owed.remove(nexus, known);
     }
     return isInherited && !isNewHost;
   }
@@ -126,15 +134,25 @@ public final class LossNotice implements Stage {
     }
   }
 
+  private synchronized void noteFirstWrite() {
+    hasWritten = true;
+    if (known != UNKNOWN) {
+      owed.noteWriter(nexus, known);
+    }
+  }
+
   private void beginCounting() {
     known = maps.get().losses();
+    if (hasWritten) {
+      owed.noteWriter(nexus, known);
+    }
     if (known > 0) {
       lookUpInherited();
     }
   }
 
   private void lookUpInherited() {
-    inherited = owed.isInheritedBy(nexus).thenApply(this::unlessNewHost);
+    inherited = owed.isInheritedBy(nexus, known).thenApply(this::unlessNewHost);
   }
 
   private void writtenEarly(BlockRequest request, IoStatus status) {
@@ -177,7 +195,7 @@ public final class LossNotice implements Stage {
       notices++;
       isOwedToAFlush = !isWhole;
       inherited = CompletableFuture.completedFuture(false);
-      owed.remove(nexus);
+      owed.remove(nexus, losses);
     }
     if (isNews || isWhole) {
       known = losses;

@@ -19,20 +19,29 @@ public interface OwedNotices {
         }
 
         @Override
-        public CompletableFuture<Boolean> isInheritedBy(String nexus) {
+        public CompletableFuture<Boolean> isInheritedBy(String nexus, long losses) {
           return completedFuture(false);
         }
 
         @Override
-        public void remove(String nexus) {}
+        public void remove(String nexus, long losses) {}
       };
+
+  /** The nexus's host writes, and is owed a notice of all losses beyond that many. */
+  default void noteWriter(String nexus, long losses) {}
 
   /** Lists every nexus that hasn't logged out. To be done before a loss is counted. */
   CompletableFuture<?> addAll();
 
-  /** Whether the nexus is listed, and its login replaces one that never logged out. */
-  CompletableFuture<Boolean> isInheritedBy(String nexus);
+  /**
+   * Whether the nexus's host has written and doesn't know of that many losses, or the nexus is
+   * listed and its login replaces one that never logged out.
+   */
+  CompletableFuture<Boolean> isInheritedBy(String nexus, long losses);
 
-  /** The nexus has been told, or needn't be. If this fails, it may be told once more. */
-  void remove(String nexus);
+  /**
+   * The nexus has been told of that many losses, or needn't be. If this fails, it may be told once
+   * more.
+   */
+  void remove(String nexus, long losses);
 }

@@ -40,8 +40,8 @@ public final class SingleCopyLosses {
   }
 
   /**
-   * To be called before any volume is opened. Skips volumes without logins, as nobody is left to
-   * tell. Blocks on ZooKeeper.
+   * To be called before any volume is opened. Skips volumes that are known to be closed, as they
+   * were flushed then. A recovery of the catalog forgets which are. Blocks on ZooKeeper.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -49,12 +49,11 @@ public final class SingleCopyLosses {
     Map<VolumeId, Volume> lineages = new HashMap<>();
     volumes.forEach(volume -> lineages.putIfAbsent(volume.lineage(), volume));
     List<String> paths = lineages.keySet().stream().map(NexusEpochZnodes::path).toList();
-    List<Volume> inUse =
-        Znodes.read(zookeeper, paths).stream()
-            .filter(logins -> logins.getStat().getNumChildren() > 0)
-            .map(logins -> lineages.get(VolumeId.parse(ZKPaths.getNodeFromPath(logins.getPath()))))
-            .toList();
-    long affected = inUse.stream().filter(this::count).count();
+    Znodes.read(zookeeper, paths).stream()
+        .filter(logins -> logins.getStat().getNumChildren() == 0)
+        .forEach(
+            logins -> lineages.remove(VolumeId.parse(ZKPaths.getNodeFromPath(logins.getPath()))));
+    long affected = lineages.values().stream().filter(this::count).count();
     if (affected > 0) {
       LOG.warn(
           "{} volumes with a single copy may have lost unflushed writes here. Hosts that were logged in get an error at their next flush",

@@ -154,14 +154,14 @@ class LossNoticeTest {
     }
 
     @Override
-    public CompletableFuture<Boolean> isInheritedBy(String nexus) {
+    public CompletableFuture<Boolean> isInheritedBy(String nexus, long losses) {
       return isZooKeeperDown
           ? CompletableFuture.failedFuture(new TimeoutException())
           : CompletableFuture.completedFuture(isListed);
     }
 
     @Override
-    public void remove(String nexus) {
+    public void remove(String nexus, long losses) {
       isListed = false;
     }
   }

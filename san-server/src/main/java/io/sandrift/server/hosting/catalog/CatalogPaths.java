@@ -12,6 +12,7 @@ public final class CatalogPaths {
   public static final String DELETED = Ensemble.ROOT + "/deleted";
   public static final String DRAINING = Ensemble.ROOT + "/draining";
   public static final String IMPORTS = Ensemble.ROOT + "/imports";
+  public static final String WRITERS = Ensemble.ROOT + "/writers";
   public static final String USERS = Ensemble.ROOT + "/users";
 
   /** The trees that servers save, and that a recovery puts back. */
@@ -26,6 +27,7 @@ public final class CatalogPaths {
           DELETED,
           DRAINING,
           IMPORTS,
+          WRITERS,
           USERS,
           Ensemble.ROOT + "/limits",
           Ensemble.ROOT + "/policies",

@@ -18,7 +18,8 @@ import org.apache.zookeeper.data.Stat;
 
 /**
  * {@link OwedNotices} in the data of the parent of a lineage's nexus znodes: a line with the name
- * of each. Earlier versions leave those data empty, and don't read them.
+ * of each. Earlier versions leave those data empty, and don't read them. {@link WritingHosts}
+ * covers the hosts that this list misses.
  */
 public final class OwedNoticesZnode implements OwedNotices {
 
@@ -30,10 +31,12 @@ public final class OwedNoticesZnode implements OwedNotices {
 
   private final CuratorFramework zookeeper;
   private final VolumeId lineage;
+  private final WritingHosts writers;
 
   public OwedNoticesZnode(CuratorFramework zookeeper, VolumeId lineage) {
     this.zookeeper = zookeeper;
     this.lineage = lineage;
+    this.writers = new WritingHosts(zookeeper, lineage);
   }
 
   @Override
@@ -49,7 +52,7 @@ public final class OwedNoticesZnode implements OwedNotices {
   }
 
   @Override
-  public CompletableFuture<Boolean> isInheritedBy(String nexus) {
+  public CompletableFuture<Boolean> isInheritedBy(String nexus, long losses) {
     return LoginZnodes.ask(zookeeper.sync(), path())
         .thenCompose(synced -> LoginZnodes.ask(zookeeper.getData(), path()))
         .thenCompose(
@@ -57,6 +60,7 @@ public final class OwedNoticesZnode implements OwedNotices {
                 names(owed).contains(NexusEpochZnodes.name(nexus))
                     ? replacesALogin(nexus)
                     : completedFuture(false))
+        .thenCompose(isListed -> isListed ? completedFuture(true) : writers.isBehind(nexus, losses))
         .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -67,18 +71,24 @@ public final class OwedNoticesZnode implements OwedNotices {
               Stat stat = login.getStat();
               boolean replaces = stat != null && stat.getVersion() > 0;
               if (!replaces) {
-                remove(nexus);
+                unlist(NexusEpochZnodes.name(nexus), ATTEMPTS);
               }
               return replaces;
             });
   }
 
   @Override
-  public void remove(String nexus) {
-    remove(NexusEpochZnodes.name(nexus), ATTEMPTS);
+  public void noteWriter(String nexus, long losses) {
+    writers.add(nexus, losses);
   }
 
-  private void remove(String name, int attempts) {
+  @Override
+  public void remove(String nexus, long losses) {
+    writers.noteTold(nexus, losses);
+    unlist(NexusEpochZnodes.name(nexus), ATTEMPTS);
+  }
+
+  private void unlist(String name, int attempts) {
     LoginZnodes.ask(zookeeper.getData(), path())
         .thenCompose(
             owed ->
@@ -90,7 +100,7 @@ public final class OwedNoticesZnode implements OwedNotices {
         .whenComplete(
             (written, failure) -> {
               if (failure != null && attempts > 1) {
-                remove(name, attempts - 1);
+                unlist(name, attempts - 1);
               }
             });
   }
