@@ -2,13 +2,18 @@ package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.json.Json;
 import io.sandrift.server.hosting.catalog.CatalogPaths;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.lineage.Lineages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
@@ -76,6 +81,37 @@ class OldDataIT {
     a.awaitData("db", 2);
     assertThat(a.run("volume recover single --from b --accept-loss --yes")).contains("stale");
     a.awaitData("single", 1);
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 2);
+  }
+
+  @Test
+  void aDirectoryFromBeforeAMergeOfRollbacksCountsAsEmptyAndSaysWhy() throws Exception {
+    a.run("snapshot create db:first");
+    rollBackAndDelete("first");
+    a.run("snapshot create db:kept");
+    write("db", 2);
+    a.run("snapshot create db:second");
+    b.close();
+    backUp(b.data);
+    b.start();
+    awaitTwoCopies();
+    a.run("snapshot delete db:kept --yes");
+    rollBackAndDelete("second");
+    awaitBranches(2);
+    a.close();
+    b.eventually("volume show db", "Copies +1/2");
+    b.close();
+    restore(b.data);
+
+    a.launch();
+    b.start();
+    a.awaitStarted();
+
+    a.eventually("cluster alerts", "DiskRestored.*copies of db count as empty.*merged since");
+    a.eventually("volume map db --partitions", "b empty");
+    a.run("volume recover db --from a --accept-loss --yes");
     awaitTwoCopies();
     a.close();
     b.awaitData("db", 2);
@@ -189,6 +225,25 @@ class OldDataIT {
                   !CatalogPaths.SAVED.contains(Ensemble.ROOT + "/" + name)
                       && !CatalogPaths.DROPPED.contains(Ensemble.ROOT + "/" + name))
           .toList();
+    }
+  }
+
+  private void rollBackAndDelete(String snapshot) {
+    a.run("snapshot rollback db:" + snapshot + " --force");
+    a.run("snapshot delete db:" + snapshot + " --yes");
+    a.run("snapshot delete db:before-rollback-1 --yes");
+  }
+
+  private void awaitBranches(int count) throws Exception {
+    VolumeId id =
+        VolumeId.parse(Json.MAPPER.readTree(a.run("volume show db -o json")).path("id").asText());
+    try (CuratorFramework client =
+        Ensemble.at(zookeeper.getConnectString()).client(Duration.ofSeconds(10))) {
+      client.start();
+      Lineages lineages = new Lineages(client, Clock.systemUTC());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> lineages.read(id).branches().size() == count);
     }
   }
 

@@ -69,8 +69,7 @@ record CatalogStart(
           && !(replacement.isPresent() && store.volumes().isEmpty())) {
         requireNotRunning(self, zookeeper);
         String effect =
-            new OldCopies(self, ledger, store.volumes(), new PartitionMaps(zookeeper), mirror)
-                .withdraw();
+            new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror).withdraw();
         oldDisk =
             Optional.of("server " + self + " has started, but " + old.reason() + ": " + effect);
         LOG.warn("{}", oldDisk.get());

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
@@ -108,15 +109,20 @@ final class LayerCollector {
         return false;
       }
     }
-    hasSkipped = false;
-    records.layered().forEach(unit -> attempt(unit, () -> lookFor(branches, unit)));
-    return !hasSkipped && (!isFinal || flush.get() == IoStatus.OK);
+    return !mayHaveLayerOf(branches::contains) && (!isFinal || flush.get() == IoStatus.OK);
   }
 
-  private void lookFor(Set<Long> branches, long unit) throws IOException, RocksDBException {
+  /** Whether some unit has a layer of such a branch, or can't be read. */
+  synchronized boolean mayHaveLayerOf(LongPredicate branches) {
+    hasSkipped = false;
+    records.layered().forEach(unit -> attempt(unit, () -> lookFor(branches, unit)));
+    return hasSkipped;
+  }
+
+  private void lookFor(LongPredicate branches, long unit) throws IOException, RocksDBException {
     if (records.isLayered(unit)
         && records.layers(unit).layers().stream()
-            .anyMatch(layer -> branches.contains(layer.key().branch()))) {
+            .anyMatch(layer -> branches.test(layer.key().branch()))) {
       records.layered().collectAgain(unit);
       hasSkipped = true;
     }

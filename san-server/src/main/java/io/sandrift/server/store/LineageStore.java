@@ -427,6 +427,11 @@ public final class LineageStore implements Stage, ExtentUsage {
     return collector().isFreeOf(branches, isFinal);
   }
 
+  /** See {@link LayerCollector#mayHaveLayerOf}. */
+  public boolean mayHaveLayerOf(LongPredicate branches) {
+    return collector().mayHaveLayerOf(branches);
+  }
+
   private synchronized LayerCollector collector() {
     if (collector == null) {
       collector = new LayerCollector(records, io, this::flushAndWait);

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -111,6 +112,25 @@ public final class FoldRules {
                         branch.volume()))
             .toList(),
         lineage.points().stream().filter(point -> !folded.contains(point.branch())).toList());
+  }
+
+  /**
+   * Tells, of a branch's number, whether it has left the lineage and may have been folded. Its
+   * layers in an old store are then needed, but no longer read. A branch that was simply deleted
+   * from the same place looks alike.
+   */
+  public static LongPredicate mayHaveBeenFolded(Lineage lineage) {
+    Set<Long> present = lineage.branches().stream().map(Branch::number).collect(Collectors.toSet());
+    Set<Long> nameless =
+        lineage.points().stream()
+            .filter(point -> point.state() == Point.State.NAMELESS)
+            .map(Point::number)
+            .collect(Collectors.toSet());
+    List<Branch> heirs =
+        lineage.branches().stream().filter(branch -> nameless.contains(branch.origin())).toList();
+    return number ->
+        !present.contains(number)
+            && heirs.stream().anyMatch(heir -> heir.origin() < number && number < heir.number());
   }
 
   /** Whether a new branch from that point would be too deep now, but not after folding. */

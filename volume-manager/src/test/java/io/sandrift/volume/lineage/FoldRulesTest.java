@@ -9,8 +9,10 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,28 @@ class FoldRulesTest {
     fold();
     assertThat(lineage.branches()).hasSize(2);
     assertThat(lineage.points()).hasSize(1);
+  }
+
+  @Test
+  void everyFoldedBranchIsRecognisedLaterAndNoOther() {
+    Set<Long> folded = new HashSet<>();
+    for (int i = 0; i < 20; i++) {
+      rollBackAndDelete(db);
+      folded.addAll(FoldRules.foldable(lineage));
+      fold();
+    }
+    LongPredicate isFolded = FoldRules.mayHaveBeenFolded(lineage);
+    assertThat(folded).hasSize(19).allMatch(isFolded::test);
+    assertThat(lineage.branches()).noneMatch(branch -> isFolded.test(branch.number()));
+  }
+
+  @Test
+  void aBranchThatARollbackToAKeptSnapshotDroppedDoesNotCountAsFolded() {
+    take(db, "golden");
+    lineage = LineageRules.rollBack(lineage, db, "golden", now);
+    long dropped = lineage.branchOf(db.id()).orElseThrow().number();
+    lineage = LineageRules.rollBack(lineage, db, "golden", now);
+    assertThat(FoldRules.mayHaveBeenFolded(lineage).test(dropped)).isFalse();
   }
 
   @Test

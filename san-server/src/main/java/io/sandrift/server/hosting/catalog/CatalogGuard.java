@@ -98,6 +98,11 @@ public final class CatalogGuard implements CatalogChecks, AutoCloseable {
   public void beforeCollecting(Lineage lineage) {
     await(save(lineage.id()));
     requireMayFree(lineage.id(), membersOf(lineage.id()));
+    if (mirror.map(lineage.id()).stream()
+        .anyMatch(map -> map.servers().stream().anyMatch(MissingDisk::isOne))) {
+      throw new CatalogException(
+          "a restored data directory is kept as it is until 'sandrift volume recover'");
+    }
     check
         .saveFailure()
         .ifPresent(

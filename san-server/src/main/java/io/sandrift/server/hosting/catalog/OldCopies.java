@@ -4,10 +4,13 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.Freshness;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionEntry;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /**
  * Takes the copies in an old data directory out of their sets, at a start and before anything is
@@ -34,22 +38,18 @@ public final class OldCopies {
 
   private final ServerId self;
   private final Ledger ledger;
+  private final ExtentStore store;
   private final Set<VolumeId> stored;
   private final PartitionMaps maps;
   private final CatalogMirror mirror;
+  private final List<VolumeName> incomplete = new ArrayList<>();
 
-  /**
-   * @param stored the lineages that the store has
-   */
   public OldCopies(
-      ServerId self,
-      Ledger ledger,
-      Set<VolumeId> stored,
-      PartitionMaps maps,
-      CatalogMirror mirror) {
+      ServerId self, Ledger ledger, ExtentStore store, PartitionMaps maps, CatalogMirror mirror) {
     this.self = self;
     this.ledger = ledger;
-    this.stored = stored;
+    this.store = store;
+    this.stored = store.volumes();
     this.maps = maps;
     this.mirror = mirror;
   }
@@ -78,10 +78,16 @@ public final class OldCopies {
       }
     }
     mirror.catchUp();
-    return waiting.isEmpty()
-        ? "its copies are rebuilt from the other servers"
-        : "it had the only copy in sync of parts of %s, which wait for 'sandrift volume recover NAME --from SERVER'"
-            .formatted(Words.listed(waiting));
+    String effect =
+        waiting.isEmpty()
+            ? "its copies are rebuilt from the other servers"
+            : "it had the only copy in sync of parts of %s, which wait for 'sandrift volume recover NAME --from SERVER'"
+                .formatted(Words.listed(waiting));
+    return incomplete.isEmpty()
+        ? effect
+        : ("%s. Its copies of %s count as empty: they are from before rollbacks or clones that were"
+                + " merged since, and may lack older data. Without another copy, restore a backup")
+            .formatted(effect, Words.listed(incomplete));
   }
 
   /** Returns whether some partition has no other copy in sync. */
@@ -92,7 +98,11 @@ public final class OldCopies {
         return false;
       }
       if (attempt == 0 && stored.contains(map.volume())) {
-        doubtRecords(map);
+        boolean isIncomplete = mayLackFoldedData(map.volume());
+        replaceRecords(map, isIncomplete ? ReplicaRecord.NONE : Freshness.OLD_COPY);
+        if (isIncomplete) {
+          mirror.volumesOf(map.volume()).forEach(each -> incomplete.add(each.name()));
+        }
       }
       List<PartitionEntry> entries =
           map.entries().stream().map(entry -> Freshness.RULES.withoutOldCopy(entry, self)).toList();
@@ -105,15 +115,20 @@ public final class OldCopies {
         "the partition map of volume '" + volume.name() + "' changes all the time; start again");
   }
 
-  /** A single copy has no record, and gets one, so that it shows as stale and not as empty. */
-  private void doubtRecords(PartitionMap map) {
+  private boolean mayLackFoldedData(VolumeId lineage) {
+    LongPredicate folded = FoldRules.mayHaveBeenFolded(mirror.lineage(lineage));
+    return store.find(lineage).filter(extents -> extents.mayHaveLayerOf(folded)).isPresent();
+  }
+
+  /** A single copy has no record, and gets one, so that it can show as stale and not as empty. */
+  private void replaceRecords(PartitionMap map, ReplicaRecord record) {
     LineageLedger records = ledger.volume(map.volume(), map.size());
     List<CompletableFuture<?>> saves = new ArrayList<>();
     for (int partition = 0; partition < map.size(); partition++) {
       if (!records.record(partition).isNone()
           || map.entry(partition).replicas().equals(List.of(self))) {
         CompletableFuture<Boolean> saved = new CompletableFuture<>();
-        records.partition(partition).save(Freshness.OLD_COPY, () -> saved.complete(true));
+        records.partition(partition).save(record, () -> saved.complete(true));
         saves.add(saved);
       }
     }
