@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.ApiPaths;
 import io.sandrift.volume.cli.TextTable;
-import java.io.PrintWriter;
+import io.sandrift.volume.cli.UnusedClass;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -59,24 +59,7 @@ final class PolicySetCommand implements Runnable {
     JsonNode answer =
         shared.connect().put(PolicyCommand.POLICIES + "/" + ApiPaths.encoded(service), body);
     shared.print(answer, () -> table(answer));
-    tellIfUnused(answer, shared.err());
-  }
-
-  /**
-   * Warns if no volume has the class. A mistyped class gets a policy too, which then applies to
-   * nothing.
-   */
-  static void tellIfUnused(JsonNode policy, PrintWriter err) {
-    if (policy.path("volumes").asInt(1) == 0) {
-      String service = policy.path("serviceClass").asText();
-      err.println(
-          "No volume is of class '"
-              + service
-              + "' yet; 'sandrift volume create NAME --size 10GiB --service-class "
-              + service
-              + "' makes one.");
-      err.flush();
-    }
+    UnusedClass.tell(service, shared.connect(), shared.err());
   }
 
   static TextTable table(JsonNode policy) {
