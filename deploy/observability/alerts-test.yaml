@@ -166,6 +166,29 @@ tests:
               description: "There may be no server with room for them, or too many servers are away."
               runbook: docs/operating.md#a-volume-lacks-copies
 
+  - name: a server is off for maintenance, and later another one fails
+    interval: 1m
+    input_series:
+      - {series: 'up{job="sandrift",instance="s1:8480"}', values: 1x50}
+      - {series: 'up{job="sandrift",instance="s2:8480"}', values: 0x50}
+      - {series: 'up{job="sandrift",instance="s3:8480"}', values: 1x40 0x9}
+      - {series: 'sandrift_servers_off_for_maintenance{job="sandrift",instance="s1:8480"}', values: 1x50}
+      - {series: 'sandrift_volume_copies{instance="s1:8480",volume="db"}', values: 2x40 1x9}
+      - {series: 'sandrift_volume_copies_wanted{instance="s1:8480",volume="db"}', values: 3x50}
+      - {series: 'sandrift_volume_in_maintenance{instance="s1:8480",volume="db"}', values: 1x40 0x9}
+      - {series: 'sandrift_volumes{instance="s1:8480",state="degraded"}', values: 1x50}
+      - {series: 'sandrift_volumes_in_maintenance{instance="s1:8480"}', values: 1x40 0x9}
+      - {series: 'sandrift_replica_copied_bytes_total{instance="s1:8480"}', values: 7x50}
+    promql_expr_test:
+      - eval_time: 40m
+        expr: ALERTS{alertname=~"SandriftServerDown|SandriftCopiesMissing|SandriftRebuildStalled"}
+        exp_samples: []
+      - eval_time: 50m
+        expr: count by (alertname) (ALERTS{alertname=~"SandriftServerDown|SandriftCopiesMissing",alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="SandriftServerDown"}', value: 2}
+          - {labels: '{alertname="SandriftCopiesMissing"}', value: 1}
+
   - name: rot that is mended at one server, and old damage that stays at another
     interval: 1m
     input_series:

@@ -4,7 +4,7 @@ groups:
   - name: sandrift
     rules:
       - alert: SandriftServerDown
-        expr: up{job="sandrift"} == 0
+        expr: up{job="sandrift"} == 0 unless on (job) (count by (job) (up{job="sandrift"} == 0) <= max by (job) (sandrift_servers_off_for_maintenance))
         for: 1m
         labels:
           severity: critical
@@ -34,7 +34,7 @@ groups:
           runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftCopiesMissing
-        expr: (max without (instance) (sandrift_volume_copies) > 0) < max without (instance) (sandrift_volume_copies_wanted)
+        expr: (max without (instance) (sandrift_volume_copies) > 0) < max without (instance) (sandrift_volume_copies_wanted) unless max without (instance) (sandrift_volume_in_maintenance) == 1
         for: 5m
         labels:
           severity: warning
@@ -44,7 +44,7 @@ groups:
           runbook: docs/operating.md#a-volume-lacks-copies
 
       - alert: SandriftRebuildStalled
-        expr: max by (job) (sandrift_volumes{state=~"degraded|rebuilding|writes-waiting"}) > 0 and sum by (job) (rate(sandrift_replica_copied_bytes_total[5m])) == 0
+        expr: max by (job) (sandrift_volumes{state=~"degraded|rebuilding|writes-waiting"}) > 0 and sum by (job) (rate(sandrift_replica_copied_bytes_total[5m])) == 0 unless max by (job) (sum without (state) (sandrift_volumes{state=~"degraded|rebuilding|writes-waiting"}) <= sandrift_volumes_in_maintenance)
         for: 30m
         labels:
           severity: critical

@@ -7,6 +7,7 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.node.Node;
 import io.sandrift.server.node.Running;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.Setting;
 import io.sandrift.server.settings.SettingsReader;
 import io.sandrift.volume.catalog.VolumeName;
 import java.io.IOException;
@@ -37,6 +38,7 @@ final class RestartableNode implements AutoCloseable {
   private final String zookeeper;
   private final String admin = freeAddress();
   private final String portal = freeAddress();
+  private final SettingsReader settings = new SettingsReader();
   private Node node;
   private CompletableFuture<Running> started;
 
@@ -63,11 +65,16 @@ final class RestartableNode implements AutoCloseable {
     }
   }
 
+  RestartableNode with(Setting<?> setting, String value) {
+    settings.flag(setting, value);
+    return this;
+  }
+
   /** Begins a start, and doesn't wait for it. */
   void launch() throws Exception {
     Node next =
         new Node(
-            new SettingsReader()
+            settings
                 .flag(ServerSettings.DATA_DIR, data.toString())
                 .flag(ServerSettings.SERVER_ID, id)
                 .flag(ServerSettings.PORTALS, portal)

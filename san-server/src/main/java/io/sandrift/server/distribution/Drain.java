@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
  *     reported yet
  * @param isRemoval whether the server leaves for good, so that the cluster doesn't wait for its
  *     replicas
+ * @param maintenanceUntil when it ends by itself; null unless it is a {@link Maintenance}
  */
-public record Drain(Instant since, String by, @Nullable Instant emptied, boolean isRemoval) {
+public record Drain(
+    Instant since,
+    String by,
+    @Nullable Instant emptied,
+    boolean isRemoval,
+    @Nullable Instant maintenanceUntil) {
 
   /** Creates the drain of a server that is expected to return. */
   public Drain(Instant since, String by, @Nullable Instant emptied) {
-    this(since, by, emptied, false);
+    this(since, by, emptied, false, null);
   }
 }

@@ -27,8 +27,13 @@ final class DrainFlags implements AutoCloseable {
    *
    * @param emptiedMillis as {@link Drain#emptied}
    * @param removal as {@link Drain#isRemoval}; older software ignores it, and sees a drain
+   * @param untilMillis as {@link Drain#maintenanceUntil}; older software ignores it too
    */
-  private record Written(@Nullable String by, @Nullable Long emptiedMillis, boolean removal) {}
+  private record Written(
+      @Nullable String by,
+      @Nullable Long emptiedMillis,
+      boolean removal,
+      @Nullable Long untilMillis) {}
 
   private final ZnodeTable<Drain> table;
 
@@ -45,8 +50,13 @@ final class DrainFlags implements AutoCloseable {
    * @param onChange called after each change, once {@link #find} shows it; must not block
    */
   void start(Runnable onChange) {
-    table.onChange(server -> onChange.run());
+    onChange(onChange);
     table.start();
+  }
+
+  /** Adds a listener like that of {@link #start}, before the start. */
+  void onChange(Runnable listener) {
+    table.onChange(server -> listener.run());
   }
 
   boolean isDraining(ServerId server) {
@@ -77,8 +87,35 @@ final class DrainFlags implements AutoCloseable {
         server.value(),
         before -> {
           Drain drain = before.orElseGet(() -> new Drain(Instant.now(), by, null));
-          return Optional.of(new Drain(drain.since(), drain.by(), drain.emptied(), true));
+          return Optional.of(new Drain(drain.since(), drain.by(), drain.emptied(), true, null));
         });
+  }
+
+  /** Gives a drain an end, or begins one. Returns false, and changes nothing, for a removal. */
+  boolean setMaintenance(ServerId server, Instant until, String by) {
+    return table
+        .update(
+            server.value(),
+            before -> {
+              Drain drain = before.orElseGet(() -> new Drain(Instant.now(), by, null));
+              return drain.isRemoval()
+                  ? before
+                  : Optional.of(new Drain(drain.since(), by, drain.emptied(), false, until));
+            })
+        .filter(Drain::isRemoval)
+        .isEmpty();
+  }
+
+  /** Ends a maintenance, unless it lasts beyond that time. */
+  void clearMaintenance(ServerId server, Instant latest) {
+    table.update(
+        server.value(),
+        before ->
+            before.filter(
+                drain -> {
+                  Instant until = drain.maintenanceUntil();
+                  return until == null || until.isAfter(latest);
+                }));
   }
 
   /** Ends a drain: the server takes sessions again. */
@@ -99,7 +136,12 @@ final class DrainFlags implements AutoCloseable {
                 drain ->
                     (drain.emptied() == null) == (emptied == null)
                         ? drain
-                        : new Drain(drain.since(), drain.by(), emptied, drain.isRemoval())));
+                        : new Drain(
+                            drain.since(),
+                            drain.by(),
+                            emptied,
+                            drain.isRemoval(),
+                            drain.maintenanceUntil())));
   }
 
   @Override
@@ -108,10 +150,20 @@ final class DrainFlags implements AutoCloseable {
   }
 
   private static byte[] encode(Drain drain) {
-    Instant emptied = drain.emptied();
     return Json.bytes(
         new Written(
-            drain.by(), emptied == null ? null : emptied.toEpochMilli(), drain.isRemoval()));
+            drain.by(),
+            millis(drain.emptied()),
+            drain.isRemoval(),
+            millis(drain.maintenanceUntil())));
+  }
+
+  private static @Nullable Long millis(@Nullable Instant time) {
+    return time == null ? null : time.toEpochMilli();
+  }
+
+  private static @Nullable Instant time(@Nullable Long millis) {
+    return millis == null ? null : Instant.ofEpochMilli(millis);
   }
 
   /** The flag applies regardless of its content: older versions write none. */
@@ -119,12 +171,12 @@ final class DrainFlags implements AutoCloseable {
     Instant since = Instant.ofEpochMilli(znode.getStat().getCtime());
     try {
       Written written = Json.read(znode.getData(), Written.class);
-      Long millis = written.emptiedMillis();
       return new Drain(
           since,
           Objects.requireNonNullElse(written.by(), ""),
-          millis == null ? null : Instant.ofEpochMilli(millis),
-          written.removal());
+          time(written.emptiedMillis()),
+          written.removal(),
+          time(written.untilMillis()));
     } catch (IOException e) {
       return new Drain(since, "", null);
     }

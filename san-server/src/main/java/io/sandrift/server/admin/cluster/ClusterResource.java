@@ -154,6 +154,7 @@ public final class ClusterResource implements AdminResource {
   private ObjectNode server(Member member, PeerQuestions.Reply reply, List<String> problems) {
     ObjectNode view = Views.member(member);
     roles.of(member.id()).forEach(view.putArray("roles")::add);
+    addMaintenance(member.id(), view);
     JsonNode store = reply.view();
     if (store == null) {
       problems.add(reply.missing());
@@ -233,27 +234,41 @@ public final class ClusterResource implements AdminResource {
     members.forEach(member -> gone.remove(member.id()));
     gone.forEach(
         (server, names) -> {
-          boolean isRemoved = redundancies.isRemoved(server);
-          servers
-              .addObject()
-              .put("id", server.value())
-              .put("health", "gone")
-              .put("missing", "it isn't registered")
-              .put("removed", isRemoved);
+          addMaintenance(
+              server,
+              servers
+                  .addObject()
+                  .put("id", server.value())
+                  .put("health", "gone")
+                  .put("missing", "it isn't registered")
+                  .put("removed", redundancies.isRemoved(server)));
           problems.add(
               "server %s isn't registered, and holds %s of %s; %s"
                   .formatted(
                       server,
                       Words.counted(redundancies.replicasAt(server), "partition"),
                       Words.listed(names),
-                      isRemoved
-                          ? "it is being removed, see 'sandrift operation show remove-"
-                              + server
-                              + "'"
-                          : MissingDisk.isOne(server)
-                              ? "it stands for a data directory that an older one has replaced"
-                              : "start that server"));
+                      aboutAbsence(server)));
         });
+  }
+
+  private String aboutAbsence(ServerId server) {
+    if (redundancies.isRemoved(server)) {
+      return "it is being removed, see 'sandrift operation show remove-" + server + "'";
+    }
+    if (MissingDisk.isOne(server)) {
+      return "it stands for a data directory that an older one has replaced";
+    }
+    return redundancies
+        .maintenanceUntil(server)
+        .map(until -> "it is in maintenance until " + until)
+        .orElse("start that server");
+  }
+
+  private void addMaintenance(ServerId server, ObjectNode view) {
+    redundancies
+        .maintenanceUntil(server)
+        .ifPresent(until -> view.put("maintenanceUntil", until.toString()));
   }
 
   /** Risks that may be deliberate. They don't affect the health status. */

@@ -17,9 +17,14 @@ import io.sandrift.server.admin.query.ServerStatus;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
+import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.Redundancy;
+import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,11 +32,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** {@code /v1/servers}: the servers of the cluster, and emptying one of its sessions. */
+/** {@code /v1/servers}: the servers of the cluster, and their drains, maintenance and removal. */
 public final class ServersResource implements AdminResource {
 
   private static final Duration QUESTION_LIMIT = Duration.ofSeconds(5);
+  private static final Duration LONGEST_MAINTENANCE = Duration.ofDays(7);
 
+  /** The peer protocol of the first version that knows maintenance. */
+  private static final int MAINTENANCE_SINCE = 3;
+
+  private final InstantSource clock;
   private final Distribution distribution;
   private final ServerStatus status;
   private final ServerRemoval removal;
@@ -43,7 +53,9 @@ public final class ServersResource implements AdminResource {
       ServerStatus status,
       ServerRemoval removal,
       GoneServers gone,
-      RedundancyQuery redundancies) {
+      RedundancyQuery redundancies,
+      InstantSource clock) {
+    this.clock = clock;
     this.gone = Objects.requireNonNull(gone);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.distribution = Objects.requireNonNull(distribution);
@@ -59,6 +71,8 @@ public final class ServersResource implements AdminResource {
         .get("/v1/servers/{id}", Role.VIEWER, this::show)
         .post("/v1/servers/{id}/drain", Role.OPERATOR, exchange -> drain(exchange, true))
         .post("/v1/servers/{id}/undrain", Role.OPERATOR, exchange -> drain(exchange, false))
+        .put("/v1/servers/{id}/maintenance", Role.OPERATOR, this::beginMaintenance)
+        .delete("/v1/servers/{id}/maintenance", Role.OPERATOR, this::endMaintenance)
         .post("/v1/servers/{id}/remove", Role.OPERATOR, this::remove);
   }
 
@@ -68,11 +82,20 @@ public final class ServersResource implements AdminResource {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
     var servers = view.putArray("servers");
     status.members().forEach(member -> servers.add(view(member, sessions)));
+    distribution.maintenance().ends().keySet().stream()
+        .filter(gone::isGone)
+        .forEach(server -> servers.add(goneView(server)));
     exchange.answer(view);
   }
 
   private void show(Exchange exchange) {
-    exchange.answer(confirmedView(member(exchange).id(), ListRequest.mostNames(exchange)));
+    String id = exchange.path("id");
+    ServerId server =
+        distribution.maintenance().ends().keySet().stream()
+            .filter(each -> each.value().equals(id))
+            .findAny()
+            .orElseGet(() -> member(exchange).id());
+    exchange.answer(confirmedView(server, ListRequest.mostNames(exchange)));
   }
 
   private void drain(Exchange exchange, boolean drains) {
@@ -92,6 +115,51 @@ public final class ServersResource implements AdminResource {
     } else {
       exchange.answer(view(server, mostNames));
     }
+  }
+
+  private void beginMaintenance(Exchange exchange) {
+    int mostNames = ListRequest.mostNames(exchange);
+    ServerId server = known(exchange);
+    long seconds = exchange.body("seconds").integer("seconds");
+    if (seconds < 1 || seconds > LONGEST_MAINTENANCE.toSeconds()) {
+      throw new Problem(
+          422,
+          "a maintenance lasts from 1 s to %d days, not %d s; for longer, remove the server"
+              .formatted(LONGEST_MAINTENANCE.toDays(), seconds));
+    }
+    List<ServerId> older =
+        status.members().stream()
+            .filter(member -> !PeerVersions.knows(member, MAINTENANCE_SINCE))
+            .map(Member::id)
+            .toList();
+    if (!older.isEmpty()) {
+      throw new Problem(
+          409,
+          "the version of %s would rebuild the copies anyway; finish the upgrade, or use 'sandrift server drain'"
+              .formatted(Words.listed(older)));
+    }
+    Instant until = clock.instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(seconds + 1);
+    try {
+      if (!distribution.maintenance().begin(server, until, exchange.caller().name())) {
+        throw new Problem(
+            409,
+            "%s is being removed; 'sandrift server undrain %s' keeps it".formatted(server, server));
+      }
+    } catch (DistributionException e) {
+      throw new Problem(503, String.valueOf(e.getMessage()));
+    }
+    exchange.answer(confirmedView(server, mostNames));
+  }
+
+  private void endMaintenance(Exchange exchange) {
+    int mostNames = ListRequest.mostNames(exchange);
+    ServerId server = known(exchange);
+    try {
+      distribution.maintenance().end(server);
+    } catch (DistributionException e) {
+      throw new Problem(503, String.valueOf(e.getMessage()));
+    }
+    exchange.answer(view(server, mostNames));
   }
 
   private void remove(Exchange exchange) {
@@ -162,12 +230,7 @@ public final class ServersResource implements AdminResource {
     Optional<Member> member =
         status.members().stream().filter(each -> each.id().equals(server)).findFirst();
     if (member.isEmpty()) {
-      return JsonNodeFactory.instance
-          .objectNode()
-          .put("id", server.value())
-          .put("state", "gone")
-          .put("draining", distribution.isDraining(server))
-          .put("sessions", 0);
+      return goneView(server);
     }
     ObjectNode view =
         view(member.get(), DistributionCalls.within(distribution.lists().counts(), QUESTION_LIMIT));
@@ -185,6 +248,24 @@ public final class ServersResource implements AdminResource {
     return view;
   }
 
+  private ObjectNode goneView(ServerId server) {
+    return withMaintenance(
+        server,
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("id", server.value())
+            .put("state", "gone")
+            .put("draining", distribution.isDraining(server))
+            .put("sessions", 0));
+  }
+
+  private ObjectNode withMaintenance(ServerId server, ObjectNode view) {
+    redundancies
+        .maintenanceUntil(server)
+        .ifPresent(until -> view.put("maintenanceUntil", until.toString()));
+    return view;
+  }
+
   private ObjectNode view(Member member, Map<ServerId, Integer> sessions) {
     ServerId id = member.id();
     ServerLoad load = distribution.load().find(id);
@@ -199,6 +280,6 @@ public final class ServersResource implements AdminResource {
             "master",
             distribution.master().map(master -> master.getKey().equals(id)).orElse(false));
     member.services().stream().sorted().forEach(view.putArray("serviceClasses")::add);
-    return view;
+    return withMaintenance(id, view);
   }
 }

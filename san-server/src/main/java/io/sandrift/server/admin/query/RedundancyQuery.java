@@ -19,10 +19,12 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.Assessments;
+import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,6 +70,7 @@ public final class RedundancyQuery {
   private final CatalogMirror mirror;
   private final Assessments assessments = new Assessments();
   private final Predicate<ServerId> isRemoved;
+  private final Supplier<Map<ServerId, Instant>> maintenanceEnds;
 
   /**
    * Answers the others from now on.
@@ -81,12 +84,14 @@ public final class RedundancyQuery {
       HostedLineages volumes,
       Supplier<Map<String, Report>> own,
       Predicate<ServerId> isRemoved,
+      Supplier<Map<ServerId, Instant>> maintenanceEnds,
       PeerQuestions peers,
       Duration rebuildAfter) {
     this.mirror = mirror;
     this.status = status;
     this.volumes = volumes;
     this.isRemoved = isRemoved;
+    this.maintenanceEnds = maintenanceEnds;
     this.own = own;
     this.peers = peers;
     this.rebuildAfter = rebuildAfter;
@@ -99,7 +104,18 @@ public final class RedundancyQuery {
 
   /** Advice for the administrator; empty if the volume needs none. */
   public Optional<String> advice(Redundancy volume) {
-    return RedundancyWords.advice(volume, rebuildAfter, isRemoved);
+    return maintenance()
+        .advice(volume)
+        .or(() -> RedundancyWords.advice(volume, rebuildAfter, isRemoved));
+  }
+
+  public MaintenanceEffect maintenance() {
+    return new MaintenanceEffect(maintenanceEnds.get().keySet());
+  }
+
+  /** Empty unless the server is in maintenance. */
+  public Optional<Instant> maintenanceUntil(ServerId server) {
+    return Optional.ofNullable(maintenanceEnds.get().get(server));
   }
 
   /** Takes up the latest volumes and maps, if ZooKeeper answers soon. */

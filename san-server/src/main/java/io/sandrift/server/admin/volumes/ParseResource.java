@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.NewSize;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.text.Counts;
+import io.sandrift.volume.text.Durations;
 
 /** {@code /v1/parse}: reads typed values for the dashboard, with the commands' own parsers. */
 public final class ParseResource implements AdminResource {
@@ -49,7 +50,10 @@ public final class ParseResource implements AdminResource {
         Interval interval = Interval.parse(text);
         yield answer.put("value", interval.length().toSeconds()).put("name", interval.toString());
       }
-      default -> throw new Problem(404, "the kinds are size, new-size, rate, count and interval");
+      case "duration" -> answer.put("value", Durations.parse(text).toSeconds());
+      default ->
+          throw new Problem(
+              404, "the kinds are size, new-size, rate, count, duration and interval");
     };
   }
 }

@@ -1,10 +1,12 @@
 package io.sandrift.server.monitoring.alert;
 
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,6 +24,8 @@ public final class VolumeFindings {
   private static final int ROUNDS = 6;
 
   private final Supplier<List<Redundancy>> survey;
+  private final Supplier<MaintenanceEffect> maintenances;
+  private MaintenanceEffect maintenance = new MaintenanceEffect(Set.of());
   private final AtomicBoolean hasChanged = new AtomicBoolean(true);
   private List<Finding> findings = List.of();
   private long quietRounds;
@@ -29,8 +33,10 @@ public final class VolumeFindings {
   /**
    * @param survey returns at least the volumes that lack replicas; may ask other servers
    */
-  public VolumeFindings(Supplier<List<Redundancy>> survey) {
+  public VolumeFindings(
+      Supplier<List<Redundancy>> survey, Supplier<MaintenanceEffect> maintenances) {
     this.survey = survey;
+    this.maintenances = maintenances;
   }
 
   /** A map or a server has changed. On any thread. */
@@ -40,9 +46,12 @@ public final class VolumeFindings {
 
   /** The findings of the next round. */
   public List<Finding> next() {
-    quietRounds = hasChanged.getAndSet(false) ? 0 : quietRounds + 1;
+    MaintenanceEffect before = maintenance;
+    maintenance = maintenances.get();
+    quietRounds = hasChanged.getAndSet(false) || !maintenance.equals(before) ? 0 : quietRounds + 1;
     if (quietRounds == 0
-        || (!findings.isEmpty() && (quietRounds < ROUNDS || quietRounds % ROUNDS == 0))) {
+        || ((!findings.isEmpty() || !maintenance.servers().isEmpty())
+            && (quietRounds < ROUNDS || quietRounds % ROUNDS == 0))) {
       List<Redundancy> volumes = survey.get();
       findings =
           Stream.of(
@@ -60,7 +69,8 @@ public final class VolumeFindings {
                       AlertType.COPIES_MISSING,
                       "copies are missing of ",
                       volumes,
-                      each -> !each.isComplete() && each.copies() > 0))
+                      each ->
+                          !each.isComplete() && each.copies() > 0 && !maintenance.explains(each)))
               .flatMap(Optional::stream)
               .toList();
     }

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.volume.redundancy.MaintenanceEffect;
 import io.sandrift.volume.redundancy.Redundancy;
 import java.time.Duration;
 import java.util.List;
@@ -41,8 +42,11 @@ public final class RedundancyGauges {
   /**
    * @param volumes the worst first
    */
-  public static Measurements of(List<Redundancy> volumes) {
+  public static Measurements of(List<Redundancy> volumes, MaintenanceEffect maintenance) {
     Measurements gauges = new Measurements();
+    gauges.tell(
+        ServerMetrics.VOLUMES_IN_MAINTENANCE,
+        () -> volumes.stream().filter(maintenance::explains).count());
     for (Redundancy.State state : Redundancy.State.values()) {
       gauges.tell(
           ServerMetrics.VOLUMES,
@@ -50,6 +54,10 @@ public final class RedundancyGauges {
           () -> volumes.stream().filter(each -> each.state() == state).count());
     }
     for (Redundancy volume : volumes.subList(0, Math.min(MOST_VOLUMES, volumes.size()))) {
+      gauges.tell(
+          ServerMetrics.VOLUME_IN_MAINTENANCE,
+          volume.volume().name().value(),
+          () -> maintenance.explains(volume) ? 1 : 0);
       BY_VOLUME.forEach(
           (metric, number) ->
               gauges.tell(

@@ -3,6 +3,7 @@ package io.sandrift.server.replication.reconcile;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
 import java.util.List;
+import java.util.Set;
 
 /** What the reconciler knows of the servers. Asked on its thread. */
 public interface ClusterView {
@@ -15,6 +16,11 @@ public interface ClusterView {
 
   /** Whether it is being emptied for good, and not for maintenance. */
   boolean isRemoved(ServerId server);
+
+  /** The servers whose copies are waited for, however long they are away. */
+  default Set<ServerId> inMaintenance() {
+    return Set.of();
+  }
 
   /** Whether all servers, absent ones included, have a version that knows replicas. */
   boolean isUpgraded();

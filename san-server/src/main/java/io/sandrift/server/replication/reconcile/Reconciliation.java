@@ -67,6 +67,11 @@ final class Reconciliation {
   private final Set<ServerId> holders = new HashSet<>();
   private Topology servers = new Topology(Map.of(), Set.of(), Set.of(), Set.of());
 
+  private Set<ServerId> inMaintenance = Set.of();
+
+  /** Those in maintenance too, which {@link #servers} leaves out: they make no outage. */
+  private Set<ServerId> absent = Set.of();
+
   /** When a join last got on. */
   private OptionalLong copiedAt = OptionalLong.empty();
 
@@ -115,8 +120,9 @@ final class Reconciliation {
       // trusted.
       return false;
     }
-    outlook =
-        new ReconcileInputs(servers, absences.overdueAmong(servers.away(), now), orders.all());
+    Set<ServerId> overdue = new HashSet<>(absences.overdueAmong(absent, now));
+    overdue.removeAll(inMaintenance);
+    outlook = new ReconcileInputs(servers, overdue, orders.all());
     Round round = new Round(now);
     known.values().forEach(volume -> lookAt(volume, round));
     orders.tell(round.statuses);
@@ -125,7 +131,7 @@ final class Reconciliation {
     warnOfRoom(round);
     isAtRest =
         round.watched.isEmpty()
-            && servers.away().isEmpty()
+            && absent.isEmpty()
             && known.values().stream().allMatch(volume -> volume.wanted() == 1);
     return builds.begin(round.wishes, round.watched, servers) || round.hasActed;
   }
@@ -156,6 +162,9 @@ final class Reconciliation {
     away.addAll(volumes.known().holders());
     away.removeAll(present.keySet());
     away.removeIf(MissingDisk::isOne);
+    absent = Set.copyOf(away);
+    inMaintenance = cluster.inMaintenance();
+    away.removeAll(inMaintenance);
     Set<ServerId> draining =
         Stream.concat(present.keySet().stream(), away.stream())
             .filter(cluster::isDraining)
@@ -296,6 +305,7 @@ final class Reconciliation {
         overdue.add(server);
       }
     }
+    overdue.removeAll(inMaintenance);
     return overdue;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.redundancy.MaintenanceEffect;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -95,7 +96,8 @@ class AlertStateTest {
             () -> {
               surveys.incrementAndGet();
               return List.of();
-            });
+            },
+            () -> new MaintenanceEffect(Set.of()));
     for (int round = 0; round < 100; round++) {
       if (round == 50) {
         findings.changed();

@@ -53,6 +53,7 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   Map<VolumeId, Set<ServerId>> withoutRoom = Map.of();
   boolean isUpgraded = true;
   boolean isMending;
+  Set<ServerId> inMaintenance = Set.of();
   boolean isHeldBack;
   int questions;
 
@@ -190,6 +191,11 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
   @Override
   public boolean isRemoved(ServerId server) {
     return false;
+  }
+
+  @Override
+  public Set<ServerId> inMaintenance() {
+    return inMaintenance;
   }
 
   @Override

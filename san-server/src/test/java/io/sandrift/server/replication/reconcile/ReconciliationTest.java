@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sandrift.volume.repartition.Move;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,24 @@ class ReconciliationTest {
     primary.present.remove(id('b'));
     assertThat(primary.after(PATIENCE)).containsExactly("ab");
     assertThat(primary.after(1)).containsExactly("acb");
+  }
+
+  @Test
+  void aReplicaInMaintenanceIsReplacedOnlyWhenThatEnds() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/a");
+    primary.present.remove(id('b'));
+    primary.inMaintenance = Set.of(id('b'));
+    assertThat(primary.after(3 * PATIENCE)).containsExactly("ab");
+    primary.inMaintenance = Set.of();
+    assertThat(primary.after(1)).containsExactly("acb");
+  }
+
+  @Test
+  void aServerThatFailsDuringAnothersMaintenanceIsReplacedAsUsual() {
+    ModelPrimary primary = new ModelPrimary(2, 0, "ab/a", "ad/a");
+    primary.present.removeAll(Set.of(id('b'), id('d')));
+    primary.inMaintenance = Set.of(id('b'));
+    assertThat(primary.after(PATIENCE + 1)).containsExactly("ab", "acd");
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.sandrift.volume.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.cli.AdminMixin;
 import io.sandrift.volume.cli.TextTable;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,17 +28,29 @@ public final class ServerListCommand implements Runnable {
   }
 
   private static TextTable table(JsonNode answer) {
-    TextTable table =
-        TextTable.headed("SERVER", "STATE", "DRAINING", "SESSIONS", "PRESSURE", "MASTER", "PORTAL");
+    boolean hasMaintenance = answer.findValue("maintenanceUntil") != null;
+    List<String> heads =
+        new ArrayList<>(
+            List.of("SERVER", "STATE", "DRAINING", "SESSIONS", "PRESSURE", "MASTER", "PORTAL"));
+    if (hasMaintenance) {
+      heads.add("MAINTENANCE");
+    }
+    TextTable table = TextTable.headed(heads.toArray(String[]::new));
     for (JsonNode server : answer.path("servers")) {
-      table.row(
-          server.path("id").asText(),
-          server.path("state").asText(),
-          server.path("draining").asBoolean() ? "yes" : "no",
-          server.path("sessions").asText(),
-          "%.2f".formatted(server.path("pressure").asDouble()),
-          server.path("master").asBoolean() ? "yes" : "no",
-          server.path("portals").path(0).asText("-"));
+      List<String> cells =
+          new ArrayList<>(
+              List.of(
+                  server.path("id").asText(),
+                  server.path("state").asText(),
+                  server.path("draining").asBoolean() ? "yes" : "no",
+                  server.path("sessions").asText(),
+                  "%.2f".formatted(server.path("pressure").asDouble()),
+                  server.path("master").asBoolean() ? "yes" : "no",
+                  server.path("portals").path(0).asText("-")));
+      if (hasMaintenance) {
+        cells.add(server.has("maintenanceUntil") ? ServerMaintenanceCommand.end(server) : "-");
+      }
+      table.row(cells.toArray(String[]::new));
     }
     return table;
   }

@@ -1,7 +1,8 @@
-// Drain, undrain and remove servers.
+// Drain, undrain and remove servers, and put them into maintenance.
 import { get, send } from "../data/api.js";
-import { count, many } from "../ui/format.js";
-import { checkField } from "./fields.js";
+import { parseSeconds } from "../data/parse.js";
+import { count, many, time } from "../ui/format.js";
+import { checkField, textField } from "./fields.js";
 import { operationProgress } from "./progress.js";
 import { previewMoves } from "./repartition.js";
 
@@ -86,6 +87,61 @@ export const undrainServer = {
       async run() {
         await send("POST", `/v1/servers/${id}/undrain?names=5`);
         return { text: `${id} takes sessions again.` };
+      },
+    }),
+  }),
+};
+
+export const beginMaintenance = {
+  id: "maintenance",
+  label: "Maintenance",
+  role: "operator",
+  async open(id) {
+    const { servers } = await get("/v1/servers");
+    const isListed = servers.some((each) => each.id === id);
+    const server = isListed ? await get(`/v1/servers/${id}?names=5`) : { id };
+    return {
+      title: `Maintenance of ${id}`,
+      fields: [textField("length", "For", { value: "4h", hint: "From now, for example 90m or 4h; at most 7d" })],
+      async plan({ length }) {
+        const seconds = await parseSeconds(length);
+        const risks = stopRisks(server);
+        const before = server.maintenanceUntil ? time(server.maintenanceUntil) : "–";
+        return {
+          numbers: [["In maintenance until", before, time(Date.now() + 1000 * seconds)]],
+          warnings: risks,
+          notes: [
+            "Its sessions move away, and its copies are not rebuilt while it is stopped: its volumes have one copy less.",
+            "Those copies raise no alert. All other trouble does.",
+          ],
+          command: ["server", "maintenance", id, { for: length }],
+          async run() {
+            const begun = await send("PUT", `/v1/servers/${id}/maintenance?names=5`, { seconds });
+            return {
+              text: `${id} is in maintenance until ${time(begun.maintenanceUntil)}.`,
+              warnings: stopRisks(begun),
+              live: () => operationProgress(`drain-${id}`),
+            };
+          },
+        };
+      },
+    };
+  },
+};
+
+export const endMaintenance = {
+  id: "end-maintenance",
+  label: "End maintenance",
+  role: "operator",
+  open: (id) => ({
+    title: `End the maintenance of ${id}`,
+    plan: () => ({
+      numbers: [["Takes new sessions", "no", "yes"]],
+      notes: ["If it isn't running, its copies are rebuilt at other servers as after any failure."],
+      command: ["server", "maintenance", id, { end: true }],
+      async run() {
+        await send("DELETE", `/v1/servers/${id}/maintenance?names=5`);
+        return { text: `The maintenance of ${id} is over.` };
       },
     }),
   }),

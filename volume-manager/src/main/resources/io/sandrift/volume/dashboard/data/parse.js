@@ -6,6 +6,7 @@ const parse = (kind, text) => get(withQuery(`/v1/parse/${kind}`, { text }));
 export const parseSize = async (text) => (await parse("size", text)).value;
 export const parseRate = async (text) => (await parse("rate", text)).value;
 export const parseCount = async (text) => (await parse("count", text)).value;
+export const parseSeconds = async (text) => (await parse("duration", text)).value;
 
 /** Takes 20GiB, or +5GiB. */
 export async function parseNewSize(text, presentBytes) {

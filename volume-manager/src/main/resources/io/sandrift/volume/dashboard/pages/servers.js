@@ -1,6 +1,13 @@
 // The servers as cards, and one server.
 import { actionButton } from "../actions/dialog.js";
-import { drainServer, removeServer, stopRisks, undrainServer } from "../actions/servers.js";
+import {
+  beginMaintenance,
+  drainServer,
+  endMaintenance,
+  removeServer,
+  stopRisks,
+  undrainServer,
+} from "../actions/servers.js";
 import { readCapacity, readServers, serverIds } from "../data/cluster.js";
 import { loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
@@ -28,16 +35,19 @@ import {
 
 const CHART_SECONDS = 300;
 
-const badges = ({ state, roles = [] }) => [
+const badges = ({ state, maintenanceUntil, roles = [] }) => [
   stateBadge(state),
+  maintenanceUntil && badge("maintenance", "info"),
   state !== "gone" && roles.filter((role) => role !== "draining").map((role) => badge(role, "info")),
 ];
 
-function buttons({ id, state, load, removed }) {
-  if (state === "gone") return !removed && actionButton(removeServer, id);
+function buttons({ id, state, load, removed, maintenanceUntil }) {
+  if (maintenanceUntil) return [actionButton(endMaintenance, id), actionButton(beginMaintenance, id)];
+  if (state === "gone") return !removed && [actionButton(beginMaintenance, id), actionButton(removeServer, id)];
   return (
     load && [
       actionButton(load.draining ? undrainServer : drainServer, id),
+      serverIds().length > 1 && actionButton(beginMaintenance, id),
       serverIds().length > 1 && actionButton(removeServer, id),
     ]
   );
@@ -57,7 +67,11 @@ function pressure(load) {
   );
 }
 
-function activity({ id, state, load, missing, removed }) {
+function activity({ id, state, load, missing, removed, maintenanceUntil }) {
+  const maintenance =
+    maintenanceUntil &&
+    notice("warn", `It is in maintenance until ${time(maintenanceUntil)}. Its copies are not rebuilt meanwhile.`);
+  if (maintenance && !load) return maintenance;
   if (removed) return notice("warn", "It is being removed: its copies are made anew at other servers.");
   if (state === "gone")
     return notice(
@@ -66,6 +80,7 @@ function activity({ id, state, load, missing, removed }) {
     );
   if (!load) return soft(missing ?? "Waiting for its first sample.");
   return [
+    maintenance,
     missing && notice("warn", missing),
     pressure(load),
     facts({

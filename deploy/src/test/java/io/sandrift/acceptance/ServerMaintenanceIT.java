@@ -1,0 +1,52 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.cli.ExitCode;
+import java.nio.file.Path;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("S12")
+class ServerMaintenanceIT {
+  @TempDir private Path directory;
+
+  @Test
+  void aServersCopiesAreRebuiltOnlyOnceItsMaintenanceIsOver() throws Exception {
+    try (TestingServer zookeeper = new TestingServer();
+        RestartableNode a = node("a", zookeeper);
+        RestartableNode b = node("b", zookeeper);
+        RestartableNode c = node("c", zookeeper)) {
+      a.launch();
+      c.launch();
+      b.start();
+      a.awaitStarted();
+      c.awaitStarted();
+      a.eventually("server list", "(?sm)^a .*^b .*^c ");
+      a.run("volume create db --size 6MiB --partitions 6 --replicas 2");
+      a.eventually("volume show db", "every partition has 2 copies in sync");
+      a.run(ExitCode.USAGE, "server maintenance b --for 8d");
+
+      assertThat(a.run("server maintenance b --for 4h"))
+          .contains("b is drained", "no volume depends on b", "(4 h)");
+      b.close();
+
+      a.eventually("server list", "(?m)^b +gone +yes .*until");
+      c.eventually("cluster status", "(?s)b isn't registered.*in maintenance.*not rebuilt");
+      assertThat(a.run("volume map db")).containsPattern("\\bb\\b");
+
+      a.run("server maintenance b --for 1s");
+
+      a.eventually("volume show db", "every partition has 2 copies in sync");
+      a.eventually("server list", "\\A(?s)(?!.*until)");
+    }
+  }
+
+  private RestartableNode node(String id, TestingServer zookeeper) throws Exception {
+    return new RestartableNode(directory.resolve(id), id, zookeeper.getConnectString())
+        .with(ServerSettings.REPLICATION_REBUILD_AFTER, "1s");
+  }
+}

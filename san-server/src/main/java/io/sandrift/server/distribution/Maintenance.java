@@ -1,0 +1,78 @@
+package io.sandrift.server.distribution;
+
+import io.sandrift.load.membership.ServerId;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The servers that are in maintenance. That is a drain with an end, during which the others wait
+ * for the server's copies and don't rebuild them.
+ *
+ * <p>Safe for all threads. Reads never block. Changes wait for ZooKeeper, and throw {@link
+ * DistributionException} if they fail.
+ */
+public final class Maintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+
+  private final DrainFlags flags;
+  private final InstantSource clock;
+
+  Maintenance(DrainFlags flags, InstantSource clock) {
+    this.flags = flags;
+    this.clock = clock;
+  }
+
+  /** When each maintenance ends. One whose time is over is left out, also without ZooKeeper. */
+  public SortedMap<ServerId, Instant> ends() {
+    Instant now = clock.instant();
+    SortedMap<ServerId, Instant> ends = new TreeMap<>();
+    flags
+        .all()
+        .forEach(
+            (server, drain) -> {
+              Instant until = drain.maintenanceUntil();
+              if (until != null && until.isAfter(now)) {
+                ends.put(server, until);
+              }
+            });
+    return ends;
+  }
+
+  /**
+   * Begins a maintenance, or gives it a new end. It replaces a plain drain.
+   *
+   * @return false if the server is being removed; nothing has changed then
+   */
+  public boolean begin(ServerId server, Instant until, String by) {
+    return flags.setMaintenance(server, until, by);
+  }
+
+  /** Ends a maintenance with its drain. Leaves a plain drain or a removal as it is. */
+  public void end(ServerId server) {
+    flags.clearMaintenance(server, Instant.MAX);
+  }
+
+  /** Ends those whose time is over. Every server does so. Returns whether any is left. */
+  boolean endOverdue() {
+    boolean isAnyLeft = false;
+    for (Map.Entry<ServerId, Drain> drain : flags.all().entrySet()) {
+      Optional<Instant> until = Optional.ofNullable(drain.getValue().maintenanceUntil());
+      isAnyLeft |= until.isPresent();
+      if (until.filter(end -> !end.isAfter(clock.instant())).isPresent()) {
+        try {
+          flags.clearMaintenance(drain.getKey(), clock.instant());
+          LOG.info("The maintenance of {} is over", drain.getKey());
+        } catch (DistributionException e) {
+          LOG.debug("The maintenance of {} is ended later: {}", drain.getKey(), e.getMessage());
+        }
+      }
+    }
+    return isAnyLeft;
+  }
+}

@@ -1,0 +1,142 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OperationWatch;
+import io.sandrift.volume.cli.Terminal;
+import io.sandrift.volume.cli.repartition.RepartitionCommand;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that drain a server, and their wait for its sessions and data. */
+final class DrainProgress {
+
+  private static final long LOOK_MILLIS = 500;
+
+  @Option(names = "--no-wait", description = "Only begin; 'server list' shows what is left.")
+  private boolean isImpatient;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long to wait (default ${DEFAULT-VALUE}).",
+      defaultValue = "600")
+  private int timeoutSeconds = 600;
+
+  @Option(
+      names = "--move-data",
+      negatable = true,
+      description =
+          "Move the volumes that have their only copy there, too (default: ask at a terminal).")
+  private @Nullable Boolean movesData;
+
+  private String server = "";
+  private PrintWriter out = new PrintWriter(Writer.nullWriter());
+
+  /**
+   * Reports on a drain that has begun, and returns the server as it was last seen.
+   *
+   * @param begun the server, as the request that began the drain has returned it
+   */
+  JsonNode follow(AdminClient client, JsonNode begun, PrintWriter report, PrintWriter err) {
+    server = begun.path("id").asText();
+    out = report;
+    String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
+    JsonNode drained = awaitSessions(client, path, begun);
+    tellWhoNeedsIt(drained);
+    JsonNode volumes = drained.path("onlyCopyOf");
+    if (volumes.isEmpty()) {
+      return drained;
+    }
+    if (!wantsMove()) {
+      tell("'sandrift server drain " + server + " --move-data' moves them to other servers");
+      return drained;
+    }
+    ObjectNode plan = JsonNodeFactory.instance.objectNode().set("volumes", volumes);
+    plan.putArray("remove").add(server);
+    long id = client.post(RepartitionCommand.PLANS, plan).path("id").asLong();
+    tell("plan " + id + " moves them; 'sandrift repartition status' shows it");
+    if (!isImpatient) {
+      new OperationWatch(client, err).untilDone("/v1/operations/repartition-" + id);
+      drained = client.get(path);
+      tellWhoNeedsIt(drained);
+    }
+    return drained;
+  }
+
+  private boolean wantsMove() {
+    if (movesData != null) {
+      return movesData;
+    }
+    return !isImpatient
+        && Terminal.console()
+            .filter(console -> Terminal.agrees(console, "Move them to other servers now?"))
+            .isPresent();
+  }
+
+  private void tellWhoNeedsIt(JsonNode drained) {
+    JsonNode only = drained.path("onlyCopyOf");
+    JsonNode writes = drained.path("neededForWritesOf");
+    if (!writes.isEmpty()) {
+      tell("while " + server + " is stopped, writes wait for min-in-sync in: " + listed(writes));
+    }
+    if (!only.isEmpty()) {
+      tell(
+          server
+              + " has the only copy in sync of data that its stop would take away, in: "
+              + listed(only));
+    } else if (only.isArray() && writes.isEmpty()) {
+      tell("no volume depends on " + server + ": its stop takes no data away");
+    }
+  }
+
+  private static String listed(JsonNode names) {
+    return Words.listed(names.valueStream().map(JsonNode::asText).toList());
+  }
+
+  private void tell(String line) {
+    out.println(Visible.line(line));
+    out.flush();
+  }
+
+  /** Returns the server as it was last seen. */
+  private JsonNode awaitSessions(AdminClient client, String path, JsonNode first) {
+    JsonNode answer = first;
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    long before = -1;
+    while (true) {
+      long left = answer.path("sessions").asLong();
+      if (left != before) {
+        tell(
+            left == 0
+                ? server + " is drained: it serves no sessions and takes no new ones"
+                : server + " is being drained: " + left + " sessions are left");
+        before = left;
+      }
+      if (left == 0 || isImpatient) {
+        return answer;
+      }
+      if (System.nanoTime() - end > 0) {
+        throw new CommandFailure(
+            ExitCode.FAILURE, left + " sessions are left; draining goes on in the background");
+      }
+      try {
+        Thread.sleep(LOOK_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return answer;
+      }
+      answer = client.get(path);
+    }
+  }
+}

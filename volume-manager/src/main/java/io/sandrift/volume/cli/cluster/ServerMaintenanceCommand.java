@@ -1,0 +1,107 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Durations;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift server maintenance}. */
+@Command(
+    name = "maintenance",
+    description = {
+      "Drain a server for a while, and keep the others from rebuilding its copies.",
+      "Its missing copies raise no alert meanwhile; all other trouble does."
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such server",
+      "4:it is being removed, an upgrade is under way, or data can't be moved now",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {
+      "  sandrift server maintenance server-2 --for 4h",
+      "  sandrift server maintenance server-2 --for 4h --move-data",
+      "  sandrift server maintenance server-2 --end"
+    })
+public final class ServerMaintenanceCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "ID", description = "The server.")
+  private String server = "";
+
+  @Option(
+      names = "--for",
+      paramLabel = "TIME",
+      description = "How long from now, such as 90m or 4h; at most 7d. Repeat it to extend.")
+  private @Nullable String length;
+
+  @Option(names = "--end", description = "End it now: the server takes sessions again.")
+  private boolean isEnd;
+
+  @Mixin private DrainProgress drain = new DrainProgress();
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    if (isEnd == (length != null)) {
+      throw new ParameterException(
+          shared.command().commandLine(), "give either --for with a time, such as 4h, or --end");
+    }
+    String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server);
+    JsonNode answer =
+        length == null ? shared.connect().delete(path + "/maintenance") : begin(path, length);
+    shared.print(answer, () -> table(answer));
+  }
+
+  private JsonNode begin(String path, String typed) {
+    long seconds;
+    try {
+      seconds = Durations.parse(typed).toSeconds();
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(shared.command().commandLine(), "--for: " + e.getMessage(), e);
+    }
+    AdminClient client = shared.connect();
+    JsonNode begun =
+        client.put(
+            path + "/maintenance", JsonNodeFactory.instance.objectNode().put("seconds", seconds));
+    return drain.follow(
+        client,
+        begun,
+        shared.format() == OutputFormat.table
+            ? shared.command().commandLine().getOut()
+            : shared.err(),
+        shared.err());
+  }
+
+  private static TextTable table(JsonNode server) {
+    return TextTable.ofPairs()
+        .row("Server", server.path("id").asText())
+        .row("Maintenance", server.has("maintenanceUntil") ? end(server) : "none")
+        .row("Draining", server.path("draining").asBoolean() ? "yes" : "no");
+  }
+
+  /** When a server's maintenance ends, in words. */
+  static String end(JsonNode server) {
+    Instant until = Instant.parse(server.path("maintenanceUntil").asText());
+    Duration left = Duration.between(Instant.now(), until);
+    return "until %s (%s)"
+        .formatted(until, Words.rounded(left.isNegative() ? Duration.ZERO : left));
+  }
+}
