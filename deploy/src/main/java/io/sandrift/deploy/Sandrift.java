@@ -17,6 +17,7 @@ import io.sandrift.volume.cli.cluster.LoadCommand;
 import io.sandrift.volume.cli.cluster.OperationCommand;
 import io.sandrift.volume.cli.cluster.ServerDrainCommand;
 import io.sandrift.volume.cli.cluster.ServerListCommand;
+import io.sandrift.volume.cli.cluster.ServerMaintenanceCommand;
 import io.sandrift.volume.cli.cluster.ServerRemoveCommand;
 import io.sandrift.volume.cli.cluster.ServerUndrainCommand;
 import io.sandrift.volume.cli.cluster.StoreCommand;
@@ -117,6 +118,7 @@ public final class Sandrift implements Runnable {
         .addSubcommand(new ServerListCommand())
         .addSubcommand(new ServerDrainCommand())
         .addSubcommand(new ServerUndrainCommand())
+        .addSubcommand(new ServerMaintenanceCommand())
         .addSubcommand(new ServerRemoveCommand());
   }
 

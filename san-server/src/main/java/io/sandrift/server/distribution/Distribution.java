@@ -87,6 +87,7 @@ public final class Distribution
   private final PeerRpc rpc;
   private final PolicyTable policies;
   private final DrainFlags drains;
+  private final Maintenance maintenance;
   private final MasterElection election;
   private final Intakes intakes;
   private final Allocator allocator;
@@ -126,6 +127,7 @@ public final class Distribution
     this.designations = new DesignationLog(zookeeper, waiting);
     this.policies = new PolicyTable(zookeeper, this::policyChanged);
     this.drains = new DrainFlags(zookeeper);
+    this.maintenance = new Maintenance(drains, clock);
     this.election = new MasterElection(zookeeper, environment.self(), waiting, this::elected);
     this.allocator = new Allocator(environment, policies::of, clock);
     this.intakes =
@@ -182,6 +184,7 @@ public final class Distribution
   /** Takes part from now on. ZooKeeper need not answer yet. */
   public void start() throws Exception {
     policies.start();
+    drains.onChange(waiting.whileNeeded(Duration.ofSeconds(1), maintenance::endOverdue)::wake);
     drains.start(thread.whileNeeded(Duration.ofSeconds(1), draining::goOn)::wake);
     designations.start();
     intakes.start();
@@ -720,6 +723,10 @@ public final class Distribution
   /** As {@link #drain}, for good: once it has stopped, nobody waits for its replicas. */
   public void remove(ServerId server, String by) {
     drains.setRemoval(server, by);
+  }
+
+  public Maintenance maintenance() {
+    return maintenance;
   }
 
   /** Whether a server was removed, and not undrained since. */

@@ -150,10 +150,18 @@ record AdminStage(
                   return !storage.store().health().isWorking();
                 }),
             distribution::isRemoved,
+            distribution.maintenance()::ends,
             questions,
             settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
     load.measurements().tell(ServerMetrics.REPLICA_COPIED, volumes.replication()::copiedBytes);
     load.measurements().tell(ServerMetrics.TAKEOVERS, volumes.replication()::takeovers);
+    load.measurements()
+        .tell(
+            ServerMetrics.SERVERS_OFF_FOR_MAINTENANCE,
+            () ->
+                redundancies.maintenance().servers().stream()
+                    .filter(server -> !cluster.servers().contains(server))
+                    .count());
     GoneServers gone = new GoneServers(storage.zookeeper(), status, redundancies, usageQuery);
     ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
@@ -173,7 +181,7 @@ record AdminStage(
                 volumes,
                 status,
                 link,
-                new VolumeFindings(redundancies::all),
+                new VolumeFindings(redundancies::all, redundancies::maintenance),
                 clock));
     ZooKeeperUsers users = parts.add(new ZooKeeperUsers(storage.zookeeper()));
     users.start();
@@ -272,7 +280,7 @@ record AdminStage(
             new CapacityResource(history.capacity(), history::keepers, questions),
             new AlertsResource(history.alerts()),
             new PoliciesResource(distribution, cluster.portals().targets()),
-            new ServersResource(distribution, status, removal, gone, redundancies),
+            new ServersResource(distribution, status, removal, gone, redundancies, clock),
             new RepartitionResource(repartitioner, catalog),
             new LoadResource(load, load::trend, load::nodeReports),
             parts.add(
@@ -283,7 +291,10 @@ record AdminStage(
             new MetricsResource(
                 new PrometheusPage(
                     load.measurements(),
-                    () -> QosGauges.addTo(RedundancyGauges.of(redundancies.all()), qos))),
+                    () ->
+                        QosGauges.addTo(
+                            RedundancyGauges.of(redundancies.all(), redundancies.maintenance()),
+                            qos))),
             new HealthResource(new Readiness(status, redundancies)),
             new ClusterResource(
                     status,

@@ -8,6 +8,7 @@ import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.KnownVersions;
 import io.sandrift.server.replication.repair.BlockRepairer;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** What the reconciler knows of the servers. */
@@ -45,6 +46,11 @@ record NodeClusterView(
   @Override
   public boolean isRemoved(ServerId server) {
     return distribution.isRemoved(server);
+  }
+
+  @Override
+  public Set<ServerId> inMaintenance() {
+    return distribution.maintenance().ends().keySet();
   }
 
   @Override

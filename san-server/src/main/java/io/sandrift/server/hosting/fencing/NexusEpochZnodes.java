@@ -180,6 +180,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   /** Forgets the nexuses of a deleted volume whose lineage lives on. Blocks. */
   public void forget(VolumeId lineage, NexusScope scope) {
     try {
+      zookeeper.delete().quietly().forPath(WritingHosts.path(lineage, scope));
       for (String nexus : zookeeper.getChildren().forPath(path(lineage))) {
         if (scope.contains(nexus)) {
           zookeeper.delete().quietly().forPath(path(lineage) + "/" + nexus);
@@ -197,6 +198,7 @@ public final class NexusEpochZnodes implements NexusEpochs {
   /** Forgets all nexuses of a lineage whose last volume was deleted. Blocks. */
   public void forget(VolumeId volume) {
     try {
+      zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(WritingHosts.path(volume));
       zookeeper.delete().quietly().deletingChildrenIfNeeded().forPath(NEXUSES + "/" + volume);
     } catch (Exception e) {
       if (e instanceof InterruptedException) {

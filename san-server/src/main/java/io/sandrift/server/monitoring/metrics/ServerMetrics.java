@@ -242,6 +242,27 @@ public final class ServerMetrics {
   public static final Metric VOLUME_COPIES_WANTED =
       gauge("sandrift_volume_copies_wanted", "", "volume", "Copies that it should have.");
 
+  public static final Metric VOLUME_IN_MAINTENANCE =
+      gauge(
+          "sandrift_volume_in_maintenance",
+          "",
+          "volume",
+          "1 if it lacks only copies at servers in maintenance, else 0.");
+
+  public static final Metric VOLUMES_IN_MAINTENANCE =
+      gauge(
+          "sandrift_volumes_in_maintenance",
+          "",
+          null,
+          "Volumes that lack only copies at servers in maintenance.");
+
+  public static final Metric SERVERS_OFF_FOR_MAINTENANCE =
+      gauge(
+          "sandrift_servers_off_for_maintenance",
+          "",
+          null,
+          "Servers that are in maintenance, and don't run.");
+
   public static final Metric VOLUME_MIN_IN_SYNC =
       gauge("sandrift_volume_min_in_sync", "", "volume", "Copies below which its writes wait.");
 

@@ -508,6 +508,7 @@ class AdminServerTest {
                 volumes,
                 Map::of,
                 server -> false,
+                Map::of,
                 new PeerQuestions(peers),
                 Duration.ofMinutes(15)),
             new LineageLookup(volumes, Lineage::plain, List::of),
