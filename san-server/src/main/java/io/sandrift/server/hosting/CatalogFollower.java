@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +56,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   // ---- Touched by the thread only.
 
-  /** Volumes that could not be brought up to date the last time. */
+  /** The keys of the volumes that could not be brought up to date the last time. */
   private final Set<VolumeName> failed = new HashSet<>();
 
   /** Volumes whose retry is scheduled. */
@@ -153,10 +154,10 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
   }
 
   /** See {@link Hosting#catchUp}. */
-  CompletableFuture<Void> catchUp(VolumeName name) {
+  CompletableFuture<Void> catchUp(VolumeName target) {
     return CompletableFuture.runAsync(
         () -> {
-          Volume volume = read(name);
+          Volume volume = read(target, catalog::findByTarget);
           if (volume != null) {
             online
                 .lineage(volume.lineage())
@@ -235,15 +236,16 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     }
   }
 
-  /** The names that stand for another volume here than in the catalog, or for none. */
+  /** The keys that stand for another volume here than in the catalog, or for none. */
   private Set<VolumeName> compare() {
     Map<VolumeName, VolumeId> here = new HashMap<>();
-    online.all().forEach(volume -> here.put(volume.name(), volume.id()));
+    online.all().forEach(volume -> here.put(volume.key(), volume.id()));
     Set<VolumeName> differing = new HashSet<>();
     Set<VolumeId> listed = listedIds();
-    for (VolumeName name : catalog.names()) {
+    for (VolumeName name : catalog.keys()) {
       VolumeId known = here.remove(name);
-      Volume there = known != null && listed.contains(known) ? null : read(name);
+      Volume there =
+          known != null && listed.contains(known) ? null : read(name, catalog::findByKey);
       if (there != null && !there.id().equals(known)) {
         differing.add(name);
       }
@@ -265,9 +267,9 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
    * Null if there is no such volume, or its record can't be read, which must not keep other volumes
    * offline.
    */
-  private @Nullable Volume read(VolumeName name) {
+  private @Nullable Volume read(VolumeName name, Function<VolumeName, Optional<Volume>> lookup) {
     try {
-      return catalog.find(name).orElse(null);
+      return lookup.apply(name).orElse(null);
     } catch (UnreadableVolumeException e) {
       log.debug("Volume '{}' is left as it is: {}", name, e.getMessage());
       return null;
@@ -278,7 +280,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     Set<VolumeName> untold = new HashSet<>(differing);
     untold.removeAll(failed);
     for (VolumeName name : differing) {
-      Volume volume = read(name);
+      Volume volume = read(name, catalog::findByKey);
       if (volume == null) {
         failed.remove(name);
       } else {
@@ -288,7 +290,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     // Deleted, and never online here.
     hosted.volumes().stream()
         .filter(volume -> online.find(volume.id()).isEmpty())
-        .map(Volume::name)
+        .map(Volume::key)
         .filter(name -> !failed.contains(name))
         .forEach(untold::add);
     if (!untold.isEmpty()) {
@@ -301,43 +303,61 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   private void update(Volume volume) {
     try {
-      Optional<Volume> namesake =
-          online
-              .find(volume.name())
-              .map(PublishedLun::volume)
-              .filter(other -> !isSame(other, volume));
-      if (namesake.isPresent()) {
-        if (catalog.find(volume.name()).filter(now -> isSame(now, volume)).isEmpty()) {
+      List<Volume> others = online.inTheWayOf(volume);
+      if (!others.isEmpty()) {
+        if (current(volume).filter(now -> now.targetName().equals(volume.targetName())).isEmpty()) {
           // The notification is out of date.
           return;
         }
-        end(namesake.get());
+        others.forEach(this::makeWay);
       }
-      if (!volume.lineage().equals(volume.id()) && online.find(volume.id()).isEmpty()) {
+      if (arrivesWithData(volume)) {
         beforeClone.run();
       }
       lifecycle.bringUpToDate(volume);
-      failed.remove(volume.name());
+      failed.remove(volume.key());
     } catch (Throwable e) {
       // Errors as well, such as a class that can't be loaded.
       hasFailed(volume, e);
     }
   }
 
+  /**
+   * Withdraws a volume whose key or target has gone to another, before the catalog reports that.
+   */
+  private void makeWay(Volume other) {
+    current(other)
+        .ifPresentOrElse(
+            now -> {
+              lifecycle.withdrawIfOutdated(now);
+              submit(() -> current(other).ifPresent(this::update));
+            },
+            () -> end(other));
+  }
+
+  private Optional<Volume> current(Volume volume) {
+    return catalog.findByKey(volume.key()).filter(now -> now.id().equals(volume.id()));
+  }
+
+  /** Whether it is a new clone, or has just left the trash. */
+  private boolean arrivesWithData(Volume volume) {
+    int restores = volume.status().restores();
+    return online
+        .find(volume.id())
+        .map(known -> known.volume().status().restores() < restores)
+        .orElse(volume.isClone() || restores > 0);
+  }
+
   private void hasFailed(Volume volume, Throwable cause) {
-    boolean isNews = failed.add(volume.name());
+    boolean isNews = failed.add(volume.key());
     if (cause instanceof CatalogException) {
       log.warn("Volume '{}' isn't online yet: {}", volume.name(), cause.getMessage());
-      retry(volume.name());
+      retry(volume.key());
     } else if (isNews) {
       log.error("Volume '{}' can't be presented; it is tried again", volume.name(), cause);
     } else {
       log.debug("Volume '{}' still can't be presented", volume.name(), cause);
     }
-  }
-
-  private static boolean isSame(Volume one, Volume other) {
-    return one.id().equals(other.id());
   }
 
   private void retry(VolumeName name) {
@@ -349,7 +369,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
         () -> {
           retried.remove(name);
           try {
-            catalog.find(name).ifPresent(this::update);
+            catalog.findByKey(name).ifPresent(this::update);
           } catch (CatalogException e) {
             retry(name);
           }
@@ -358,7 +378,7 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
 
   private void end(Volume volume) {
     lifecycle.end(volume);
-    failed.remove(volume.name());
+    failed.remove(volume.key());
     log.info("Volume '{}' is gone", volume.name());
   }
 }

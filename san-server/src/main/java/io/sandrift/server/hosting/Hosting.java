@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
@@ -84,8 +85,8 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    * Presents the catalog's volumes, frees those deleted while this server was down, and follows the
    * catalog from then on.
    *
-   * @param beforeClone runs before each later clone is presented. It may block; if it throws, the
-   *     clone is tried again
+   * @param beforeClone runs before each later clone or restored volume is presented. It may block;
+   *     if it throws, the clone is tried again
    * @throws io.sandrift.volume.catalog.CatalogException if the catalog can't be read
    */
   public void start(Runnable beforeClone) {
@@ -140,6 +141,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   public CompletableFuture<IoStatus> flush(VolumeId lineage) {
     return online
         .find(lineage)
+        .filter(disk -> !disk.volume().isDeleted())
         .or(() -> online.known().find(lineage).flatMap(known -> online.find(known.spec().name())))
         .filter(disk -> disk.opened().filter(OpenLun::use).isEmpty())
         .map(disk -> openDisk(disk).thenCompose(opened -> online.flush(lineage)))
@@ -184,6 +186,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   public Served served(VolumeId id) {
     return online
         .find(id)
+        .filter(disk -> disk.disk().hasTarget())
         .map(this::served)
         .orElseGet(() -> new Served(false, List.of(), store.allocatedBytes(id), 0, 1));
   }
@@ -218,9 +221,11 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return online.awaitPublished(name, isPublished, timeout);
   }
 
-  /** Reads a volume and its lineage, and presents any of their disks that are missing. */
-  CompletableFuture<Void> catchUp(VolumeName name) {
-    return follower.catchUp(name);
+  /**
+   * Reads the volume of a target and its lineage, and presents any of their disks that are missing.
+   */
+  CompletableFuture<Void> catchUp(VolumeName target) {
+    return follower.catchUp(target);
   }
 
   @Override

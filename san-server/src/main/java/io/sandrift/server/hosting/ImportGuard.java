@@ -8,6 +8,7 @@ import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.server.iscsi.login.Authentication;
 import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,7 +48,8 @@ public final class ImportGuard implements TargetGuard {
   private boolean keepsOut(VolumeId volume, Target target, String initiator) {
     ImportMark mark = marks.cached(volume).orElse(null);
     return mark != null
-        && target.name().equals(mark.volume().targetName())
+        // A snapshot has a colon in the last part of its name, and so is no volume's target.
+        && VolumeName.ofTarget(target.name()).isPresent()
         && !IscsiName.normalised(initiator).equals(mark.initiator())
         && !lists.isPass(volume, initiator);
   }

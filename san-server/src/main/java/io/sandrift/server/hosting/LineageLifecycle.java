@@ -68,16 +68,21 @@ final class LineageLifecycle {
     return List.copyOf(members.getOrDefault(lineage, Map.of()).values());
   }
 
-  /** The volume counts for its lineage's spec from now on, unless a newer version does. */
-  void count(Volume volume) {
+  /**
+   * The volume counts for its lineage's spec from now on, unless a newer version does. Returns the
+   * one that counts.
+   */
+  Volume count(Volume volume) {
     deserted.remove(volume.lineage());
     Map<VolumeId, Volume> its = members.computeIfAbsent(volume.lineage(), id -> new TreeMap<>());
     keepsAllOpen = members.size() <= keptOpen;
     Volume before = its.get(volume.id());
-    if (before == null || before.version() < volume.version()) {
-      its.put(volume.id(), volume);
-      renewSpec(volume.lineage());
+    if (before != null && before.version() >= volume.version()) {
+      return before;
     }
+    its.put(volume.id(), volume);
+    renewSpec(volume.lineage());
+    return volume;
   }
 
   /** Whether there are so few lineages that none is closed. On any thread. */

@@ -4,7 +4,6 @@ import io.sandrift.server.hosting.fencing.NexusScope;
 import io.sandrift.server.hosting.lun.UnitName;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
-import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Branch;
 import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.Point;
@@ -43,7 +42,12 @@ record LunSpec(Volume volume, @Nullable Point snapshot) {
   }
 
   String targetName() {
-    return VolumeName.TARGET_PREFIX + name();
+    return snapshot == null ? volume.targetName() : volume.targetName(snapshot.name());
+  }
+
+  /** Whether hosts can reach it. A deleted volume has no target, but its kept snapshots may. */
+  boolean hasTarget() {
+    return snapshot == null ? !volume.isDeleted() : !volume.isUnusable();
   }
 
   long sizeBytes() {
@@ -55,7 +59,7 @@ record LunSpec(Volume volume, @Nullable Point snapshot) {
   }
 
   UnitName unitName() {
-    return new UnitName(volume.name(), snapshot == null ? 0 : snapshot.number());
+    return new UnitName(volume.key(), snapshot == null ? 0 : snapshot.number());
   }
 
   NexusScope nexuses() {

@@ -5,6 +5,7 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.KnownLineages;
+import io.sandrift.server.hosting.trash.TrashSpace;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,8 @@ public final class OnlineVolumes implements HostedLineages {
   private final Map<VolumeId, PublishedLun> volumes = new HashMap<>();
 
   private final Map<VolumeName, PublishedLun> named = new HashMap<>();
+  private final Map<VolumeName, PublishedLun> byKey = new HashMap<>();
+  private final Map<String, PublishedLun> byTarget = new HashMap<>();
 
   /** The published snapshots, by their volumes' ids. */
   private final Map<VolumeId, List<PublishedLun>> snapshots = new HashMap<>();
@@ -46,6 +50,7 @@ public final class OnlineVolumes implements HostedLineages {
   private final Set<PublishedLun> openDisks = new HashSet<>();
   private final Set<VolumeId> unusable = new HashSet<>();
   private final KnownLineages known;
+  private final TrashSpace trash;
   private volatile Function<VolumeId, CompletableFuture<HostedLineage>> opener =
       id -> CompletableFuture.completedFuture(hosted(id)).thenApply(Optional::orElseThrow);
 
@@ -53,6 +58,16 @@ public final class OnlineVolumes implements HostedLineages {
 
   public OnlineVolumes(CatalogMirror mirror, ExtentStore store) {
     this.known = new MirroredLineages(mirror, store);
+    this.trash = new TrashSpace(mirror, store::allocatedBytes, System::nanoTime);
+  }
+
+  public TrashSpace trash() {
+    return trash;
+  }
+
+  @Override
+  public long trashBytes() {
+    return trash.bytes();
   }
 
   @Override
@@ -153,6 +168,16 @@ public final class OnlineVolumes implements HostedLineages {
     return Optional.ofNullable(named.get(name));
   }
 
+  /** The other volumes that have this volume's key or target here. */
+  synchronized List<Volume> inTheWayOf(Volume volume) {
+    return Stream.of(byKey.get(volume.key()), byTarget.get(volume.targetName()))
+        .filter(Objects::nonNull)
+        .map(PublishedLun::volume)
+        .filter(other -> !other.id().equals(volume.id()))
+        .distinct()
+        .toList();
+  }
+
   synchronized Optional<PublishedLun> find(SnapshotName name) {
     return find(name.volume()).stream()
         .flatMap(volume -> snapshotsOf(volume.volume().id()).stream())
@@ -206,11 +231,20 @@ public final class OnlineVolumes implements HostedLineages {
     unopened.remove(lineage.spec().id());
   }
 
-  /** Records that a volume is online, or has changed. */
+  /** Takes up a change that leaves the key and the target as they are. */
+  synchronized void change(PublishedLun disk, LunSpec now) {
+    named.remove(disk.volume().name(), disk);
+    disk.become(now);
+    put(disk);
+  }
+
+  /** Records that a volume or a snapshot is online. */
   synchronized void put(PublishedLun disk) {
     Volume volume = disk.volume();
     if (!disk.disk().isSnapshot()) {
       named.put(volume.name(), disk);
+      byKey.put(volume.key(), disk);
+      byTarget.put(volume.targetName(), disk);
       volumes.put(volume.id(), disk);
 
     } else if (!contains(disk)) {
@@ -227,6 +261,8 @@ public final class OnlineVolumes implements HostedLineages {
   synchronized void remove(PublishedLun disk) {
     Volume volume = disk.volume();
     named.remove(volume.name(), disk);
+    byKey.remove(volume.key(), disk);
+    byTarget.remove(volume.targetName(), disk);
     volumes.remove(volume.id(), disk);
     snapshots.getOrDefault(volume.id(), new ArrayList<>()).remove(disk);
     snapshots.remove(volume.id(), List.of());

@@ -3,6 +3,7 @@ package io.sandrift.server.hosting;
 import io.netty.channel.EventLoop;
 import io.sandrift.server.block.LossNotice;
 import io.sandrift.server.block.Route;
+import io.sandrift.server.block.SpaceWait;
 import io.sandrift.server.block.StripedDevice;
 import io.sandrift.server.block.WriteLease;
 import io.sandrift.server.net.Trace;
@@ -167,7 +168,7 @@ final class OpenLun implements AutoCloseable {
         .thenApply(
             way ->
                 new NexusDevice(
-                    unrouted.by(way.route()),
+                    unrouted.by(new SpaceWait(way.route(), way.route(), online.space())),
                     way,
                     () -> {
                       way.release().run();
@@ -193,7 +194,7 @@ final class OpenLun implements AutoCloseable {
             disk().nexuses().name(nexus));
     notice.start();
     return new NexusDevice(
-        unrouted.by(notice),
+        unrouted.by(new SpaceWait(notice, login.way().route(), online.space())),
         login.way(),
         () -> {
           logins.remove(nexus, login);

@@ -1,5 +1,6 @@
 package io.sandrift.server.hosting;
 
+import io.sandrift.server.block.SpaceSource;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.lineage.Lineage;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class PublishedLun {
 
   private static final long NO_VIEW = -1;
 
+  private final SpaceSource space;
   private volatile LunSpec disk;
   private volatile @Nullable OpenLun open;
 
@@ -28,8 +30,14 @@ final class PublishedLun {
 
   private long rollbackToldUntilNanos = System.nanoTime();
 
-  PublishedLun(LunSpec disk) {
+  PublishedLun(LunSpec disk, SpaceSource space) {
     this.disk = disk;
+    this.space = space;
+  }
+
+  /** Where its writes ask for space before they are refused. */
+  SpaceSource space() {
+    return space;
   }
 
   LunSpec disk() {

@@ -22,8 +22,9 @@ import org.slf4j.event.Level;
 
 /**
  * Takes a volume through its states at this server: online, opened and closed, changed while in
- * use, with published snapshots, rolled back, and deleted. Runs on {@link CatalogFollower}'s
- * thread.
+ * use, with published snapshots, rolled back, and deleted. A volume in the trash stays among the
+ * online ones, so that its data are kept and repaired, but it has no target. Runs on {@link
+ * CatalogFollower}'s thread.
  */
 final class VolumeLifecycle {
 
@@ -55,7 +56,8 @@ final class VolumeLifecycle {
   }
 
   /** Applies a volume's catalog and lineage state at this server. Blocks on ZooKeeper. */
-  void bringUpToDate(Volume volume) throws StoreException {
+  void bringUpToDate(Volume told) throws StoreException {
+    Volume volume = withdrawIfOutdated(told);
     Lineage lineage = enter(volume);
     PublishedLun disk = online.find(volume.id()).orElse(null);
     if (disk == null) {
@@ -72,6 +74,22 @@ final class VolumeLifecycle {
   }
 
   /**
+   * Ends a volume's targets and sessions if it was trashed or restored since they began.
+   *
+   * @return the newest known state of the volume
+   */
+  Volume withdrawIfOutdated(Volume told) {
+    Volume volume = lineages.count(told);
+    Volume presented = online.find(volume.id()).map(PublishedLun::volume).orElse(volume);
+    if (presented.isDeleted() != volume.isDeleted()
+        || presented.status().restores() != volume.status().restores()
+        || !presented.targetName().equals(volume.targetName())) {
+      withdrawAll(volume).ifPresent(online::remove);
+    }
+    return volume;
+  }
+
+  /**
    * A volume that waits for other servers is presented closed. Its hosts are then told to try
    * again; after "target not found" they would give up.
    */
@@ -80,10 +98,8 @@ final class VolumeLifecycle {
       return lineages.enter(volume);
     } catch (UnconfirmedCatalogException e) {
       if (online.find(volume.id()).isEmpty()) {
-        PublishedLun closed = new PublishedLun(new LunSpec(volume, null));
-        presentation.present(closed, onDemand);
-        online.put(closed);
-        onOnline.accept(volume);
+        publish(new PublishedLun(new LunSpec(volume, null), online.trash()));
+        tellOnline(volume);
       }
       throw e;
     }
@@ -91,15 +107,21 @@ final class VolumeLifecycle {
 
   private PublishedLun bringOnline(Volume volume) throws StoreException {
     PublishedLun disk = present(new LunSpec(volume, null));
-    log.atLevel(lineages.keepsAllOpen() ? Level.INFO : Level.DEBUG)
+    log.atLevel(lineages.keepsAllOpen() && !volume.isDeleted() ? Level.INFO : Level.DEBUG)
         .log("Volume '{}' ({}) is online", volume.name(), new ByteSize(volume.sizeBytes()));
-    onOnline.accept(volume);
+    tellOnline(volume);
     return disk;
+  }
+
+  private void tellOnline(Volume volume) {
+    if (!volume.isDeleted()) {
+      onOnline.accept(volume);
+    }
   }
 
   private void followSnapshots(Lineage lineage, Volume volume) throws StoreException {
     Set<Point> missing = new HashSet<>(lineage.snapshotsOf(volume.id()));
-    missing.removeIf(point -> !point.isPublished());
+    missing.removeIf(point -> !point.isPublished() || volume.isUnusable());
     for (PublishedLun snapshot : online.snapshotsOf(volume.id())) {
       if (missing.remove(snapshot.disk().snapshot())) {
         change(snapshot, volume);
@@ -115,13 +137,19 @@ final class VolumeLifecycle {
   }
 
   private PublishedLun present(LunSpec disk) throws StoreException {
-    PublishedLun presented = new PublishedLun(disk);
-    if (lineages.keepsAllOpen()) {
+    PublishedLun presented = new PublishedLun(disk, online.trash());
+    if (lineages.keepsAllOpen() && disk.hasTarget()) {
       open(presented);
     }
-    presentation.present(presented, onDemand);
-    online.put(presented);
+    publish(presented);
     return presented;
+  }
+
+  private void publish(PublishedLun disk) {
+    if (disk.disk().hasTarget()) {
+      presentation.present(disk, onDemand);
+    }
+    online.put(disk);
   }
 
   /** A disk that somebody asks for, which is opened if it has to be. */
@@ -167,9 +195,14 @@ final class VolumeLifecycle {
     }
     LunSpec now = new LunSpec(volume, before.snapshot());
     disk.opened().ifPresent(open -> open.grow(now.sizeBytes()));
-    presentation.changed(before, now);
-    disk.become(now);
-    online.put(disk);
+    if (now.hasTarget()) {
+      presentation.changed(before, now);
+    }
+    online.change(disk, now);
+    if (!now.name().equals(before.name())) {
+      // The name is the target's alias.
+      publish(disk);
+    }
     if (now.sizeBytes() > before.sizeBytes()) {
       log.info("Volume '{}' has grown to {}", now.name(), new ByteSize(now.sizeBytes()));
     }
@@ -177,11 +210,17 @@ final class VolumeLifecycle {
 
   /** Stops serving a deleted volume and its snapshots. */
   void end(Volume volume) {
+    Optional<PublishedLun> disk = withdrawAll(volume);
+    lineages.leave(volume);
+    disk.ifPresent(online::remove);
+  }
+
+  /** Returns the volume's own disk, which still counts as online. */
+  private Optional<PublishedLun> withdrawAll(Volume volume) {
     online.snapshotsOf(volume.id()).forEach(this::unpublish);
     Optional<PublishedLun> disk = online.find(volume.id());
     disk.ifPresent(this::withdraw);
-    lineages.leave(volume);
-    disk.ifPresent(online::remove);
+    return disk;
   }
 
   private void unpublish(PublishedLun snapshot) {

@@ -17,8 +17,9 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  *
  * <pre>{"format":1,"volumes":[{"id":"…","name":"db"},{"id":"…"}], …}</pre>
  *
- * <p>A deleted volume's entry loses its name. Readers of the lineage treat that as the end of the
- * volume's branch and snapshots. Blocks on ZooKeeper.
+ * <p>The name is the volume's {@linkplain Volume#key key}. A purged volume's entry loses it.
+ * Readers of the lineage treat that as the end of the volume's branch and snapshots. Blocks on
+ * ZooKeeper.
  */
 public final class LineageMembers {
 
@@ -76,7 +77,7 @@ public final class LineageMembers {
   public static List<CuratorOp> founding(CuratorFramework zookeeper, Volume first)
       throws Exception {
     Znodes.makeParent(zookeeper, LINEAGES);
-    String path = ZooKeeperVolumeCatalog.path(first.name());
+    String path = ZooKeeperVolumeCatalog.path(first.key());
     byte[] record = VolumeJson.encodeInLineage(first, zookeeper.getData().forPath(path));
     return List.of(
         // A later volume of the same name may have a record with the same version, but then
@@ -91,22 +92,25 @@ public final class LineageMembers {
    */
   public static List<CuratorOp> joining(CuratorFramework zookeeper, Volume clone, Volume parent)
       throws Exception {
-    String path = ZooKeeperVolumeCatalog.path(clone.name());
-    String parentPath = ZooKeeperVolumeCatalog.path(parent.name());
+    String path = ZooKeeperVolumeCatalog.path(clone.key());
+    String parentPath = ZooKeeperVolumeCatalog.path(parent.key());
     String pointer = "/" + ZooKeeperVolumeCatalog.PARTITIONS;
-    return List.of(
-        zookeeper.transactionOp().check().withVersion(parent.version()).forPath(parentPath),
-        zookeeper.transactionOp().create().forPath(path, VolumeJson.encode(clone)),
+    List<CuratorOp> operations = new NameIndex(zookeeper).changing(null, clone);
+    operations.add(
+        zookeeper.transactionOp().check().withVersion(parent.version()).forPath(parentPath));
+    operations.add(zookeeper.transactionOp().create().forPath(path, VolumeJson.encode(clone)));
+    operations.add(
         zookeeper
             .transactionOp()
             .create()
             .forPath(path + pointer, zookeeper.getData().forPath(parentPath + pointer)));
+    return operations;
   }
 
   List<VolumeName> others(Volume volume) {
     return record.path("volumes").findValuesAsText("name").stream()
         .map(VolumeName::new)
-        .filter(name -> !name.equals(volume.name()))
+        .filter(name -> !name.equals(volume.key()))
         .toList();
   }
 

@@ -32,7 +32,7 @@ public final class MemberRecords {
       throws Exception {
     List<CuratorOp> operations = new ArrayList<>();
     for (Volume volume : removed) {
-      String path = ZooKeeperVolumeCatalog.path(volume.name());
+      String path = ZooKeeperVolumeCatalog.path(volume.key());
       for (String child : Znodes.children(zookeeper, path)) {
         operations.add(zookeeper.transactionOp().delete().forPath(path + "/" + child));
       }
@@ -45,9 +45,9 @@ public final class MemberRecords {
     }
     String pointer = "/" + ZooKeeperVolumeCatalog.PARTITIONS;
     byte[] toMap =
-        zookeeper.getData().forPath(ZooKeeperVolumeCatalog.path(relative.name()) + pointer);
+        zookeeper.getData().forPath(ZooKeeperVolumeCatalog.path(relative.key()) + pointer);
     for (Volume volume : added) {
-      String path = ZooKeeperVolumeCatalog.path(volume.name());
+      String path = ZooKeeperVolumeCatalog.path(volume.key());
       operations.add(zookeeper.transactionOp().create().forPath(path, VolumeJson.encode(volume)));
       operations.add(zookeeper.transactionOp().create().forPath(path + pointer, toMap));
     }

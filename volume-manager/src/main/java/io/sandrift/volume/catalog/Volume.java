@@ -75,6 +75,62 @@ public record Volume(
     return deletion != null && !deletion.keepsSnapshots();
   }
 
+  /** Whether it is deleted, and can still be restored. */
+  public boolean isInTrash() {
+    VolumeStatus.Deletion deletion = status.deletion();
+    return deletion != null && deletion.trashedUntil() != null;
+  }
+
+  /**
+   * @throws IllegalStateException unless it {@link #isDeleted}
+   */
+  public VolumeStatus.Deletion deletion() {
+    VolumeStatus.Deletion deletion = status.deletion();
+    if (deletion == null) {
+      throw new IllegalStateException("volume '" + name() + "' isn't deleted");
+    }
+    return deletion;
+  }
+
+  /**
+   * @param what as in "deleted"
+   * @throws VolumeRefusal if it is protected
+   */
+  public void requireUnprotected(String what) {
+    if (status.isProtected()) {
+      throw new VolumeRefusal(
+          VolumeRefusal.Reason.PROTECTED,
+          "volume '%s' is protected, and can't be %s; an admin lifts that with 'sandrift volume unprotect %s'"
+              .formatted(name(), what, name()));
+    }
+  }
+
+  /**
+   * @throws VolumeRefusal if it is deleted
+   */
+  public Volume requireLive() {
+    if (isDeleted()) {
+      throw new VolumeRefusal(
+          VolumeRefusal.Reason.DELETED,
+          "volume '%s' is deleted; %s"
+              .formatted(
+                  deletion().name(),
+                  isInTrash()
+                      ? "'sandrift volume restore --id " + id + "' brings it back"
+                      : "'sandrift volume create NAME --from' makes a new one from a snapshot"));
+    }
+    return this;
+  }
+
+  Volume with(VolumeName newName, VolumeStatus newStatus) {
+    return new Volume(id, spec.named(newName), created, version, lineage, newStatus);
+  }
+
+  /** This volume after one more write of its record. */
+  Volume written() {
+    return new Volume(id, spec, created, version + 1, lineage, status);
+  }
+
   public Labels labels() {
     return spec.labels();
   }

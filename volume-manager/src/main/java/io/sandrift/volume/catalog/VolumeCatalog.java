@@ -19,17 +19,27 @@ public interface VolumeCatalog {
   /** The volume of that name. */
   Optional<Volume> find(VolumeName name);
 
-  /** All volumes, by name. */
+  /** The volume with that {@linkplain Volume#key key}. */
+  default Optional<Volume> findByKey(VolumeName key) {
+    return list().stream().filter(volume -> volume.key().equals(key)).findAny();
+  }
+
+  /** The volume whose target's iSCSI name ends in that. */
+  default Optional<Volume> findByTarget(VolumeName target) {
+    return list().stream().filter(volume -> volume.status().target().equals(target)).findAny();
+  }
+
+  /** All volumes by name, including the {@linkplain Volume#isDeleted deleted} ones. */
   List<Volume> list();
 
-  /** The names of all volumes, in one request. */
-  default Set<VolumeName> names() {
-    return list().stream().map(Volume::name).collect(Collectors.toUnmodifiableSet());
+  /** The keys of all volumes, in one request. */
+  default Set<VolumeName> keys() {
+    return list().stream().map(Volume::key).collect(Collectors.toUnmodifiableSet());
   }
 
   /** A number that changes with each creation and deletion; cheap to read. */
   default long listVersion() {
-    return names().hashCode();
+    return keys().hashCode();
   }
 
   /**
@@ -49,11 +59,12 @@ public interface VolumeCatalog {
   }
 
   /**
-   * Deletes a volume and all its znodes. Each server frees the volume's extents when it learns of
-   * the deletion. The volume's snapshots are deleted too; clones stay, and so do the data that they
-   * show.
+   * Deletes a volume and all its znodes, past the trash. Each server frees the volume's extents
+   * when it learns of the deletion. The volume's snapshots are deleted too; clones stay, and so do
+   * the data that they show.
    *
    * @return the deleted volume; empty if there was none of that name
+   * @throws VolumeRefusal if it is protected
    */
   Optional<Volume> delete(VolumeName name);
 

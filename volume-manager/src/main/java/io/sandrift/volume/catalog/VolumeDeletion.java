@@ -38,8 +38,10 @@ final class VolumeDeletion {
    * @throws Exception if ZooKeeper fails, or a concurrent change came first
    */
   void commit() throws Exception {
+    volume.requireUnprotected("deleted");
     deleteRecord();
     deleteSchedules();
+    operations.addAll(new NameIndex(zookeeper).changing(volume, null));
     Optional<LineageMembers> members = LineageMembers.of(zookeeper, volume);
     if (members.isPresent()) {
       operations.add(members.get().leaving(volume));
@@ -64,7 +66,7 @@ final class VolumeDeletion {
   }
 
   private void deleteRecord() throws Exception {
-    String record = ZooKeeperVolumeCatalog.path(volume.name());
+    String record = ZooKeeperVolumeCatalog.path(volume.key());
     for (String child : zookeeper.getChildren().forPath(record)) {
       String path = record + "/" + child;
       if (child.equals(ZooKeeperVolumeCatalog.PARTITIONS)) {

@@ -13,11 +13,20 @@ import java.util.List;
 final class VolumeJson {
 
   /**
-   * The newest format, used for clones and for volumes that have had a snapshot. A server that
-   * doesn't know lineages must refuse these volumes, or it would free shared data when one is
-   * deleted.
+   * The newest format, for volumes that are deleted or protected, or whose name or target is not
+   * their key. An older server must refuse these, or it would serve or delete them wrongly.
    */
-  static final int FORMAT = 2;
+  static final int FORMAT = 3;
+
+  /**
+   * The format of clones, and of volumes that have had a snapshot. A server that doesn't know
+   * lineages must refuse these volumes, or it would free shared data when one is deleted.
+   */
+  private static final int IN_LINEAGE = 2;
+
+  /** The fields that {@link #addStatus} writes. The field {@code name} holds the key. */
+  private static final List<String> OF_STATUS =
+      List.of("shownName", "target", "protected", "deletion", "origin", "restores");
 
   /** The format of all other volumes, which all versions read. */
   private static final int PLAIN = 1;
@@ -53,6 +62,7 @@ final class VolumeJson {
   private static byte[] over(ObjectNode added, ObjectNode object) {
     VolumeProperties.ALL.forEach(property -> added.remove(property.field()));
     added.remove(List.of("format", "id", "name", "created", Labels.FIELD));
+    added.remove(OF_STATUS);
     return bytes(object.setAll(added));
   }
 
@@ -61,9 +71,9 @@ final class VolumeJson {
     ObjectNode object =
         Json.MAPPER
             .createObjectNode()
-            .put("format", isInLineage ? FORMAT : PLAIN)
+            .put("format", isInLineage ? IN_LINEAGE : PLAIN)
             .put("id", volume.id().toString())
-            .put("name", volume.name().value());
+            .put("name", volume.key().value());
     IN_ALL.forEach(field -> object.set(field, properties.remove(field)));
     object.put("created", volume.created().toString());
     if (isInLineage) {
@@ -75,7 +85,42 @@ final class VolumeJson {
         object.set(property.field(), value);
       }
     }
+    addStatus(object, volume);
     return object.setAll(properties.retain(Labels.FIELD));
+  }
+
+  private static void addStatus(ObjectNode object, Volume volume) {
+    VolumeStatus status = volume.status();
+    if (!status.origin().isEmpty()) {
+      object.put("origin", status.origin());
+    }
+    if (status.restores() > 0) {
+      object.put("restores", status.restores());
+    }
+    if (!volume.name().equals(status.key())
+        || !status.target().equals(status.key())
+        || status.isProtected()) {
+      object
+          .put("format", FORMAT)
+          .put("shownName", volume.name().value())
+          .put("target", status.target().value())
+          .put("protected", status.isProtected());
+    }
+    if (volume.isDeleted()) {
+      object.put("format", FORMAT).set("deletion", Json.MAPPER.valueToTree(volume.deletion()));
+    }
+  }
+
+  private static VolumeStatus status(JsonNode object, VolumeName key) throws IOException {
+    return new VolumeStatus(
+        key,
+        new VolumeName(object.path("target").asText(key.value())),
+        object.path("origin").asText(),
+        object.path("protected").asBoolean(),
+        object.path("restores").asInt(),
+        object.has("deletion")
+            ? Json.MAPPER.treeToValue(object.get("deletion"), VolumeStatus.Deletion.class)
+            : null);
   }
 
   private static byte[] bytes(JsonNode object) {
@@ -99,12 +144,16 @@ final class VolumeJson {
       }
       IN_ALL.forEach(object::required);
       VolumeId id = VolumeId.parse(object.required("id").asText());
+      VolumeName key = new VolumeName(object.required("name").asText());
+      boolean isInLineage = format == IN_LINEAGE || (format == FORMAT && object.has("lineage"));
       return new Volume(
           id,
-          VolumeProperties.read(new VolumeName(object.required("name").asText()), object),
+          VolumeProperties.read(
+              new VolumeName(object.path("shownName").asText(key.value())), object),
           Instant.parse(object.required("created").asText()),
           version,
-          format == FORMAT ? VolumeId.parse(object.required("lineage").asText()) : id);
+          isInLineage ? VolumeId.parse(object.required("lineage").asText()) : id,
+          status(object, key));
     } catch (IOException | IllegalArgumentException | DateTimeParseException e) {
       throw new UnreadableVolumeException("a volume's record in ZooKeeper can't be read: " + e, e);
     }

@@ -9,7 +9,11 @@ import java.util.regex.Pattern;
  * A volume's name, which is also the last part of its target's iSCSI name (RFC 7143 clause 4.2.7).
  * It uses the characters that RFC 3722 allows there, except the colon.
  *
- * @param value 1 to 63 characters: lower-case letters, digits, inner hyphens and inner dots
+ * <p>A name that ends in a tilde and eight hexadecimal digits is <em>reserved</em>: the catalog
+ * gives such names to deleted volumes, and users can't choose them.
+ *
+ * @param value 1 to 63 characters: lower-case letters, digits, inner hyphens and inner dots, unless
+ *     it is reserved
  */
 public record VolumeName(String value) implements Comparable<VolumeName> {
 
@@ -18,9 +22,14 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
 
   private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?");
 
+  private static final Pattern RESERVED = Pattern.compile(FORM.pattern() + "~[0-9a-f]{8}");
+
+  /** The characters of a name that leave room for a suffix. */
+  private static final int KEPT_BEFORE_SUFFIX = 54;
+
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public VolumeName {
-    if (!FORM.matcher(value).matches()) {
+    if (!FORM.matcher(value).matches() && !RESERVED.matcher(value).matches()) {
       throw new IllegalArgumentException(
           "volume name '"
               + abbreviated(value)
@@ -29,7 +38,43 @@ public record VolumeName(String value) implements Comparable<VolumeName> {
     }
   }
 
-  /** The iSCSI name of the volume's target: {@code iqn.2026-11.io.sandrift:<name>}. */
+  public boolean isReserved() {
+    return value.indexOf('~') >= 0;
+  }
+
+  /**
+   * Returns this name.
+   *
+   * @throws IllegalArgumentException if it is reserved
+   */
+  public VolumeName requireUnreserved() {
+    if (isReserved()) {
+      throw new IllegalArgumentException(
+          "volume name '"
+              + value
+              + "' is reserved for a deleted volume; choose one without a tilde");
+    }
+    return this;
+  }
+
+  /** The reserved form of this name for one volume: {@code db~1a2b3c4d}. */
+  VolumeName reservedFor(VolumeId id) {
+    return new VolumeName(value + "~" + digits(id));
+  }
+
+  /** A substitute for this name where it is taken: {@code db.1a2b3c4d}. */
+  VolumeName substituteFor(VolumeId id) {
+    return new VolumeName(
+        value.substring(0, Math.min(value.length(), KEPT_BEFORE_SUFFIX)).replace('~', '.')
+            + "."
+            + digits(id));
+  }
+
+  private static String digits(VolumeId id) {
+    return id.toString().substring(0, 8);
+  }
+
+  /** This name as a target's iSCSI name. {@link Volume#targetName} gives a volume's target. */
   public String targetName() {
     return TARGET_PREFIX + value;
   }

@@ -43,4 +43,8 @@ public record VolumeSpec(
             .put("stripeUnitBytes", stripeUnitBytes)
             .put("partitions", partitions));
   }
+
+  VolumeSpec named(VolumeName other) {
+    return new VolumeSpec(other, fixed, live, labels);
+  }
 }

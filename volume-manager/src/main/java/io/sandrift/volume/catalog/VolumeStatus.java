@@ -40,4 +40,24 @@ public record VolumeStatus(
   public static VolumeStatus of(VolumeName name) {
     return new VolumeStatus(name, name, "", false, 0, null);
   }
+
+  public VolumeStatus withOrigin(String from) {
+    return new VolumeStatus(key, target, from, isProtected, restores, deletion);
+  }
+
+  VolumeStatus withTarget(VolumeName other) {
+    return new VolumeStatus(key, other, origin, isProtected, restores, deletion);
+  }
+
+  VolumeStatus withProtection(boolean isOn) {
+    return new VolumeStatus(key, target, origin, isOn, restores, deletion);
+  }
+
+  VolumeStatus withDeletion(Deletion deleted) {
+    return new VolumeStatus(key, target, origin, isProtected, restores, deleted);
+  }
+
+  VolumeStatus restoredAt(VolumeName newTarget) {
+    return new VolumeStatus(key, newTarget, origin, isProtected, restores + 1, null);
+  }
 }

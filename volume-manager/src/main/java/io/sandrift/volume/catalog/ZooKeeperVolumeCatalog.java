@@ -2,9 +2,11 @@ package io.sandrift.volume.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.VolumeCatalog.Creation;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The catalog in ZooKeeper: a znode {@code /sandrift/volumes/<name>} for each volume, changed only
+ * The catalog in ZooKeeper: a znode {@code /sandrift/volumes/<key>} for each volume, changed only
  * by compare-and-set on its version. A volume is deleted together with its partition map and its
  * persistent reservations, in one transaction. That transaction leaves a deletion mark for the
  * servers that have the volume's data; see {@link DeletionMarks}.
@@ -52,6 +54,7 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
 
   private final CuratorFramework zookeeper;
   private final InstantSource clock;
+  private final NameIndex index;
   private final Supplier<VolumeId> newIds;
   private final Map<VolumeListener, CuratorCache> watches = new ConcurrentHashMap<>();
 
@@ -71,11 +74,12 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     this.zookeeper = Objects.requireNonNull(zookeeper);
     this.clock = Objects.requireNonNull(clock);
     this.newIds = Objects.requireNonNull(newIds);
+    this.index = new NameIndex(zookeeper);
   }
 
-  /** The znode of a volume. */
-  public static String path(VolumeName name) {
-    return VOLUMES + "/" + name;
+  /** The znode of the volume with this {@linkplain Volume#key key}. */
+  public static String path(VolumeName key) {
+    return VOLUMES + "/" + key;
   }
 
   /**
@@ -83,8 +87,8 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
    *
    * @param point the number of one of the volume's snapshots; 0 for the volume itself
    */
-  public static String unitPath(VolumeName name, long point) {
-    return path(name) + (point == 0 ? "/unit" : "/unit-" + point);
+  public static String unitPath(VolumeName key, long point) {
+    return path(key) + (point == 0 ? "/unit" : "/unit-" + point);
   }
 
   /** The znode of a partition map, once it has one of its own. */
@@ -94,22 +98,47 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
 
   @Override
   public Creation create(VolumeSpec spec) {
-    Volume volume =
-        new Volume(newIds.get(), spec, clock.instant().truncatedTo(ChronoUnit.MILLIS), 0);
+    return create(spec, newIds.get(), "");
+  }
+
+  /**
+   * The same with a new id that the caller has drawn.
+   *
+   * @param origin see {@link VolumeStatus}
+   */
+  public Creation create(VolumeSpec spec, VolumeId id, String origin) {
+    Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    spec.name().requireUnreserved();
     return retrying(
         "create volume '" + spec.name() + "'",
         () -> {
-          try {
-            zookeeper
-                .create()
-                .creatingParentsIfNeeded()
-                .forPath(path(spec.name()), VolumeJson.encode(volume));
-            return new Creation(volume, true);
-          } catch (KeeperException.NodeExistsException e) {
-            // Deleted again in the meantime: the next attempt creates it.
-            return new Creation(find(spec.name()).orElseThrow(ChangedMeanwhile::new), false);
+          Optional<Volume> found = read(spec.name());
+          if (found.isPresent()) {
+            return new Creation(found.get(), found.get().id().equals(id));
           }
+          Volume volume =
+              new Volume(
+                  id, spec, now, 0, id, index.statusOfNew(id, spec.name()).withOrigin(origin));
+          Znodes.makeParent(zookeeper, VOLUMES);
+          List<CuratorOp> operations = index.changing(null, volume);
+          operations.add(
+              zookeeper
+                  .transactionOp()
+                  .create()
+                  .forPath(path(volume.key()), VolumeJson.encode(volume)));
+          Znodes.commit(zookeeper, operations);
+          return new Creation(volume, true);
         });
+  }
+
+  @Override
+  public Optional<Volume> findByTarget(VolumeName target) {
+    return index.holder(NameIndex.Claim.TARGET, target);
+  }
+
+  @Override
+  public Optional<Volume> findByKey(VolumeName key) {
+    return Znodes.find(zookeeper, path(key)).map(ZooKeeperVolumeCatalog::decode);
   }
 
   @Override
@@ -122,16 +151,16 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     return retrying(
         "list the volumes",
         () -> {
-          List<String> paths =
-              children().stream().sorted().map(name -> path(new VolumeName(name))).toList();
+          List<String> paths = children().stream().map(name -> path(new VolumeName(name))).toList();
           return Znodes.read(zookeeper, paths).stream()
               .map(ZooKeeperVolumeCatalog::decode)
+              .sorted(Comparator.comparing(Volume::name))
               .toList();
         });
   }
 
   @Override
-  public Set<VolumeName> names() {
+  public Set<VolumeName> keys() {
     return retrying(
         "list the volumes",
         () -> children().stream().map(VolumeName::new).collect(Collectors.toUnmodifiableSet()));
@@ -160,36 +189,25 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     return retrying(
         "change volume '" + name + "'",
         () -> {
-          Stat stat = new Stat();
-          try {
-            byte[] before = zookeeper.getData().storingStatIn(stat).forPath(path(name));
-            Volume now = VolumeJson.decode(before, stat.getVersion());
-            Volume changed = now.changed(changes);
-            if (changed.equals(now)) {
-              return Optional.of(now);
-            }
-            List<CuratorOp> operations = new ArrayList<>();
-            operations.add(
-                zookeeper
-                    .transactionOp()
-                    .setData()
-                    .withVersion(now.version())
-                    .forPath(path(name), VolumeJson.encode(changed, before)));
-            operations.addAll(changesOfRelatives(now, changed));
-            Znodes.commit(zookeeper, operations);
-            return Optional.of(
-                new Volume(
-                    now.id(),
-                    changed.spec(),
-                    now.created(),
-                    now.version() + 1,
-                    now.lineage(),
-                    now.status()));
-          } catch (KeeperException.NoNodeException e) {
+          Optional<ChildData> znode = index.recordOf(NameIndex.Claim.NAME, name);
+          if (znode.isEmpty()) {
             return Optional.empty();
-          } catch (KeeperException.BadVersionException e) {
-            throw new ChangedMeanwhile();
           }
+          Volume now = decode(znode.get());
+          Volume changed = now.changed(changes);
+          if (changed.equals(now)) {
+            return Optional.of(now);
+          }
+          List<CuratorOp> operations = new ArrayList<>();
+          operations.add(
+              zookeeper
+                  .transactionOp()
+                  .setData()
+                  .withVersion(now.version())
+                  .forPath(path(now.key()), VolumeJson.encode(changed, znode.get().getData())));
+          operations.addAll(changesOfRelatives(now, changed));
+          Znodes.commit(zookeeper, operations);
+          return Optional.of(changed.written());
         });
   }
 
@@ -208,17 +226,10 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
         "delete volume '" + name + "'",
         () -> {
           Optional<Volume> found = read(name);
-          if (found.isEmpty()) {
-            return found;
-          }
-          try {
+          if (found.isPresent()) {
             new VolumeDeletion(zookeeper, found.get()).commit();
-            return found;
-          } catch (KeeperException.NotEmptyException
-              | KeeperException.BadVersionException
-              | KeeperException.NoNodeException e) {
-            throw new ChangedMeanwhile();
           }
+          return found;
         });
   }
 
@@ -256,14 +267,8 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     watches.clear();
   }
 
-  private Optional<Volume> read(VolumeName name) throws Exception {
-    Stat stat = new Stat();
-    try {
-      byte[] data = zookeeper.getData().storingStatIn(stat).forPath(path(name));
-      return Optional.of(VolumeJson.decode(data, stat.getVersion()));
-    } catch (KeeperException.NoNodeException e) {
-      return Optional.empty();
-    }
+  private Optional<Volume> read(VolumeName name) {
+    return index.holder(NameIndex.Claim.NAME, name);
   }
 
   private static Set<VolumeId> ids(CuratorCache cache) {
@@ -296,10 +301,10 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
    *
    * @throws Exception if ZooKeeper doesn't answer
    */
-  public static boolean has(CuratorFramework zookeeper, VolumeName name, VolumeId id)
+  public static boolean has(CuratorFramework zookeeper, VolumeName key, VolumeId id)
       throws Exception {
     try {
-      byte[] data = zookeeper.getData().forPath(path(name));
+      byte[] data = zookeeper.getData().forPath(path(key));
       return VolumeJson.decode(data, 0).id().equals(id);
     } catch (KeeperException.NoNodeException e) {
       return false;
@@ -335,11 +340,15 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
     }
   }
 
-  private static <T> T retrying(String what, Callable<T> operation) {
+  /** Repeats an operation while concurrent changes make its transaction fail. */
+  static <T> T retrying(String what, Callable<T> operation) {
     for (int attempt = 1; ; attempt++) {
       try {
         return operation.call();
-      } catch (ChangedMeanwhile e) {
+      } catch (KeeperException.BadVersionException
+          | KeeperException.NodeExistsException
+          | KeeperException.NoNodeException
+          | KeeperException.NotEmptyException e) {
         if (attempt == ATTEMPTS) {
           throw new CatalogException(
               "could not " + what + ": others changed it " + ATTEMPTS + " times meanwhile; repeat",
@@ -354,13 +363,6 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
         throw new CatalogException(
             "could not " + what + " (" + e + "); check that ZooKeeper runs, then repeat", e);
       }
-    }
-  }
-
-  /** A concurrent change came between reading and writing a record. */
-  private static final class ChangedMeanwhile extends RuntimeException {
-    ChangedMeanwhile() {
-      super(null, null, false, false);
     }
   }
 }

@@ -118,6 +118,13 @@ public final class VolumeAddress {
         volume.path("allocatedBytes").asLong() > 0 || volume.has("countedAt"));
   }
 
+  /** The iSCSI name of its target, or of the target that it would get. */
+  public String targetName() {
+    return state().isEmpty()
+        ? name().targetName()
+        : server().get(ApiPaths.VOLUMES + "/" + name()).path("target").asText();
+  }
+
   /** False if the user has said where it is: nobody is asked then. */
   public boolean hasData() {
     return url == null && askState().hasData();

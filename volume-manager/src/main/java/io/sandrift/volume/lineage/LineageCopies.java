@@ -79,7 +79,7 @@ public final class LineageCopies {
             .toList();
     Map<VolumeId, VolumeName> names = new HashMap<>(wanted.names());
     Stream.concat(present.volumes().stream(), added.stream())
-        .forEach(volume -> names.replace(volume.id(), volume.name()));
+        .forEach(volume -> names.replace(volume.id(), volume.key()));
     added.forEach(beforeReturn);
     // Add no new transaction id, because another server may bring a copy that is newer
     // still.

@@ -12,6 +12,7 @@ public final class LineageException extends RuntimeException {
   }
 
   private final Reason reason;
+  private boolean isAtLimit;
 
   public LineageException(Reason reason, String message) {
     super(message);
@@ -21,6 +22,17 @@ public final class LineageException extends RuntimeException {
   public LineageException(Reason reason, String message, Throwable cause) {
     super(message, cause);
     this.reason = reason;
+  }
+
+  /** A refusal that fewer snapshots, clones or rollbacks in the lineage would lift. */
+  static LineageException atLimit(String message) {
+    LineageException refusal = new LineageException(Reason.REFUSED, message);
+    refusal.isAtLimit = true;
+    return refusal;
+  }
+
+  public boolean isAtLimit() {
+    return isAtLimit;
   }
 
   public Reason reason() {

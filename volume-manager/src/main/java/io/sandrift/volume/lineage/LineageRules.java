@@ -11,12 +11,14 @@ import io.sandrift.volume.lineage.LineageException.Reason;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -139,12 +141,38 @@ public final class LineageRules {
     return branch(endBranches(lineage, Set.of(volume.id())), volume, name, volume.id(), now);
   }
 
+  /**
+   * Frees what only a deleted volume's last state needs. Every volume must have a branch, so it
+   * gets an empty one from its snapshot of the least depth. At one of the lineage's limits, the old
+   * branch stays.
+   */
+  static Lineage reducedToSnapshots(Lineage lineage, Volume volume, Instant now) {
+    Map<Long, View> views = lineage.views();
+    Optional<Point> base =
+        lineage.snapshotsOf(volume.id()).stream()
+            .min(
+                Comparator.comparingInt(
+                    point -> Objects.requireNonNull(views.get(point.number())).depth()));
+    try {
+      return base.map(
+              point ->
+                  branch(
+                      endBranches(lineage, Set.of(volume.id())),
+                      volume,
+                      point.name(),
+                      volume.id(),
+                      now))
+          .orElse(lineage);
+    } catch (LineageException atLimit) {
+      return lineage;
+    }
+  }
+
   /** Gives {@code owner} a new branch, from a snapshot of {@code parent}. */
   static Lineage branch(Lineage lineage, Volume parent, String name, VolumeId owner, Instant now) {
     Point origin = snapshot(lineage, parent, name);
     if (Objects.requireNonNull(lineage.views().get(origin.number())).depth() >= View.MAX_DEPTH) {
-      throw new LineageException(
-          Reason.REFUSED,
+      throw LineageException.atLimit(
           describe(parent, name)
               + " rests on "
               + (View.MAX_DEPTH - 1)
@@ -267,8 +295,7 @@ public final class LineageRules {
 
   private static Lineage withinLimit(Lineage lineage, Volume volume) {
     if (lineage.branches().size() + lineage.points().size() > MAX_ENTRIES) {
-      throw new LineageException(
-          Reason.REFUSED,
+      throw LineageException.atLimit(
           "volume '"
               + volume.name()
               + "' and those that share its data have "

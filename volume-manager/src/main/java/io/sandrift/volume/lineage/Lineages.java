@@ -2,10 +2,13 @@ package io.sandrift.volume.lineage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.VolumeStatus;
+import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.lineage.LineageException.Reason;
 import java.time.Duration;
@@ -100,7 +103,8 @@ public final class Lineages {
     }
     return znodes.change(
         transaction -> {
-          List<Volume> volumes = names.stream().map(this::volumeOf).toList();
+          List<Volume> volumes =
+              names.stream().map(this::volumeOf).map(Volume::requireLive).toList();
           for (Volume volume : volumes) {
             Lineage lineage = transaction.get(volume.lineage());
             LineageRules.requireNoCut(lineage, volume);
@@ -197,7 +201,10 @@ public final class Lineages {
           Point point = LineageRules.snapshot(lineage, volume, name.name());
           transaction.remove(ZooKeeperVolumeCatalog.unitPath(volume.key(), point.number()));
           transaction.remove(SnapshotLabels.path(volume, point));
-          return transaction.put(LineageRules.delete(lineage, volume, name.name()));
+          Lineage rest = LineageRules.delete(lineage, volume, name.name());
+          boolean isOnlySnapshots = volume.isDeleted() && !volume.isInTrash();
+          return transaction.put(
+              isOnlySnapshots ? LineageRules.reducedToSnapshots(rest, volume, now()) : rest);
         });
   }
 
@@ -208,8 +215,30 @@ public final class Lineages {
 
   /** Gives the volume a new branch from its snapshot. It keeps its size and all its snapshots. */
   public Lineage rollback(SnapshotName name) {
-    return change(
-        name, (lineage, volume) -> LineageRules.rollBack(lineage, volume, name.name(), now()));
+    return znodes.change(
+        transaction -> {
+          Volume volume = volumeOf(name).requireLive();
+          volume.requireUnprotected("rolled back");
+          transaction.add(
+              zookeeper
+                  .transactionOp()
+                  .check()
+                  .withVersion(volume.version())
+                  .forPath(ZooKeeperVolumeCatalog.path(volume.key())));
+          return transaction.put(
+              LineageRules.rollBack(transaction.get(volume.lineage()), volume, name.name(), now()));
+        });
+  }
+
+  /** Takes a volume out of the trash for good, and frees its data, but keeps its snapshots. */
+  public void release(Volume trashed) {
+    znodes.change(
+        transaction -> {
+          Lineage lineage = transaction.get(trashed.lineage());
+          transaction.add(new VolumeTransitions(zookeeper, clock).releasing(trashed));
+          transaction.touch(lineage.id());
+          return transaction.put(LineageRules.reducedToSnapshots(lineage, trashed, now()));
+        });
   }
 
   /** The branches to fold now, unless a limit calls for all that can be. */
@@ -241,19 +270,60 @@ public final class Lineages {
   public VolumeCatalog.Creation clone(SnapshotName from, VolumeSpec spec, VolumeId id) {
     return znodes.change(
         transaction -> {
-          Optional<Volume> found = catalog.find(spec.name());
-          if (found.isPresent()) {
-            return new VolumeCatalog.Creation(found.get(), found.get().id().equals(id));
-          }
-          Volume parent = volumeOf(from);
-          Lineage lineage = transaction.get(parent.lineage());
-          Point origin = LineageRules.snapshot(lineage, parent, from.name());
-          Volume clone =
-              new Volume(id, LineageRules.cloneSpec(spec, parent, origin), now(), 0, lineage.id());
-          transaction.put(LineageRules.branch(lineage, parent, from.name(), id, now()));
-          transaction.addClone(clone, parent);
-          return new VolumeCatalog.Creation(clone, true);
+          Optional<VolumeCatalog.Creation> found = existing(spec, id);
+          return found.isPresent()
+              ? found.get()
+              : addClone(transaction, from, spec, id, from.toString());
         });
+  }
+
+  /**
+   * Ends a cut by making a clone of its volume as it was then. The cut's snapshot is made and
+   * deleted in the same transaction, so it can't be left behind.
+   */
+  public VolumeCatalog.Creation finishAsClone(
+      PendingCut taking, SnapshotName cut, VolumeSpec spec, VolumeId id) {
+    return znodes.change(
+        transaction -> {
+          Optional<VolumeCatalog.Creation> found = existing(spec, id);
+          if (found.isPresent()) {
+            endCut(
+                transaction,
+                taking,
+                (lineage, points) -> LineageRules.abandon(lineage, points::contains));
+            return found.get();
+          }
+          endCut(transaction, taking, LineageRules::finish);
+          VolumeCatalog.Creation clone = addClone(transaction, cut, spec, id, cut.volume().value());
+          transaction.put(
+              LineageRules.delete(
+                  transaction.get(clone.volume().lineage()), volumeOf(cut), cut.name()));
+          return clone;
+        });
+  }
+
+  private Optional<VolumeCatalog.Creation> existing(VolumeSpec spec, VolumeId id) {
+    return catalog
+        .find(spec.name())
+        .map(found -> new VolumeCatalog.Creation(found, found.id().equals(id)));
+  }
+
+  private VolumeCatalog.Creation addClone(
+      LineageTransaction transaction,
+      SnapshotName from,
+      VolumeSpec spec,
+      VolumeId id,
+      String origin)
+      throws Exception {
+    Volume parent = volumeOf(from);
+    Lineage lineage = transaction.get(parent.lineage());
+    Point point = LineageRules.snapshot(lineage, parent, from.name());
+    VolumeStatus status = new NameIndex(zookeeper).statusOfNew(id, spec.name()).withOrigin(origin);
+    Volume clone =
+        new Volume(id, LineageRules.cloneSpec(spec, parent, point), now(), 0, lineage.id(), status);
+    transaction.put(LineageRules.branch(lineage, parent, from.name(), id, now()));
+    transaction.addClone(clone, parent);
+    return new VolumeCatalog.Creation(clone, true);
   }
 
   private Lineage change(SnapshotName name, BiFunction<Lineage, Volume, Lineage> rule) {
@@ -279,7 +349,7 @@ public final class Lineages {
   private void awaitOwnMap(Volume volume) throws Exception {
     long deadline = System.nanoTime() + migrationLimit.toNanos();
     while (zookeeper.checkExists().forPath(ZooKeeperVolumeCatalog.mapPath(volume.id())) == null) {
-      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.name(), volume.id())) {
+      if (!ZooKeeperVolumeCatalog.has(zookeeper, volume.key(), volume.id())) {
         throw LineageRules.noVolume(volume.name());
       }
       if (System.nanoTime() - deadline >= 0) {

@@ -32,7 +32,7 @@ import org.apache.curator.framework.recipes.cache.ChildData;
  *   a point   [number, branch, volume, name, taken in ms, size, state, published, schedule, coordinator]
  * </pre>
  *
- * @param names of the volumes that exist
+ * @param names the keys of the volumes that exist
  * @param transactions the random ids of the latest transactions, from which a writer learns whether
  *     a transaction whose answer was lost took effect
  */
@@ -53,7 +53,7 @@ record StoredLineage(Lineage lineage, Map<VolumeId, VolumeName> names, List<Long
    */
   StoredLineage next(Lineage changed, Collection<Volume> volumes, long transaction) {
     Map<VolumeId, VolumeName> allNames = new HashMap<>(names);
-    volumes.forEach(volume -> allNames.put(volume.id(), volume.name()));
+    volumes.forEach(volume -> allNames.put(volume.id(), volume.key()));
     return new StoredLineage(
         changed,
         allNames,

@@ -78,7 +78,19 @@ public final class CatalogMirror implements AutoCloseable {
     return contents.volume(id);
   }
 
-  /** All volumes, by name. */
+  /**
+   * @param target the last part of the target's iSCSI name
+   */
+  public Optional<Volume> volumeOfTarget(VolumeName target) {
+    return contents.volumeOfTarget(target);
+  }
+
+  /** The {@linkplain Volume#isDeleted deleted} volumes, in no order. */
+  public List<Volume> deleted() {
+    return contents.deleted();
+  }
+
+  /** All volumes by name, including the deleted ones. */
   public List<Volume> volumes() {
     return contents.volumes();
   }

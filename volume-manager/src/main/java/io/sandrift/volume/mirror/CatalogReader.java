@@ -59,7 +59,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
   @Override
   public void readAll() {
     Set<VolumeName> names = new TreeSet<>(contents.unreadable().keySet());
-    contents.volumes().forEach(volume -> names.add(volume.name()));
+    contents.volumes().forEach(volume -> names.add(volume.key()));
     Znodes.children(zookeeper, VOLUMES)
         .forEach(child -> parse(child, VolumeName::new).ifPresent(names::add));
     Batch batch = readVolumes(names);
@@ -78,7 +78,7 @@ final class CatalogReader implements ZnodeWatch.Reader {
       between(VOLUMES, path, "", VolumeName::new).ifPresent(names::add);
       between(LINEAGES, path, "", VolumeId::parse).ifPresent(lineages::add);
       between(VOLUMES, path, "/" + PARTITIONS, VolumeName::new)
-          .flatMap(contents::volume)
+          .flatMap(contents::volumeAt)
           .ifPresent(withChangedMap::add);
       between(MAPS, path, "", VolumeId::parse)
           .flatMap(id -> contents.volumesOf(id).stream().findAny())

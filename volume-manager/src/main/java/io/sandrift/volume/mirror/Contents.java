@@ -29,7 +29,10 @@ final class Contents {
   record Differences(
       List<Consumer<VolumeListener>> volumes, List<PackedMap> maps, List<Lineage> lineages) {}
 
-  private final Map<VolumeName, Volume> byName = new TreeMap<>();
+  private final Map<VolumeName, Volume> byName = new HashMap<>();
+  private final Map<VolumeName, Volume> byKey = new HashMap<>();
+  private final Map<VolumeName, Volume> byTarget = new HashMap<>();
+  private final Map<VolumeId, Volume> deleted = new HashMap<>();
   private final Map<VolumeId, Volume> byId = new HashMap<>();
   private final Map<VolumeId, List<Volume>> byLineage = new HashMap<>();
   private final Map<VolumeId, PackedMap> maps = new HashMap<>();
@@ -50,9 +53,21 @@ final class Contents {
     return Optional.ofNullable(byId.get(id));
   }
 
+  synchronized Optional<Volume> volumeAt(VolumeName key) {
+    return Optional.ofNullable(byKey.get(key));
+  }
+
+  synchronized Optional<Volume> volumeOfTarget(VolumeName target) {
+    return Optional.ofNullable(byTarget.get(target));
+  }
+
+  synchronized List<Volume> deleted() {
+    return List.copyOf(deleted.values());
+  }
+
   synchronized List<Volume> volumes() {
     if (sorted == null) {
-      sorted = List.copyOf(byName.values());
+      sorted = byKey.values().stream().sorted(Comparator.comparing(Volume::name)).toList();
     }
     return sorted;
   }
@@ -103,18 +118,24 @@ final class Contents {
   }
 
   private void putVolume(Volume volume, Differences differences) {
-    unreadableVolumes.remove(volume.name());
-    Volume before = byName.get(volume.name());
+    unreadableVolumes.remove(volume.key());
+    Volume before = byKey.get(volume.key());
     if (volume.equals(before)) {
       return;
     }
     if (before != null && before.id().equals(volume.id())) {
+      unindex(before);
       differences.volumes().add(listener -> listener.changed(before, volume));
     } else {
-      remove(volume.name(), differences);
+      remove(volume.key(), differences);
       differences.volumes().add(listener -> listener.added(volume));
     }
+    byKey.put(volume.key(), volume);
     byName.put(volume.name(), volume);
+    byTarget.put(volume.status().target(), volume);
+    if (volume.isDeleted()) {
+      deleted.put(volume.id(), volume);
+    }
     byId.put(volume.id(), volume);
     List<Volume> members = relativesOf(volume);
     members.add(volume);
@@ -123,12 +144,20 @@ final class Contents {
     sorted = null;
   }
 
-  private void remove(VolumeName name, Differences differences) {
-    unreadableVolumes.remove(name);
-    Volume volume = byName.remove(name);
+  /** Another volume may have taken its name or target earlier in the same batch. */
+  private void unindex(Volume volume) {
+    byName.remove(volume.name(), volume);
+    byTarget.remove(volume.status().target(), volume);
+    deleted.remove(volume.id());
+  }
+
+  private void remove(VolumeName key, Differences differences) {
+    unreadableVolumes.remove(key);
+    Volume volume = byKey.remove(key);
     if (volume == null) {
       return;
     }
+    unindex(volume);
     byId.remove(volume.id());
     List<Volume> relatives = relativesOf(volume);
     if (relatives.isEmpty()) {

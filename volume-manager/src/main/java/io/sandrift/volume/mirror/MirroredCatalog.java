@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeCatalog.Creation;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeListener;
 import io.sandrift.volume.catalog.VolumeName;
@@ -50,8 +51,18 @@ public final class MirroredCatalog implements VolumeCatalog {
   }
 
   @Override
-  public Set<VolumeName> names() {
-    return stored.names();
+  public Optional<Volume> findByTarget(VolumeName target) {
+    return stored.findByTarget(target);
+  }
+
+  @Override
+  public Optional<Volume> findByKey(VolumeName key) {
+    return stored.findByKey(key);
+  }
+
+  @Override
+  public Set<VolumeName> keys() {
+    return stored.keys();
   }
 
   @Override

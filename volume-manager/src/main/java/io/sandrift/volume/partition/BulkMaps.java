@@ -40,7 +40,7 @@ public final class BulkMaps {
     List<String> beneathNames =
         volumes.stream()
             .filter(volume -> !volume.isClone() && !found.containsKey(volume.id()))
-            .map(volume -> PartitionMaps.path(volume.name()))
+            .map(volume -> PartitionMaps.path(volume.key()))
             .toList();
     List<VolumeId> migratedMeanwhile = new ArrayList<>();
     Znodes.forEach(

@@ -64,7 +64,7 @@ public final class MapMigration {
   /** Migrates one map. An unreadable map doesn't hold up the other maps. */
   private void migrate(Volume volume) {
     try {
-      maps.migrate(volume.name());
+      maps.migrate(volume.key());
     } catch (CatalogException e) {
       log.debug("The map of volume '{}' is migrated later: {}", volume.name(), e.getMessage());
     }

@@ -86,9 +86,12 @@ public final class ScheduleRunner {
   }
 
   private void runVolume(Timetable known) {
-    Volume volume = catalog.find(known.name()).orElse(null);
+    Volume volume = catalog.findByKey(known.name()).orElse(null);
     if (volume == null || !volume.id().equals(known.volume())) {
       schedules.forget(known.volume());
+      return;
+    }
+    if (volume.isDeleted()) {
       return;
     }
     for (Schedule schedule : schedules.of(volume).schedules()) {

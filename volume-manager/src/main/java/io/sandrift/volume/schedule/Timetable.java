@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /**
  * The schedules of one volume.
  *
+ * @param name the volume's {@linkplain Volume#key key}
  * @param schedules the most frequent first
  */
 public record Timetable(
@@ -49,7 +50,7 @@ public record Timetable(
   }
 
   static Timetable empty(Volume volume) {
-    return new Timetable(volume.id(), volume.name(), volume.lineage(), List.of());
+    return new Timetable(volume.id(), volume.key(), volume.lineage(), List.of());
   }
 
   public Optional<Schedule> find(Interval every) {

@@ -233,7 +233,9 @@ class ZooKeeperVolumeCatalogTest {
   void aRecordOfANewerFormatIsRefusedWithAdvice() throws Exception {
     String json =
         new String(VolumeJson.encode(catalog.create(SPEC).volume()), StandardCharsets.UTF_8);
-    byte[] newer = json.replace("\"format\":1", "\"format\":3").getBytes(StandardCharsets.UTF_8);
+    byte[] newer =
+        json.replace("\"format\":1", "\"format\":" + (VolumeJson.FORMAT + 1))
+            .getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> VolumeJson.decode(newer, 0))
         .isInstanceOf(CatalogException.class)
         .hasMessageContaining("newer");

@@ -28,7 +28,11 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
   }
 
   public List<VolumeName> relativesOf(Volume volume) {
-    return volumes.stream().map(Volume::name).filter(name -> !name.equals(volume.name())).toList();
+    return volumes.stream()
+        .filter(other -> !other.isUnusable())
+        .map(Volume::name)
+        .filter(name -> !name.equals(volume.name()))
+        .toList();
   }
 
   /** The volume to which the whole lineage's space is charged, so that sums count it once. */
@@ -59,6 +63,7 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
     Map<Long, List<VolumeName>> clones = new HashMap<>();
     for (Volume volume : volumes) {
       originOf(volume)
+          .filter(point -> !volume.isDeleted())
           .ifPresent(
               point ->
                   clones
@@ -71,6 +76,7 @@ public record NamedLineage(Lineage lineage, List<Volume> volumes) {
   /** Empty if the point is no snapshot any more. */
   public Optional<SnapshotName> nameOf(Point point) {
     return volumes.stream()
+        .filter(volume -> !volume.isUnusable())
         .filter(volume -> point.state() == Point.State.READY && volume.id().equals(point.volume()))
         .map(volume -> new SnapshotName(volume.name(), point.name()))
         .findAny();

@@ -17,4 +17,9 @@ public record Snapshot(NamedLineage family, Volume volume, Point point) {
   public String key() {
     return "%s,%016x".formatted(volume.name(), point.number());
   }
+
+  /** The iSCSI name of its target, while it is published. */
+  public String targetName() {
+    return volume.targetName(point.name());
+  }
 }

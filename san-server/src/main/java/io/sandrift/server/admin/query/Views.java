@@ -40,15 +40,27 @@ public final class Views {
     view.put("allocatedBytes", total.allocatedBytes())
         .put("created", volume.created().toString())
         .put("target", volume.targetName())
+        .put("protected", volume.status().isProtected())
         .put("lun", 0)
         .put("online", served.online())
         .put("sessions", total.sessions())
         .put("localShare", served.localShare());
+    if (volume.isDeleted()) {
+      view.put("deleted", volume.deletion().at().toString());
+    }
+    if (!origin(volume).isEmpty()) {
+      view.put("from", origin(volume));
+    }
     if (!total.missing().isEmpty()) {
       view.put("missing", total.missing());
     }
     served.urls().forEach(view.putArray("urls")::add);
     return view;
+  }
+
+  /** What a volume was made from, by the name that it had then; empty if that isn't known. */
+  public static String origin(Volume volume) {
+    return volume.status().origin().replaceFirst("~[0-9a-f]+", "");
   }
 
   /** Adds a volume's snapshots, origin and relatives. */

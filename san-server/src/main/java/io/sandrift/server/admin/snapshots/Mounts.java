@@ -2,12 +2,13 @@ package io.sandrift.server.admin.snapshots;
 
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.DistributionCalls;
+import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionLists;
 import io.sandrift.server.distribution.SessionQuery;
 import io.sandrift.server.distribution.SessionSurvey;
+import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
-import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -43,18 +44,19 @@ public final class Mounts {
   /**
    * @throws Problem 409 unless all servers say that nobody has it mounted
    */
-  void requireNone(VolumeName volume) {
-    requireNone(volume.targetName(), "volume '" + volume + "'", "volume-in-use", FORCE);
+  void requireNone(Volume volume) {
+    requireNone(volume.targetName(), "volume '" + volume.name() + "'", "volume-in-use", FORCE);
   }
 
   /** The same for a published snapshot. */
-  void requireNone(SnapshotName snapshot) {
+  void requireNone(Snapshot snapshot) {
     requireNone(snapshot, FORCE);
   }
 
   /** The same for a request that is overridden in another way. */
-  public void requireNone(SnapshotName snapshot, String override) {
-    requireNone(snapshot.targetName(), "snapshot '" + snapshot + "'", "snapshot-in-use", override);
+  public void requireNone(Snapshot snapshot, String override) {
+    requireNone(
+        snapshot.targetName(), "snapshot '" + snapshot.name() + "'", "snapshot-in-use", override);
   }
 
   private void requireNone(String target, String what, String type, String override) {

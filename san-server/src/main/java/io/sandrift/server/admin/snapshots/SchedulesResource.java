@@ -14,6 +14,7 @@ import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.schedule.Interval;
 import io.sandrift.volume.schedule.Schedule;
 import io.sandrift.volume.schedule.Schedules;
@@ -21,8 +22,10 @@ import io.sandrift.volume.schedule.Timetable;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * {@code /v1/volumes/{name}/schedules}: snapshots by the clock. Changes are for admins, since a
@@ -67,11 +70,22 @@ public final class SchedulesResource implements AdminResource {
 
   private void listAll(Exchange exchange) {
     coordination.require();
-    exchange.answer(view(schedules.all()));
+    Map<VolumeId, Timetable> timetables =
+        schedules.all().stream().collect(Collectors.toMap(Timetable::volume, each -> each));
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    ArrayNode list = view.putArray("schedules");
+    for (Volume volume : catalog.list()) {
+      Timetable timetable = timetables.get(volume.id());
+      if (timetable != null) {
+        addTo(list, volume, timetable);
+      }
+    }
+    exchange.answer(view);
   }
 
   private void list(Exchange exchange) {
-    exchange.answer(view(List.of(schedules.of(volume(exchange)))));
+    Volume volume = volume(exchange);
+    exchange.answer(view(volume, schedules.of(volume)));
   }
 
   private void replace(Exchange exchange) {
@@ -111,7 +125,7 @@ public final class SchedulesResource implements AdminResource {
     Timetable before = schedules.of(volume);
     Timetable after = schedules.change(volume, change);
     exchange.changed(audited(before), audited(after));
-    exchange.answer(view(List.of(after)));
+    exchange.answer(view(volume, after));
   }
 
   private static ObjectNode audited(Timetable timetable) {
@@ -122,7 +136,7 @@ public final class SchedulesResource implements AdminResource {
 
   private Volume volume(Exchange exchange) {
     coordination.require();
-    return VolumesResource.find(exchange, catalog);
+    return VolumesResource.find(exchange, catalog).requireLive();
   }
 
   private Schedule schedule(JsonNode element) {
@@ -135,21 +149,22 @@ public final class SchedulesResource implements AdminResource {
         Interval.parse(fields.text("every")), fields.int32("keep", 0), clock.instant());
   }
 
-  private ObjectNode view(List<Timetable> timetables) {
+  private ObjectNode view(Volume volume, Timetable timetable) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
-    ArrayNode list = view.putArray("schedules");
-    for (Timetable timetable : timetables) {
-      for (Schedule schedule : timetable.schedules()) {
-        ObjectNode one =
-            list.addObject()
-                .put("volume", timetable.name().value())
-                .put("every", schedule.every().toString())
-                .put("everySeconds", schedule.every().length().toSeconds())
-                .put("keep", schedule.keep())
-                .put("next", schedule.next().toString());
-        schedule.trouble(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
-      }
-    }
+    addTo(view.putArray("schedules"), volume, timetable);
     return view;
+  }
+
+  private void addTo(ArrayNode list, Volume volume, Timetable timetable) {
+    for (Schedule schedule : timetable.schedules()) {
+      ObjectNode one =
+          list.addObject()
+              .put("volume", volume.name().value())
+              .put("every", schedule.every().toString())
+              .put("everySeconds", schedule.every().length().toSeconds())
+              .put("keep", schedule.keep())
+              .put("next", schedule.next().toString());
+      schedule.trouble(clock.instant()).ifPresent(trouble -> one.put("lastError", trouble));
+    }
   }
 }

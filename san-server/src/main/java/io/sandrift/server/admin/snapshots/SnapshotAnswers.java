@@ -12,6 +12,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,20 +34,24 @@ final class SnapshotAnswers {
     this.sizes = sizes;
   }
 
-  ObjectNode of(Snapshot snapshot, Labels labels) {
+  ObjectNode of(Snapshot snapshot, SnapshotName shown, Labels labels) {
     Volume volume = snapshot.volume();
     Point point = snapshot.point();
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()
-            .put("name", snapshot.name().toString())
-            .put("volume", volume.name().value())
+            .put("name", shown.toString())
+            .put("volume", shown.volume().value())
             .put("lineage", volume.lineage().toString())
             .put("number", point.number())
             .put("taken", point.taken().toString())
             .put("sizeBytes", point.sizeBytes())
             .put("blockBytes", volume.fixed().blockBytes());
     view.set(Labels.FIELD, labels.json());
+    if (volume.isDeleted()) {
+      view.put("volumeDeleted", volume.deletion().at().toString())
+          .put("reservedName", snapshot.name().toString());
+    }
     if (sizes != null) {
       addSizes(view, point, sizes.apply(volume));
     }

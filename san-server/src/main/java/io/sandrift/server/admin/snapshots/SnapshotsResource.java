@@ -92,6 +92,7 @@ public final class SnapshotsResource implements AdminResource {
             .orElseGet(lineageLookup::snapshots);
     LabelSelector selector = LabelRequests.selector(exchange);
     Function<Snapshot, Labels> labels = labelsOf(found);
+    Function<Snapshot, SnapshotName> names = lineageLookup.shownNames(found);
     SnapshotAnswers views = views(exchange);
     exchange.answer(
         exchange
@@ -103,7 +104,7 @@ public final class SnapshotsResource implements AdminResource {
                     .filter(each -> selector.matches(labels.apply(each)))
                     .toList(),
                 Snapshot::key,
-                each -> views.of(each, labels.apply(each))));
+                each -> views.of(each, names.apply(each), labels.apply(each))));
   }
 
   private void take(Exchange exchange) {
@@ -120,7 +121,7 @@ public final class SnapshotsResource implements AdminResource {
     Snapshot snapshot = find(exchange);
     ObjectNode view = view(snapshot, views(exchange));
     if (snapshot.point().isPublished()) {
-      view.put("sessions", mounts.count(snapshot.name().targetName()));
+      view.put("sessions", mounts.count(snapshot.targetName()));
     }
     exchange.answer(view);
   }
@@ -202,17 +203,21 @@ public final class SnapshotsResource implements AdminResource {
     Snapshot snapshot = find(exchange);
     SnapshotName to = snapshot.name();
     exchange.expectNoFields();
+    boolean keeps = exchange.parameter("keep").isEmpty() || exchange.flag("keep");
+    snapshot.volume().requireLive().requireUnprotected("rolled back");
     if (!exchange.flag("force")) {
-      mounts.requireNone(to.volume());
+      mounts.requireNone(snapshot.volume());
     }
-    Point before = snapshots.rollBack(to);
+    Optional<Point> before = snapshots.rollBack(to, keeps);
     imports.rolledBack(snapshot.volume().id(), snapshot.point().number());
-    exchange.answer(
+    ObjectNode answer =
         JsonNodeFactory.instance
             .objectNode()
             .put("volume", to.volume().value())
-            .put("to", to.toString())
-            .set("before", brief(new SnapshotName(to.volume(), before.name()))));
+            .put("to", to.toString());
+    before.ifPresent(
+        point -> answer.set("before", brief(new SnapshotName(to.volume(), point.name()))));
+    exchange.answer(answer);
   }
 
   private void setPublished(Snapshot snapshot, boolean isPublished) {
@@ -229,7 +234,7 @@ public final class SnapshotsResource implements AdminResource {
   private Snapshot findUnmounted(Exchange exchange) {
     Snapshot snapshot = find(exchange);
     if (!exchange.flag("force") && snapshot.point().isPublished()) {
-      mounts.requireNone(snapshot.name());
+      mounts.requireNone(snapshot);
     }
     return snapshot;
   }
@@ -245,7 +250,10 @@ public final class SnapshotsResource implements AdminResource {
   }
 
   private ObjectNode view(Snapshot snapshot, SnapshotAnswers views) {
-    return views.of(snapshot, labelsOf(List.of(snapshot)).apply(snapshot));
+    return views.of(
+        snapshot,
+        lineageLookup.shownNames(List.of(snapshot)).apply(snapshot),
+        labelsOf(List.of(snapshot)).apply(snapshot));
   }
 
   private Function<Snapshot, Labels> labelsOf(List<Snapshot> found) {

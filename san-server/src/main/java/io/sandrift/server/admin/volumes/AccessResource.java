@@ -222,7 +222,7 @@ public final class AccessResource implements AdminResource, VolumeAccess {
     }
     SessionSurvey survey =
         DistributionCalls.within(
-            distribution.lists().survey(SessionQuery.ofVolume(volume.name().value())),
+            distribution.lists().survey(SessionQuery.ofVolume(volume.status().target().value())),
             QUESTION_LIMIT);
     List<SessionInfo> remaining =
         new ArrayList<>(

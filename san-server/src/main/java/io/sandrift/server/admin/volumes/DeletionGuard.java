@@ -4,7 +4,6 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.UsageQuery;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.text.Words;
 import java.util.List;
 
@@ -21,7 +20,7 @@ public final class DeletionGuard {
      * @param override how the caller can go on regardless
      * @throws Problem 409 unless all servers say that nobody has it mounted
      */
-    void requireNone(SnapshotName snapshot, String override);
+    void requireNone(Snapshot snapshot, String override);
   }
 
   private final UsageQuery usageQuery;
@@ -49,12 +48,12 @@ public final class DeletionGuard {
       throw new Problem(
           409,
           "volume-has-snapshots",
-          "volume '%s' has %s, which would go with it; repeat with --with-snapshots (withSnapshots=true in a request)"
+          "volume '%s' has %s, which would go with it; repeat with --with-snapshots (withSnapshots=true in a request), or keep them with --keep-snapshots"
               .formatted(volume.name(), Words.counted(snapshots.size(), "snapshot")));
     }
     snapshots.stream()
         .filter(snapshot -> snapshot.point().isPublished())
-        .forEach(snapshot -> mounts.requireNone(snapshot.name(), DISCONNECT));
+        .forEach(snapshot -> mounts.requireNone(snapshot, DISCONNECT));
   }
 
   private void requireUnmounted(Volume volume) {

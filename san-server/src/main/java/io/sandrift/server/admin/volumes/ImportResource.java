@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** {@code /v1/volumes/{name}/import}: the mark of a volume that an import has written in part. */
@@ -33,24 +32,24 @@ public final class ImportResource implements AdminResource {
   private static final int MAX_SOURCE_LENGTH = 1024;
 
   private final VolumeCatalog catalog;
-  private final Predicate<VolumeId> exists;
+  private final Function<VolumeId, Optional<Volume>> known;
   private final Lineages lineages;
   private final ImportMarks marks;
   private final ZooKeeperStatus coordination;
   private final InstantSource clock;
 
   /**
-   * @param exists whether a volume is still there; doesn't ask ZooKeeper
+   * @param known finds a volume, and doesn't ask ZooKeeper
    */
   public ImportResource(
       VolumeCatalog catalog,
-      Predicate<VolumeId> exists,
+      Function<VolumeId, Optional<Volume>> known,
       Lineages lineages,
       ImportMarks marks,
       ZooKeeperStatus coordination,
       InstantSource clock) {
     this.catalog = catalog;
-    this.exists = exists;
+    this.known = known;
     this.lineages = lineages;
     this.marks = marks;
     this.coordination = coordination;
@@ -82,9 +81,10 @@ public final class ImportResource implements AdminResource {
 
   private List<String> warnings() {
     List<String> names =
-        marks.cached().entrySet().stream()
-            .filter(mark -> exists.test(mark.getKey()))
-            .map(mark -> mark.getValue().volume().value())
+        marks.cached().keySet().stream()
+            .flatMap(id -> known.apply(id).stream())
+            .filter(volume -> !volume.isDeleted())
+            .map(volume -> volume.name().value())
             .sorted()
             .toList();
     return names.isEmpty()

@@ -88,6 +88,8 @@ public final class Quotas {
   }
 
   private Stream<Volume> counted(Scope scope) {
-    return catalog.list().stream().filter(volume -> scope.contains(volume.name().value()));
+    return catalog.list().stream()
+        .filter(volume -> !volume.isUnusable())
+        .filter(volume -> scope.contains(volume.name().value()));
   }
 }

@@ -6,19 +6,21 @@ import io.sandrift.server.admin.http.Caller;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
-import io.sandrift.server.admin.query.NamedLineage;
 import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.query.Views;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.LineageException;
-import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.lineage.Point;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the volume that a request asks for: an empty one, or a clone. Blocks on ZooKeeper. */
 public final class VolumeCreation {
@@ -26,7 +28,22 @@ public final class VolumeCreation {
   /** Enters clones into the catalog. */
   @FunctionalInterface
   public interface Clones {
-    VolumeCatalog.Creation make(SnapshotName from, VolumeSpec spec, VolumeId id);
+    /**
+     * @param snapshot null for the volume as it is now
+     */
+    VolumeCatalog.Creation make(
+        VolumeName from, @Nullable String snapshot, VolumeSpec spec, VolumeId id);
+  }
+
+  /**
+   * What a clone is made from.
+   *
+   * @param snapshot null for the volume as it is now
+   */
+  record Source(Volume volume, @Nullable Point snapshot) {
+    long sizeBytes() {
+      return snapshot == null ? volume.sizeBytes() : snapshot.sizeBytes();
+    }
   }
 
   private final VolumeCatalog catalog;
@@ -57,7 +74,11 @@ public final class VolumeCreation {
    * @throws Problem 403, 404, 409 or 422
    */
   VolumeCatalog.Creation create(RequestBody body, Caller caller) {
-    return body.has("from") ? cloned(body, caller) : empty(body, caller);
+    if (!body.has("from")) {
+      return empty(body, caller);
+    }
+    Optional<Volume> found = catalog.find(VolumesResource.newName(body.text("name")));
+    return found.isPresent() ? repeated(found.get(), body) : cloned(body, caller);
   }
 
   private VolumeCatalog.Creation empty(RequestBody body, Caller caller) {
@@ -71,7 +92,7 @@ public final class VolumeCreation {
                         caller,
                         spec,
                         () -> catalog.create(admission.admit(spec, body.has("replicas")))));
-    requireSame(spec, VolumeProperties.difference(creation.volume().spec(), body.object()));
+    requireSame(spec.name(), VolumeProperties.difference(creation.volume().spec(), body.object()));
     if (creation.created() && body.has("open")) {
       access.open(creation.volume().id(), isOpen);
     }
@@ -79,13 +100,13 @@ public final class VolumeCreation {
   }
 
   private VolumeCatalog.Creation cloned(RequestBody body, Caller caller) {
-    Snapshot from = lineageLookup.snapshot(body.text("from"));
+    Source from = source(body.text("from"));
     VolumeSpec parent = from.volume().spec();
     VolumeSpec spec =
         spec(
             body,
             VolumeProperties.write(parent)
-                .put("sizeBytes", from.point().sizeBytes())
+                .put("sizeBytes", from.sizeBytes())
                 .without(Labels.FIELD));
     ObjectNode asked = body.object().deepCopy();
     String foreign = difference(parent, asked.deepCopy().retain(VolumeProperties.OF_LINEAGE));
@@ -96,17 +117,27 @@ public final class VolumeCreation {
               .formatted(parent.name(), foreign));
     }
     Optional<Boolean> isOpen = openness(from, body, caller);
-    VolumeCatalog.Creation creation =
-        existing(spec).orElseGet(() -> withinQuota(caller, spec, () -> enter(from, spec, isOpen)));
-    Volume clone = creation.volume();
-    if (!creation.created()) {
-      requireSame(
-          spec,
-          isCloneOf(clone, from)
-              ? difference(clone.spec(), asked)
-              : "it is no clone of " + from.name());
+    VolumeCatalog.Creation creation = withinQuota(caller, spec, () -> enter(from, spec, isOpen));
+    return creation.created() ? creation : repeated(creation.volume(), body);
+  }
+
+  private Source source(String from) {
+    if (!from.contains(":")) {
+      return new Source(lineageLookup.volume(from).requireLive(), null);
     }
-    return creation;
+    Snapshot snapshot = lineageLookup.snapshot(from);
+    return new Source(snapshot.volume(), snapshot.point());
+  }
+
+  /** Accepts an existing volume if the same request made it, even if its origin is deleted now. */
+  private VolumeCatalog.Creation repeated(Volume found, RequestBody body) {
+    String from = body.text("from");
+    requireSame(
+        found.name(),
+        isMadeFrom(found, from)
+            ? difference(found.spec(), body.object().deepCopy())
+            : "it is no clone of " + from);
+    return new VolumeCatalog.Creation(found, false);
   }
 
   /**
@@ -115,7 +146,7 @@ public final class VolumeCreation {
    *
    * @return empty to leave it to the setting, as for any new volume
    */
-  private Optional<Boolean> openness(Snapshot from, RequestBody body, Caller caller) {
+  private Optional<Boolean> openness(Source from, RequestBody body, Caller caller) {
     boolean isOpen = body.bool("open", false);
     boolean isGuarded = access.isGuarded(from.volume().id());
     if (isOpen && isGuarded && !caller.role().covers(Role.ADMIN)) {
@@ -128,16 +159,21 @@ public final class VolumeCreation {
   }
 
   /** The access list comes first, since a clone has data from its first moment on. */
-  private VolumeCatalog.Creation enter(Snapshot from, VolumeSpec spec, Optional<Boolean> isOpen) {
+  private VolumeCatalog.Creation enter(Source from, VolumeSpec spec, Optional<Boolean> isOpen) {
     VolumeId id = VolumeId.randomOfSecondKind();
     isOpen.ifPresent(open -> access.open(id, open));
     try {
-      VolumeCatalog.Creation creation = clones.make(from.name(), spec, id);
+      VolumeCatalog.Creation creation =
+          clones.make(
+              from.volume().name(),
+              from.snapshot() == null ? null : from.snapshot().name(),
+              spec,
+              id);
       if (!creation.created()) {
         access.forget(id);
       }
       return creation;
-    } catch (LineageException refused) {
+    } catch (LineageException | VolumeRefusal refused) {
       access.forget(id);
       throw refused;
     }
@@ -147,9 +183,19 @@ public final class VolumeCreation {
     return quotas.within(caller, spec.name(), spec.live().sizeBytes(), creation);
   }
 
-  private boolean isCloneOf(Volume volume, Snapshot from) {
-    NamedLineage family = lineageLookup.of(volume);
-    return family.originOf(volume).flatMap(family::nameOf).equals(Optional.of(from.name()));
+  private boolean isMadeFrom(Volume volume, String from) {
+    Optional<Snapshot> snapshot =
+        from.contains(":") ? lineageLookup.findSnapshot(from) : Optional.empty();
+    if (snapshot.isEmpty() || !volume.isClone()) {
+      return Views.origin(volume).equals(from) || volume.status().origin().equals(from);
+    }
+    // The name may have gone to another snapshot since.
+    return snapshot.get().volume().lineage().equals(volume.lineage())
+        && lineageLookup
+            .of(volume)
+            .originOf(volume)
+            .map(Point::number)
+            .equals(Optional.of(snapshot.get().point().number()));
   }
 
   private Optional<VolumeCatalog.Creation> existing(VolumeSpec spec) {
@@ -165,13 +211,13 @@ public final class VolumeCreation {
     }
   }
 
-  private static void requireSame(VolumeSpec spec, String difference) {
+  private static void requireSame(VolumeName name, String difference) {
     if (!difference.isEmpty()) {
       throw new Problem(
           409,
           "volume-differs",
           "volume '"
-              + spec.name()
+              + name
               + "' exists already and differs from what was asked for: "
               + difference
               + "; choose another name, or delete it first");
@@ -181,7 +227,8 @@ public final class VolumeCreation {
   private static VolumeSpec spec(RequestBody body, ObjectNode unlessSaid) {
     try {
       return VolumeProperties.read(
-          new VolumeName(body.text("name")), unlessSaid.setAll((ObjectNode) body.object()));
+          VolumesResource.newName(body.text("name")),
+          unlessSaid.setAll((ObjectNode) body.object()));
     } catch (IllegalArgumentException e) {
       throw new Problem(422, String.valueOf(e.getMessage()));
     }

@@ -88,7 +88,10 @@ final class VolumeSelection {
       matching =
           matching.filter(
               each ->
-                  search.matches(each.name().value(), each.fixed().serviceClass())
+                  search.matches(
+                          each.name().value(),
+                          each.fixed().serviceClass(),
+                          each.status().target().value())
                       || (typed.length() == ID_CHARACTERS && typed.equals(each.id().toString())));
     }
     if (!serviceClass.isEmpty()) {

@@ -50,14 +50,14 @@ public final class VolumeUse {
 
   private Gathered ask(List<Volume> volumes) {
     ArrayNode names = Json.MAPPER.createArrayNode();
-    volumes.forEach(volume -> names.add(volume.name().value()));
+    volumes.forEach(volume -> names.add(volume.status().target().value()));
     return Gathered.from(peers.askAll(servers.get(), TOPIC, names, PATIENCE));
   }
 
   private ObjectNode fields(Volume volume, Gathered answers) {
     Traffic sum =
         answers.views().stream()
-            .map(answer -> answer.path(volume.name().value()))
+            .map(answer -> answer.path(volume.status().target().value()))
             .filter(JsonNode::isObject)
             .map(use -> Json.MAPPER.convertValue(use, Traffic.class))
             .reduce(Traffic.NONE, Traffic::plus);

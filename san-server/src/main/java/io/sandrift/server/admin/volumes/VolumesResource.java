@@ -53,13 +53,14 @@ public final class VolumesResource implements AdminResource {
   private final ServedVolumes served;
   private final UsageQuery usageQuery;
   private final ZooKeeperStatus coordination;
-  private final VolumeAccess access;
+
   private final ReplicaAdmission admission;
   private final RedundancyQuery redundancies;
   private final LineageLookup lineageLookup;
   private final VolumeCreation creations;
   private final Quotas quotas;
-  private final DeletionGuard deletions;
+  private final DeletionGuard deletionGuard;
+  private final Deletions deletions;
   private final ServiceClasses classes;
   private MoreFields more = volumes -> volume -> JsonNodeFactory.instance.objectNode();
 
@@ -68,6 +69,15 @@ public final class VolumesResource implements AdminResource {
   public interface MoreFields {
     /** Called once for all volumes of an answer; may ask other servers. */
     Function<Volume, ObjectNode> of(List<Volume> volumes);
+  }
+
+  /** Deletes a volume, and returns when this server has taken its target away. */
+  @FunctionalInterface
+  public interface Deletions {
+    /**
+     * @param isFinal whether to bypass the trash
+     */
+    void delete(Volume volume, boolean isFinal, boolean keepsSnapshots, boolean mayDisconnect);
   }
 
   private Supplier<List<String>> warnings = List::of;
@@ -84,15 +94,17 @@ public final class VolumesResource implements AdminResource {
       VolumeCreation.Clones clones,
       DeletionGuard.SnapshotMounts mounts,
       ServiceClasses classes,
-      Quotas quotas) {
+      Quotas quotas,
+      Deletions deletions) {
     this.quotas = quotas;
-    this.deletions = new DeletionGuard(usageQuery, lineageLookup, mounts);
+    this.deletions = deletions;
+    this.deletionGuard = new DeletionGuard(usageQuery, lineageLookup, mounts);
     this.classes = classes;
     this.lineageLookup = Objects.requireNonNull(lineageLookup);
     this.creations = new VolumeCreation(catalog, admission, access, lineageLookup, clones, quotas);
     this.redundancies = Objects.requireNonNull(redundancies);
     this.admission = Objects.requireNonNull(admission);
-    this.access = Objects.requireNonNull(access);
+
     this.catalog = Objects.requireNonNull(catalog);
     this.served = Objects.requireNonNull(served);
     this.usageQuery = Objects.requireNonNull(usageQuery);
@@ -157,7 +169,8 @@ public final class VolumesResource implements AdminResource {
         ListRequest.checked(() -> new VolumeSelection(exchange, usageQuery, redundancies));
     List<Volume> volumes = catalog.list();
     Function<Volume, NamedLineage> familyOf = lineageLookup.ofAll(volumes);
-    List<Volume> matching = selection.matching(volumes);
+    List<Volume> matching =
+        selection.matching(volumes.stream().filter(each -> !each.isDeleted()).toList());
     Slice<Volume> page = selection.page(matching, familyOf);
     RedundancyQuery.Survey survey = redundancies.survey(page.elements());
     Function<Volume, ObjectNode> moreOf = more.of(page.elements());
@@ -290,15 +303,29 @@ public final class VolumesResource implements AdminResource {
     VolumeName name = name(exchange);
     boolean force = exchange.flag("force");
     Volume volume = catalog.find(name).orElseThrow(() -> missing(name));
-    deletions.check(
-        volume, exchange.flag("disconnect") || force, exchange.flag("withSnapshots") || force);
-    catalog.delete(name);
+    boolean withSnapshots = exchange.flag("withSnapshots") || force;
+    boolean keepSnapshots = exchange.flag("keepSnapshots");
+    if (withSnapshots && keepSnapshots) {
+      throw new Problem(
+          400,
+          "keepSnapshots contradicts withSnapshots and force; to cut hosts off, use disconnect");
+    }
+    volume.requireUnprotected("deleted");
+    boolean disconnect = exchange.flag("disconnect") || force;
+    deletionGuard.check(volume, disconnect, withSnapshots || keepSnapshots);
+    boolean hasSnapshots = keepSnapshots && !lineageLookup.of(volume).snapshotsOf(volume).isEmpty();
+    deletions.delete(volume, exchange.flag("now"), hasSnapshots, disconnect);
     exchange.changed(
         VolumeProperties.write(volume.spec()).retain("sizeBytes"),
         JsonNodeFactory.instance.objectNode());
-    access.forget(volume.id());
-    served.awaitGone(volume.id(), SETTLE_LIMIT);
+
     exchange.done();
+  }
+
+  /** A volume's view, once this server has taken up its last change. */
+  public ObjectNode settledView(Volume volume) {
+    served.awaitOnline(volume, SETTLE_LIMIT);
+    return view(volume);
   }
 
   private ObjectNode view(Volume volume) {
@@ -346,11 +373,24 @@ public final class VolumesResource implements AdminResource {
     return catalog.find(name).orElseThrow(() -> missing(name));
   }
 
+  /**
+   * The name that a request wants to give a volume.
+   *
+   * @throws Problem 422
+   */
+  static VolumeName newName(String text) {
+    try {
+      return new VolumeName(text).requireUnreserved();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
   private static VolumeName name(Exchange exchange) {
     return name(exchange.path("name"));
   }
 
-  private static VolumeName name(String text) {
+  static VolumeName name(String text) {
     try {
       return new VolumeName(text);
     } catch (IllegalArgumentException e) {
@@ -359,7 +399,7 @@ public final class VolumesResource implements AdminResource {
     }
   }
 
-  private static Problem missing(VolumeName name) {
+  static Problem missing(VolumeName name) {
     return new Problem(404, "there is no volume '" + name + "'");
   }
 }

@@ -15,6 +15,7 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.lineage.FoldRules;
 import io.sandrift.volume.lineage.Lineage;
@@ -28,12 +29,14 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,6 +86,7 @@ public final class Snapshots implements AutoCloseable {
   private final CutLineages hosted;
   private final PeerCalls calls;
   private final PeerRpc rpc;
+  private final Predicate<VolumeId> trashGivesWay;
   private final IndexSurveyCalls surveys;
   private final OrphanedSnapshots orphans;
   private final Collection<VolumeId> beingCut = new ConcurrentLinkedQueue<>();
@@ -95,6 +99,7 @@ public final class Snapshots implements AutoCloseable {
 
   /**
    * @param flush makes a lineage durable at all its servers
+   * @param trashGivesWay purges one of a lineage's volumes from the trash; false if there is none
    */
   public Snapshots(
       CuratorFramework zookeeper,
@@ -103,7 +108,9 @@ public final class Snapshots implements AutoCloseable {
       HostedLineages volumes,
       ExtentStore store,
       Function<VolumeId, CompletableFuture<IoStatus>> flush,
-      PeerCalls calls) {
+      PeerCalls calls,
+      Predicate<VolumeId> trashGivesWay) {
+    this.trashGivesWay = trashGivesWay;
     this.catalog = catalog;
     this.lineages = lineages;
     this.hosted = new CutLineages(volumes, store, flush);
@@ -182,15 +189,15 @@ public final class Snapshots implements AutoCloseable {
   }
 
   /** Folds now if the background work has fallen so far behind that a branch would be refused. */
-  private void makeRoomForBranch(Lineage lineage, Point origin) {
-    if (FoldRules.isNeededFor(lineage, origin.number())) {
+  private void makeRoomForBranch(Lineage lineage, long origin) {
+    if (FoldRules.isNeededFor(lineage, origin)) {
       RetryableSnapshotException.overcome(
           PATIENCE,
           "the data of deleted clones and rollbacks must be merged before another is made",
           () -> {
             foldWhatIsDue(lineage.id());
             Lineage rest = lineages.read(lineage.id());
-            if (FoldRules.isNeededFor(rest, origin.number())) {
+            if (FoldRules.isNeededFor(rest, origin)) {
               fold(rest.id(), FoldRules.foldable(rest));
             }
             return true;
@@ -216,7 +223,20 @@ public final class Snapshots implements AutoCloseable {
       List<SnapshotName> names, String schedule, Labels labels, Consumer<Volume> roomCheck) {
     List<Volume> volumes = names.stream().map(this::volume).toList();
     volumes.forEach(roomCheck);
-    return takeWithoutRoomCheck(names, volumes, schedule, labels);
+    return despiteTrash(volumes, () -> takeWithoutRoomCheck(names, volumes, schedule, labels));
+  }
+
+  /** Repeats a change that meets a lineage's limit, as long as the trash can give way. */
+  private <T> T despiteTrash(List<Volume> volumes, Supplier<T> change) {
+    while (true) {
+      try {
+        return change.get();
+      } catch (LineageException e) {
+        if (!e.isAtLimit() || volumes.stream().map(Volume::lineage).noneMatch(trashGivesWay)) {
+          throw e;
+        }
+      }
+    }
   }
 
   private List<Point> takeWithoutRoomCheck(
@@ -260,6 +280,9 @@ public final class Snapshots implements AutoCloseable {
       LOG.debug("A cut for {} has failed: {}", names, retryable.getMessage());
       lineages.abandon(taking);
       throw retryable;
+    } catch (LineageException | VolumeRefusal refused) {
+      lineages.abandon(taking);
+      throw refused;
     } finally {
       ids.forEach(beingCut::remove);
     }
@@ -283,32 +306,65 @@ public final class Snapshots implements AutoCloseable {
     lineages.publish(name, isPublished);
   }
 
-  public VolumeCatalog.Creation clone(SnapshotName name, VolumeSpec spec, VolumeId id) {
-    catalog
-        .find(name.volume())
-        .ifPresent(
-            parent -> {
-              Lineage lineage = lineage(parent);
-              lineage
-                  .snapshot(parent.id(), name.name())
-                  .ifPresent(origin -> makeRoomForBranch(lineage, origin));
-            });
-    return lineages.clone(name, spec, id);
+  /**
+   * Makes a clone.
+   *
+   * @param snapshot null for the volume as it is now
+   */
+  public VolumeCatalog.Creation clone(
+      VolumeName from, @Nullable String snapshot, VolumeSpec spec, VolumeId id) {
+    Volume parent = catalog.find(from).orElseThrow(() -> noVolume(from));
+    return despiteTrash(
+        List.of(parent),
+        () ->
+            snapshot == null
+                ? cloneVolume(parent, spec, id)
+                : cloneSnapshot(parent, snapshot, spec, id));
+  }
+
+  private VolumeCatalog.Creation cloneSnapshot(
+      Volume parent, String snapshot, VolumeSpec spec, VolumeId id) {
+    Lineage lineage = lineage(parent);
+    lineage
+        .snapshot(parent.id(), snapshot)
+        .ifPresent(origin -> makeRoomForBranch(lineage, origin.number()));
+    return lineages.clone(new SnapshotName(parent.name(), snapshot), spec, id);
+  }
+
+  private VolumeCatalog.Creation cloneVolume(Volume parent, VolumeSpec spec, VolumeId id) {
+    Lineage lineage = lineage(parent);
+    lineage.branchOf(parent.id()).ifPresent(branch -> makeRoomForBranch(lineage, branch.number()));
+    SnapshotName passing = new SnapshotName(parent.name(), "clone-" + id);
+    return cut(
+        List.of(passing),
+        List.of(parent),
+        "",
+        taking -> lineages.finishAsClone(taking, passing, spec, id));
   }
 
   /**
    * Has a volume show what the snapshot does. Sessions that are open are dropped; nothing that they
    * had under way reaches the restored volume.
    *
-   * @return a new snapshot of the state before
+   * @param keepsStateBefore whether the state before becomes a snapshot, or is freed
+   * @return that snapshot
    */
-  public Point rollBack(SnapshotName name) {
-    Volume volume = volume(name);
+  public Optional<Point> rollBack(SnapshotName name, boolean keepsStateBefore) {
+    Volume volume = volume(name).requireLive();
+    volume.requireUnprotected("rolled back");
+    return despiteTrash(List.of(volume), () -> rollBack(volume, name, keepsStateBefore));
+  }
+
+  private Optional<Point> rollBack(Volume volume, SnapshotName name, boolean keepsStateBefore) {
     Lineage lineage = lineage(volume);
-    makeRoomForBranch(lineage, point(lineage, volume, name));
+    makeRoomForBranch(lineage, point(lineage, volume, name).number());
     SnapshotName kept =
         new SnapshotName(name.volume(), nameOfStateBefore(lineage.snapshotsOf(volume.id())));
-    Point before = takeWithoutRoomCheck(List.of(kept), List.of(volume), "", Labels.NONE).get(0);
+    Optional<Point> before =
+        keepsStateBefore
+            ? Optional.of(
+                takeWithoutRoomCheck(List.of(kept), List.of(volume), "", Labels.NONE).get(0))
+            : Optional.empty();
     Lineage restored;
     try {
       restored =
@@ -316,12 +372,15 @@ public final class Snapshots implements AutoCloseable {
               PATIENCE,
               "the volume wasn't rolled back",
               () -> unlessBusy(() -> lineages.rollback(name)));
-    } catch (LineageException refused) {
-      lineages.delete(kept);
+    } catch (LineageException | VolumeRefusal refused) {
+      before.ifPresent(point -> lineages.delete(kept));
       throw refused;
     }
     LOG.info(
-        "Volume '{}' is rolled back to {}; {} has the state before", volume.name(), name, kept);
+        "Volume '{}' is rolled back to {}; the state before is {}",
+        volume.name(),
+        name,
+        keepsStateBefore ? "in " + kept : "dropped");
     return RetryableSnapshotException.overcome(
         PATIENCE,
         "the volume is rolled back, but don't mount it before all its servers answer",

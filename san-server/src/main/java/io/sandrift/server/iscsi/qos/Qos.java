@@ -25,11 +25,13 @@ import org.apache.curator.framework.CuratorFramework;
  * keeps nothing of other volumes, and has a timer only while a limited volume is in use. Safe for
  * all threads; never blocks.
  *
- * <p>A published snapshot, {@code db:monday}, counts apart from its volume, with the same maximums.
+ * <p>Volumes are known here by the last part of their targets, which a rename leaves alone. A
+ * published snapshot, {@code db:monday}, counts apart from its volume, with the same maximums.
  */
 public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable {
 
   private final Function<VolumeName, Optional<Volume>> volumes;
+  private final Function<VolumeName, Optional<Volume>> byName;
   private final ClassLimits classes;
   private final Worker thread = new Worker("qos");
   private final LimitSharing sharing;
@@ -38,14 +40,16 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   private volatile long guaranteedIops;
 
   /**
-   * @param volumes answers from memory
+   * @param volumes finds a target's volume in memory
    */
   public Qos(
       Function<VolumeName, Optional<Volume>> volumes,
+      Function<VolumeName, Optional<Volume>> byName,
       CuratorFramework zookeeper,
       PeerCalls peers,
       Supplier<List<ServerId>> otherServers) {
     this.volumes = volumes;
+    this.byName = byName;
     this.classes = new ClassLimits(zookeeper);
     this.sharing = new LimitSharing(peers, otherServers, thread);
   }
@@ -71,14 +75,30 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
         .substring(VolumeName.TARGET_PREFIX.length());
   }
 
+  /** The present name of the volume or snapshot that a target shows. */
+  public String nameOf(String target) {
+    int end = target.contains(":") ? target.indexOf(':') : target.length();
+    return volumes
+        .apply(new VolumeName(target.substring(0, end)))
+        .map(volume -> volume.name() + target.substring(end))
+        .orElse(target);
+  }
+
   /** The effective limits of a volume or a published snapshot. */
-  public Limits limitsOf(String name) {
+  private Limits limitsOf(String name) {
     int colon = name.indexOf(':');
     if (colon >= 0) {
       Limits ofVolume = limitsOf(name.substring(0, colon));
       return new Limits(ofVolume.maxIops(), ofVolume.maxBytesPerSecond(), ofVolume.burst(), 0);
     }
     return volumes.apply(new VolumeName(name)).map(classes::inForce).orElse(Limits.NONE);
+  }
+
+  /** The minimum IOPS of the volume of that name. Snapshots have none. */
+  public int guaranteeOf(String name) {
+    return name.contains(":")
+        ? 0
+        : byName.apply(new VolumeName(name)).map(classes::inForce).orElse(Limits.NONE).minIops();
   }
 
   /** The traffic of a volume's sessions here in the last second. */
@@ -99,7 +119,9 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
   public List<Usage> usage() {
     return mounted.entrySet().stream()
         .map(
-            entry -> new Usage(entry.getKey(), entry.getValue().limits(), entry.getValue().total()))
+            entry ->
+                new Usage(
+                    nameOf(entry.getKey()), entry.getValue().limits(), entry.getValue().total()))
         .toList();
   }
 
@@ -127,7 +149,7 @@ public final class Qos implements SessionWatcher, VolumeListener, AutoCloseable 
 
   @Override
   public void added(Volume volume) {
-    if (mounted.containsKey(volume.name().value())) {
+    if (mounted.containsKey(volume.status().target().value())) {
       applyLimits();
     }
   }

@@ -69,6 +69,9 @@ public final class ProvisionedSpace implements VolumeListener {
   }
 
   private void count(Volume volume, long moreBytes) {
+    if (volume.isDeleted()) {
+      return;
+    }
     totalBytes += moreBytes * volume.live().replicas();
     Promise before = byLineage.get(volume.lineage());
     replace(

@@ -416,8 +416,8 @@ class AdminServerTest {
     volume.fieldNames().forEachRemaining(fields::add);
     List<String> names = new ArrayList<>();
     described.fieldNames().forEachRemaining(names::add);
-    // Said only of figures that lack somebody's, and of clones and their relatives.
-    names.removeAll(List.of("missing", "origin", "relatives", "countedAt"));
+    // Said only of incomplete figures, of deleted volumes, and of clones and their relatives.
+    names.removeAll(List.of("missing", "deleted", "from", "origin", "relatives", "countedAt"));
     // Added by features that only a whole server has.
     names.removeAll(List.of("limits", "use", "warnings", "import"));
     assertThat(names).containsExactlyInAnyOrderElementsOf(fields);
@@ -512,13 +512,14 @@ class AdminServerTest {
                 new PeerQuestions(peers),
                 Duration.ofMinutes(15)),
             new LineageLookup(volumes, Lineage::plain, List::of),
-            (from, spec, id) -> {
+            (from, snapshot, spec, id) -> {
               throw new AssertionError("there is no snapshot to clone");
             },
             (snapshot, override) -> {},
             new ServiceClasses(volumes::list, List.of(() -> List.of("gold"))),
             new Quotas(
-                CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)), volumes)),
+                CuratorFrameworkFactory.newClient("127.0.0.1:1", new RetryOneTime(1)), volumes),
+            (volume, isFinal, keepsSnapshots, mayDisconnect) -> volumes.delete(volume.name())),
         new ServerResource(status));
   }
 

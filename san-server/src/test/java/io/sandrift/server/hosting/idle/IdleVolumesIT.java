@@ -133,7 +133,7 @@ class IdleVolumesIT {
                 .sum();
     assertThat(allocated.getAsLong()).isPositive();
 
-    call("a", "DELETE", "/v1/volumes/deleted", "");
+    call("a", "DELETE", "/v1/volumes/deleted?now=true", "");
 
     await().atMost(LIMIT).until(() -> allocated.getAsLong() == 0);
   }

@@ -29,6 +29,12 @@ final class SnapshotRollbackCommand implements Runnable {
               + " its file system still mounted will damage it.")
   private boolean force;
 
+  @Option(
+      names = "--no-keep",
+      description =
+          "Take no snapshot of the state before. What was written since the last one is lost.")
+  private boolean dropsStateBefore;
+
   @Mixin private SnapshotMixin shared = new SnapshotMixin();
 
   @Override
@@ -37,12 +43,17 @@ final class SnapshotRollbackCommand implements Runnable {
         shared
             .connect()
             .post(
-                snapshot.path() + "/rollback?force=" + force,
+                snapshot.path()
+                    + "/rollback?force="
+                    + force
+                    + (dropsStateBefore ? "&keep=false" : ""),
                 JsonNodeFactory.instance.objectNode());
     shared.tell(
         answer,
-        "Volume '%s' is rolled back to '%s'. Snapshot '%s' holds the state before."
-            .formatted(
-                snapshot.name().volume(), snapshot.name(), answer.at("/before/name").asText()));
+        "Volume '%s' is rolled back to '%s'.".formatted(snapshot.name().volume(), snapshot.name())
+            + (answer.has("before")
+                ? " Snapshot '%s' holds the state before."
+                    .formatted(answer.at("/before/name").asText())
+                : ""));
   }
 }

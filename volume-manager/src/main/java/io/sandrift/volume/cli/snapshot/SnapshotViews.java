@@ -55,6 +55,9 @@ public final class SnapshotViews {
     if (!snapshot.path(Labels.FIELD).isEmpty()) {
       table.row("Labels", LabelArguments.shown(snapshot));
     }
+    if (snapshot.has("volumeDeleted")) {
+      table.row("Volume", "deleted").row("Also named", snapshot.path("reservedName").asText());
+    }
     if (snapshot.has("readBytes")) {
       table
           .row("Reads", size(snapshot, "readBytes"))
@@ -100,6 +103,9 @@ public final class SnapshotViews {
 
   private static String notes(JsonNode snapshot) {
     StringJoiner notes = new StringJoiner("; ");
+    if (snapshot.has("volumeDeleted")) {
+      notes.add("its volume is deleted");
+    }
     if (snapshot.path("published").asBoolean()) {
       notes.add("published");
     }

@@ -25,7 +25,11 @@ import picocli.CommandLine.Spec;
       VolumeWhyCommand.class,
       VolumeReplicasCommand.class,
       VolumeRecoverCommand.class,
-      VolumeDeleteCommand.class
+      VolumeRenameCommand.class,
+      VolumeProtectCommand.class,
+      VolumeUnprotectCommand.class,
+      VolumeDeleteCommand.class,
+      VolumeRestoreCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -55,6 +59,6 @@ public final class VolumeCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: create, list, show, map, resize, set, label, limit, why, replicas, recover or delete");
+        "say what to do: create, list, show, map, resize, set, label, limit, why, replicas, recover, rename, protect, unprotect, delete or restore");
   }
 }

@@ -8,6 +8,7 @@ import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.cli.AdminClient;
 import io.sandrift.volume.cli.AdminOption;
 import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
@@ -15,11 +16,11 @@ import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.cli.snapshot.SnapshotArgument;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
-import io.sandrift.volume.lineage.SnapshotName;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
       ExitCode.OK_LINE + ", or the volume existed just so",
       ExitCode.FAILURE_LINE,
       ExitCode.USAGE_LINE,
-      "3:there is no such snapshot",
+      "3:there is no such snapshot or volume",
       "4:a volume of that name exists and is different",
       ExitCode.UNREACHABLE_LINE,
       ExitCode.DENIED_LINE
@@ -69,10 +70,11 @@ final class VolumeCreateCommand implements Runnable {
 
   @Option(
       names = "--from",
-      paramLabel = "VOLUME:NAME",
-      converter = SnapshotArgument.Converter.class,
-      description = "Make it a clone of this snapshot. Without, --size is needed.")
-  private @Nullable SnapshotName from;
+      paramLabel = "VOLUME[:NAME]",
+      converter = OriginConverter.class,
+      description =
+          "Make it a clone of this snapshot, or of this volume as it is now. Without, --size is needed.")
+  private @Nullable String from;
 
   @Option(names = "--open", description = "Let every initiator mount it.")
   private boolean open;
@@ -109,18 +111,28 @@ final class VolumeCreateCommand implements Runnable {
     }
     request.put("name", name.value());
     if (from != null) {
-      request.put("from", from.toString());
+      request.put("from", from);
     }
     return open ? request.put("open", true) : request;
   }
 
   private int usualBlockBytes(AdminClient server) {
-    return from == null
-        ? VolumeProperties.DEFAULTS.blockBytes()
-        : server
-            .get(SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false")
-            .path("blockBytes")
-            .asInt();
+    if (from == null) {
+      return VolumeProperties.DEFAULTS.blockBytes();
+    }
+    String origin =
+        from.contains(":")
+            ? SnapshotCommand.SNAPSHOTS + "/" + from + "?sizes=false"
+            : ApiPaths.VOLUMES + "/" + from;
+    try {
+      return server.get(origin).path("blockBytes").asInt();
+    } catch (CommandFailure e) {
+      if (e.exitCode() != ExitCode.NOT_FOUND) {
+        throw e;
+      }
+      // The clone may exist already, and its origin be deleted; the server will tell.
+      return VolumeProperties.DEFAULTS.blockBytes();
+    }
   }
 
   /** Rounds the size up to whole blocks, and reports a mistake even when no server runs. */
@@ -133,6 +145,17 @@ final class VolumeCreateCommand implements Runnable {
       VolumeProperties.read(name, request);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Reads a snapshot's or a volume's name. */
+  static final class OriginConverter implements ITypeConverter<String> {
+    @Override
+    public String convert(String value) {
+      return (value.contains(":")
+              ? new SnapshotArgument.Converter().convert(value)
+              : new NameConverter().convert(value))
+          .toString();
     }
   }
 }

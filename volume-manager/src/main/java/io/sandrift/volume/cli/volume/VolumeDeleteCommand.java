@@ -24,7 +24,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "delete",
     aliases = "rm",
-    description = "Delete a volume and all its data. Asks first, unless --yes is given.",
+    description = {
+      "Delete a volume and all its data. Asks first, unless --yes is given.",
+      "",
+      "Its name is free at once. It waits in the trash for the time of the setting volume.trash, unless its space is needed; 'sandrift volume restore' brings it back."
+    },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nExit codes:%n",
@@ -33,14 +37,15 @@ import picocli.CommandLine.Spec;
       ExitCode.FAILURE_LINE + "; or the answer was no",
       ExitCode.USAGE_LINE + "; or there is no terminal to ask at",
       ExitCode.NOT_FOUND_LINE,
-      "4:sessions have it mounted, or it has snapshots",
+      "4:it is mounted, attached or protected, or has snapshots",
       ExitCode.UNREACHABLE_LINE,
       ExitCode.DENIED_LINE
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  sandrift volume delete scratch",
-      "  sandrift volume delete scratch --yes --with-snapshots"
+      "  sandrift volume delete scratch --yes --with-snapshots",
+      "  sandrift volume delete scratch --yes --now"
     })
 final class VolumeDeleteCommand implements Runnable {
 
@@ -67,6 +72,14 @@ final class VolumeDeleteCommand implements Runnable {
   @Option(names = "--force", description = "Both --with-snapshots and --disconnect.")
   private boolean force;
 
+  @Option(
+      names = "--keep-snapshots",
+      description = "Keep its snapshots, until each is deleted. They can be cloned and published.")
+  private boolean keepSnapshots;
+
+  @Option(names = "--now", description = "Bypass the trash. It can't be restored.")
+  private boolean now;
+
   @Mixin private AdminOption admin = new AdminOption();
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -77,13 +90,38 @@ final class VolumeDeleteCommand implements Runnable {
     if (!yes) {
       confirm(server.get(path));
     }
+
     server.delete(
         path
             + "?force="
             + force
             + (withSnapshots ? "&withSnapshots=true" : "")
-            + (disconnect ? "&disconnect=true" : ""));
+            + (disconnect ? "&disconnect=true" : "")
+            + (keepSnapshots ? "&keepSnapshots=true" : "")
+            + (now ? "&now=true" : ""));
     spec.commandLine().getErr().println("Volume '" + name + "' is deleted.");
+    if (!now) {
+      tellOfTrash(server);
+    }
+  }
+
+  private void tellOfTrash(AdminClient server) {
+    JsonNode trash;
+    try {
+      trash = server.get(TrashCommand.PATH + "?volume=" + name);
+    } catch (CommandFailure e) {
+      // An older server has no trash, and a platform's token may not see it.
+      return;
+    }
+    JsonNode newest = trash.path("volumes").path(0);
+    if (trash.path("retentionSeconds").asLong() > 0
+        && newest.path("name").asText().equals(String.valueOf(name))) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "'sandrift volume restore %s' brings it back until %s, unless its space is needed.%n",
+              name, TrashCommand.time(newest, "until"));
+    }
   }
 
   private void confirm(JsonNode volume) {
@@ -104,7 +142,9 @@ final class VolumeDeleteCommand implements Runnable {
                 name,
                 new ByteSize(volume.path("sizeBytes").asLong()),
                 VolumeViews.used(volume),
-                snapshots == 0 ? "" : ", with " + Words.counted(snapshots, "snapshot"));
+                snapshots == 0 || keepSnapshots
+                    ? ""
+                    : ", with " + Words.counted(snapshots, "snapshot"));
     if (!Terminal.agrees(console, question)) {
       throw new CommandFailure(ExitCode.FAILURE, "nothing was deleted");
     }

@@ -56,6 +56,12 @@ final class VolumeViews {
     if (!volume.path(Labels.FIELD).isEmpty()) {
       table.row("Labels", LabelArguments.shown(volume));
     }
+    if (volume.has("deleted")) {
+      table.row("Deleted", volume.path("deleted").asText());
+    }
+    if (volume.path("protected").asBoolean()) {
+      table.row("Protected", "yes, from deletion and rollback");
+    }
     incomplete(table, volume);
     lineage(table, volume);
     VolumeProperties.ALL.stream()
@@ -96,11 +102,22 @@ final class VolumeViews {
       pairs.row("Snapshots", volume.path("snapshots").asText() + ", counted in what is used");
     }
     if (volume.has("origin")) {
-      pairs.row("Clone of", volume.at("/origin/name").asText("a snapshot that is deleted"));
+      pairs.row("Clone of", volume.at("/origin/name").asText(formerOrigin(volume)));
     }
     if (volume.has("relatives")) {
       pairs.row("Relatives", relatives(volume) + "; they share their space and their servers");
     }
+  }
+
+  private static String formerOrigin(JsonNode volume) {
+    String from = volume.path("from").asText();
+    if (from.isEmpty()) {
+      return "a snapshot that is deleted";
+    }
+    return from
+        + (from.contains(":")
+            ? ", a snapshot that is deleted"
+            : ", as it was when this volume was created");
   }
 
   /** The server names the first few. */

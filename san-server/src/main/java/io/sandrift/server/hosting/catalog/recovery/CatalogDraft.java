@@ -9,6 +9,7 @@ import io.sandrift.server.hosting.catalog.SavedCatalog;
 import io.sandrift.server.hosting.catalog.SavedZnode;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -94,7 +96,7 @@ final class CatalogDraft {
             volumesOf(lineage).stream()
                 .map(
                     volume ->
-                        ZooKeeperVolumeCatalog.path(volume.name())
+                        ZooKeeperVolumeCatalog.path(volume.key())
                             + "/"
                             + ZooKeeperVolumeCatalog.PARTITIONS))
         .map(znodes::get)
@@ -121,7 +123,7 @@ final class CatalogDraft {
         new ArrayList<>(
             List.of(ZooKeeperVolumeCatalog.mapPath(lineage), LineageMembers.path(lineage)));
     for (Volume volume : volumesOf(lineage)) {
-      String record = ZooKeeperVolumeCatalog.path(volume.name());
+      String record = ZooKeeperVolumeCatalog.path(volume.key());
       paths.addAll(
           List.of(
               record,
@@ -142,11 +144,11 @@ final class CatalogDraft {
     lineages.remove(lineage);
   }
 
-  /** Replaces a lineage by the other catalog's. A volume whose name is taken gets a suffix. */
+  /** Replaces a lineage by the other catalog's. A volume whose key is taken gets a suffix. */
   void take(VolumeId lineage, CatalogDraft other) {
     remove(lineage);
     for (Volume volume : List.copyOf(other.volumesOf(lineage))) {
-      if (znodes.containsKey(ZooKeeperVolumeCatalog.path(volume.name()))) {
+      if (znodes.containsKey(ZooKeeperVolumeCatalog.path(volume.key()))) {
         other.rename(volume);
       }
     }
@@ -154,14 +156,34 @@ final class CatalogDraft {
     lineages.put(lineage, other.volumesOf(lineage));
   }
 
+  /** Adds the index of names, which servers don't save. No two volumes keep the same name. */
+  void indexNames() {
+    List<ChildData> records =
+        lineages.values().stream()
+            .flatMap(List::stream)
+            .sorted(Comparator.comparing(Volume::created))
+            .map(
+                volume ->
+                    Objects.requireNonNull(znodes.get(ZooKeeperVolumeCatalog.path(volume.key()))))
+            .map(znode -> new ChildData(znode.path(), new Stat(), znode.data()))
+            .toList();
+    NameIndex.rebuilt(records).forEach((path, data) -> put(new SavedZnode(path, data, 0, 0)));
+    for (List<Volume> volumes : lineages.values()) {
+      volumes.replaceAll(
+          volume ->
+              decode(Objects.requireNonNull(znodes.get(ZooKeeperVolumeCatalog.path(volume.key()))))
+                  .orElseThrow());
+    }
+  }
+
   private void rename(Volume volume) {
-    String old = volume.name().value();
+    String old = volume.key().value();
     VolumeName name =
         new VolumeName(
-            old.substring(0, Math.min(old.length(), NAME_CHARACTERS_KEPT))
+            old.substring(0, Math.min(old.length(), NAME_CHARACTERS_KEPT)).replace('~', '.')
                 + "-"
                 + Integer.toHexString(volume.id().hashCode()));
-    String from = ZooKeeperVolumeCatalog.path(volume.name());
+    String from = ZooKeeperVolumeCatalog.path(volume.key());
     String to = ZooKeeperVolumeCatalog.path(name);
     for (SavedZnode child : List.copyOf(beneath(from))) {
       znodes.remove(child.path());

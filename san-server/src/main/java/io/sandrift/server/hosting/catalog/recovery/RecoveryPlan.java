@@ -77,6 +77,7 @@ record RecoveryPlan(
         reports.stream().filter(report -> report.catalog().identity().equals(identity)).toList();
     NewestCatalog newest = new NewestCatalog(usable);
     CatalogDraft draft = newest.draft();
+    draft.indexNames();
 
     Map<ServerId, Long> counters = new HashMap<>(isZooKeeperOurs ? zookeeper.counters() : Map.of());
     usable.forEach(

@@ -88,7 +88,7 @@ class RecoveryPlanTest {
     recover(plan(Set.of(), ahead(A, lagging), ahead(B, withMap)));
 
     assertThat(entryOfDb().inSync()).containsExactly(B);
-    assertThat(catalog.names()).hasSize(2);
+    assertThat(catalog.keys()).hasSize(2);
   }
 
   @Test

@@ -1,0 +1,181 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.NamedLineage;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.volume.catalog.Labels;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeStatus;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** {@code /v1/trash}: list, restore and purge deleted volumes. */
+public final class TrashResource implements AdminResource {
+  private static final String ALL = "/v1/trash";
+  private static final String ONE = ALL + "/{volume}";
+
+  private final Trash trash;
+  private final VolumeTransitions transitions;
+  private final OlderServers older;
+  private final AccessLists access;
+  private final LineageLookup lineageLookup;
+  private final UsageQuery usageQuery;
+  private final Function<Volume, ObjectNode> views;
+  private final ZooKeeperStatus coordination;
+
+  /**
+   * @param views see {@link VolumesResource#settledView}
+   */
+  public TrashResource(
+      Trash trash,
+      VolumeTransitions transitions,
+      OlderServers older,
+      AccessLists access,
+      LineageLookup lineageLookup,
+      UsageQuery usageQuery,
+      Function<Volume, ObjectNode> views,
+      ZooKeeperStatus coordination) {
+    this.trash = trash;
+    this.transitions = transitions;
+    this.older = older;
+    this.access = access;
+    this.lineageLookup = lineageLookup;
+    this.usageQuery = usageQuery;
+    this.views = views;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("trash", ALL)
+        .get(ALL, Role.VIEWER, this::list)
+        .delete(ALL, Role.ADMIN, this::empty)
+        .delete(ONE, Role.ADMIN, this::purge)
+        .post(ONE + "/restore", Role.ADMIN, this::restore);
+  }
+
+  private void list(Exchange exchange) {
+    List<Volume> volumes =
+        exchange.parameter("volume").map(this::matching).orElseGet(this::newestFirst);
+    Map<VolumeId, UsageQuery.Share> usage =
+        usageQuery.totals(volumes.stream().map(Volume::lineage).toList());
+    Function<Volume, NamedLineage> families = lineageLookup.ofAll(volumes);
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    Set<ServerId> waitedFor = older.find();
+    answer.put("retentionSeconds", waitedFor.isEmpty() ? trash.retention().toSeconds() : 0);
+    answer.set("olderServers", Views.names(waitedFor));
+    ArrayNode list = answer.putArray("volumes");
+    for (Volume volume : volumes) {
+      list.add(
+          view(
+              volume, families.apply(volume), Objects.requireNonNull(usage.get(volume.lineage()))));
+    }
+    exchange.answer(answer);
+  }
+
+  private static ObjectNode view(Volume volume, NamedLineage family, UsageQuery.Share usage) {
+    VolumeStatus.Deletion deletion = volume.deletion();
+    ObjectNode view =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("name", deletion.name().value())
+            .put("id", volume.id().toString())
+            .put("reservedName", volume.name().value())
+            .put("sizeBytes", volume.sizeBytes())
+            .put("deleted", deletion.at().toString())
+            .put("until", String.valueOf(deletion.trashedUntil()))
+            .put("snapshots", family.snapshotsOf(volume).size())
+            .put("keepsSnapshots", deletion.keepsSnapshots());
+    if (family.volumes().size() == 1) {
+      view.put("allocatedBytes", usage.allocatedBytes());
+    }
+    return view.set(Labels.FIELD, volume.labels().json());
+  }
+
+  private void restore(Exchange exchange) {
+    RequestBody body = exchange.body("as");
+    Volume volume = find(exchange).get(0);
+    VolumeName name =
+        body.has("as") ? VolumesResource.newName(body.text("as")) : volume.deletion().name();
+    VolumeDeletions.dropAttachments(access, volume);
+    Volume restored = transitions.restore(volume, name);
+    exchange.context().header("Location", "/v1/volumes/" + name);
+    exchange.answer(views.apply(restored));
+  }
+
+  private void purge(Exchange exchange) {
+    List<Volume> found = find(exchange);
+    if (found.size() > 1) {
+      throw new Problem(
+          409,
+          "ambiguous-name",
+          "the trash has %d volumes named '%s'; give the id of one, which 'sandrift trash list' shows"
+              .formatted(found.size(), found.get(0).deletion().name()));
+    }
+    if (!trash.purge(found.get(0), exchange.caller().name() + " asked for it")) {
+      throw new Problem(
+          404, "volume '" + found.get(0).deletion().name() + "' has just left the trash");
+    }
+    exchange.answer(JsonNodeFactory.instance.objectNode().put("purged", 1));
+  }
+
+  private void empty(Exchange exchange) {
+    int purged = 0;
+    for (Volume volume : newestFirst()) {
+      purged += trash.purge(volume, exchange.caller().name() + " has emptied the trash") ? 1 : 0;
+    }
+    exchange.answer(JsonNodeFactory.instance.objectNode().put("purged", purged));
+  }
+
+  /** At least one, the newest first. */
+  private List<Volume> find(Exchange exchange) {
+    String text = exchange.path("volume");
+    List<Volume> found = matching(text);
+    if (found.isEmpty()) {
+      throw new Problem(
+          404,
+          "the trash has no volume '%s'; 'sandrift trash list' shows what it has"
+              .formatted(Exchange.shortened(text)));
+    }
+    return found;
+  }
+
+  private List<Volume> matching(String text) {
+    return newestFirst().stream()
+        .filter(
+            volume ->
+                Stream.of(volume.id(), volume.name(), volume.deletion().name())
+                    .anyMatch(each -> each.toString().equals(text)))
+        .toList();
+  }
+
+  private List<Volume> newestFirst() {
+    coordination.require();
+    List<Volume> volumes = new ArrayList<>(trash.list());
+    Collections.reverse(volumes);
+    return volumes;
+  }
+}

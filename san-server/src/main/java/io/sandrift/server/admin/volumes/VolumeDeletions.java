@@ -1,0 +1,69 @@
+package io.sandrift.server.admin.volumes;
+
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+
+/** Deletes volumes into the trash, as far as the cluster has one. Blocks. */
+public final class VolumeDeletions implements VolumesResource.Deletions {
+  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(10);
+
+  private final Trash trash;
+  private final OlderServers older;
+  private final ServedVolumes served;
+  private final AccessLists access;
+
+  public VolumeDeletions(
+      Trash trash, OlderServers older, ServedVolumes served, AccessLists access) {
+    this.access = access;
+    this.trash = trash;
+    this.older = older;
+    this.served = served;
+  }
+
+  @Override
+  public void delete(
+      Volume volume, boolean isFinal, boolean keepsSnapshots, boolean mayDisconnect) {
+    if (!mayDisconnect) {
+      requireDetached(volume);
+    }
+    if (keepsSnapshots) {
+      older.requireNone("snapshots can't outlive their volume");
+    }
+    trash
+        .delete(volume, isFinal || !older.find().isEmpty(), keepsSnapshots)
+        .ifPresentOrElse(
+            left -> {
+              dropAttachments(access, left);
+              served.awaitOnline(left, SETTLE_LIMIT);
+            },
+            () -> served.awaitGone(volume.id(), SETTLE_LIMIT));
+  }
+
+  private void requireDetached(Volume volume) {
+    access.catchUp();
+    List<String> hosts =
+        access.of(volume.id()).attachments().all().stream().map(Attachment::host).toList();
+    if (!hosts.isEmpty()) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "volume '%s' is attached to %s; detach it first, or repeat with --disconnect (disconnect=true in a request)"
+              .formatted(volume.name(), Words.listed(hosts)));
+    }
+  }
+
+  /** A deleted volume's hosts must not return with their old caches when it is restored. */
+  static void dropAttachments(AccessLists access, Volume deleted) {
+    access.catchUp();
+    for (Attachment attachment : access.of(deleted.id()).attachments().all()) {
+      access.change(deleted.id(), list -> list.attached(all -> all.without(attachment)));
+    }
+  }
+}

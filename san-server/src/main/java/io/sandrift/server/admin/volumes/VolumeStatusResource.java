@@ -1,0 +1,80 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import java.util.function.Function;
+
+/** {@code /v1/volumes/{name}/name} and {@code /protection}: rename and protect volumes. */
+public final class VolumeStatusResource implements AdminResource {
+  private static final String PROTECTION = "/v1/volumes/{name}/protection";
+
+  private final VolumeCatalog catalog;
+  private final VolumeTransitions transitions;
+  private final OlderServers older;
+  private final Function<Volume, ObjectNode> views;
+  private final ZooKeeperStatus coordination;
+
+  /**
+   * @param views see {@link VolumesResource#settledView}
+   */
+  public VolumeStatusResource(
+      VolumeCatalog catalog,
+      VolumeTransitions transitions,
+      OlderServers older,
+      Function<Volume, ObjectNode> views,
+      ZooKeeperStatus coordination) {
+    this.catalog = catalog;
+    this.transitions = transitions;
+    this.older = older;
+    this.views = views;
+    this.coordination = coordination;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .put("/v1/volumes/{name}/name", Role.ADMIN, this::rename)
+        .put(PROTECTION, Role.OPERATOR, exchange -> protect(exchange, true))
+        .delete(PROTECTION, Role.ADMIN, exchange -> protect(exchange, false));
+  }
+
+  private void rename(Exchange exchange) {
+    coordination.require();
+    VolumeName name = VolumesResource.newName(exchange.body("name").text("name"));
+    Volume before = VolumesResource.find(exchange, catalog);
+    older.requireNone("volumes can't be renamed");
+    exchange.context().header("Location", "/v1/volumes/" + name);
+    answer(exchange, before, transitions.rename(before, name));
+  }
+
+  private void protect(Exchange exchange, boolean isOn) {
+    coordination.require();
+    exchange.expectNoFields();
+    Volume before = VolumesResource.find(exchange, catalog);
+    if (isOn) {
+      older.requireNone("volumes can't be protected");
+    }
+    answer(exchange, before, transitions.protect(before, isOn));
+  }
+
+  private void answer(Exchange exchange, Volume before, Volume after) {
+    exchange.changed(audited(before), audited(after));
+    exchange.answer(views.apply(after));
+  }
+
+  private static ObjectNode audited(Volume volume) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("name", volume.name().value())
+        .put("protected", volume.status().isProtected());
+  }
+}

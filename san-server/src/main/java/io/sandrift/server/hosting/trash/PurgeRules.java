@@ -1,0 +1,83 @@
+package io.sandrift.server.hosting.trash;
+
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.lineage.Lineage;
+import io.sandrift.volume.lineage.Point;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Which deleted volumes are purged. Pure. */
+final class PurgeRules {
+  /** The most volumes in the trash. Each costs the servers what a closed volume does. */
+  static final int MOST_VOLUMES = 1000;
+
+  /** A store that is fuller than this purges the trash that it holds. */
+  private static final int FULL_PERCENT = 90;
+
+  private PurgeRules() {}
+
+  /** Those of the deleted volumes that are in the trash, the longest deleted first. */
+  static List<Volume> oldestFirst(Collection<Volume> deleted) {
+    return deleted.stream()
+        .filter(Volume::isInTrash)
+        .sorted(
+            Comparator.comparing((Volume volume) -> volume.deletion().at())
+                .thenComparing(Volume::id))
+        .toList();
+  }
+
+  /** The volumes whose time is over, and the oldest ones beyond {@link #MOST_VOLUMES}. */
+  static List<Volume> expired(List<Volume> oldestFirst, Instant now) {
+    Map<Boolean, List<Volume>> byKept =
+        oldestFirst.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    volume ->
+                        now.isBefore(Objects.requireNonNull(volume.deletion().trashedUntil()))));
+    List<Volume> kept = byKept.getOrDefault(true, List.of());
+    return Stream.concat(
+            byKept.getOrDefault(false, List.of()).stream(),
+            kept.stream().limit(Math.max(0, kept.size() - MOST_VOLUMES)))
+        .toList();
+  }
+
+  /** How much a store must free; zero or less if it has room. */
+  static long excessBytes(StoreUsage usage) {
+    return usage.allocated() - usage.capacity() / 100 * FULL_PERCENT;
+  }
+
+  /**
+   * The oldest volumes that free enough together.
+   *
+   * @param frees the bytes that a volume is sure to free
+   * @param most since volumes that share data free an unknown amount
+   */
+  static List<Volume> freeing(
+      List<Volume> oldestFirst, long bytes, ToLongFunction<Volume> frees, int most) {
+    List<Volume> chosen = new ArrayList<>();
+    long missing = bytes;
+    for (Volume volume : oldestFirst) {
+      if (missing > 0 && chosen.size() < most) {
+        chosen.add(volume);
+        missing -= frees.applyAsLong(volume);
+      }
+    }
+    return chosen;
+  }
+
+  /** A snapshot that is being taken counts too. */
+  static boolean hasSnapshots(Lineage lineage, Volume volume) {
+    return lineage.points().stream()
+        .anyMatch(
+            point -> point.volume().equals(volume.id()) && point.state() != Point.State.NAMELESS);
+  }
+}

@@ -1,0 +1,89 @@
+package io.sandrift.server.hosting.trash;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.SpaceSource;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * The space that the trash takes at this server, and the writes that wait for space anywhere. Safe
+ * for all threads; doesn't block.
+ */
+public final class TrashSpace implements SpaceSource {
+  /** How long the servers may take to free what was purged. */
+  static final Duration FREEING_TIME = Duration.ofSeconds(10);
+
+  private final CatalogMirror mirror;
+  private final ToLongFunction<VolumeId> storedBytes;
+  private final LongSupplier nanoTime;
+  private final Set<ServerId> asked = ConcurrentHashMap.newKeySet();
+  private volatile long freedByNanos;
+
+  /**
+   * @param storedBytes of a lineage, in this server's store
+   */
+  public TrashSpace(
+      CatalogMirror mirror, ToLongFunction<VolumeId> storedBytes, LongSupplier nanoTime) {
+    this.mirror = mirror;
+    this.storedBytes = storedBytes;
+    this.nanoTime = nanoTime;
+    this.freedByNanos = nanoTime.getAsLong();
+  }
+
+  /** Counts the lineages that are wholly in the trash. What a clone alone takes isn't known. */
+  public long bytes() {
+    return mirror.deleted().stream()
+        .map(Volume::lineage)
+        .distinct()
+        .filter(lineage -> mirror.volumesOf(lineage).stream().allMatch(Volume::isUnusable))
+        .mapToLong(storedBytes)
+        .sum();
+  }
+
+  /** What purging just this volume is sure to free here. */
+  long bytesOf(Volume volume) {
+    boolean isAlone = volume.isUnusable() && mirror.volumesOf(volume.lineage()).size() == 1;
+    return isAlone ? storedBytes.applyAsLong(volume.lineage()) : 0;
+  }
+
+  boolean isStoredHere(Volume volume) {
+    return storedBytes.applyAsLong(volume.lineage()) > 0;
+  }
+
+  boolean isAtAny(Volume volume, Collection<ServerId> servers) {
+    return mirror
+        .map(volume.lineage())
+        .filter(map -> servers.stream().anyMatch(server -> map.replicasAt(server) > 0))
+        .isPresent();
+  }
+
+  @Override
+  public boolean askFor(Collection<ServerId> servers) {
+    if (mirror.deleted().stream()
+        .anyMatch(volume -> volume.isInTrash() && isAtAny(volume, servers))) {
+      asked.addAll(servers);
+      expectFreeing();
+      return true;
+    }
+    return freedByNanos - nanoTime.getAsLong() > 0;
+  }
+
+  /** A volume has left the trash, or is about to, and its space will be free soon. */
+  void expectFreeing() {
+    freedByNanos = nanoTime.getAsLong() + FREEING_TIME.toNanos();
+  }
+
+  /** The servers at which writes have found no space since the last call. */
+  Set<ServerId> takeRequests() {
+    Set<ServerId> servers = Set.copyOf(asked);
+    asked.removeAll(servers);
+    return servers;
+  }
+}

@@ -1,0 +1,62 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.catalog.CatalogGuard;
+import io.sandrift.server.hosting.trash.Trash;
+import io.sandrift.server.hosting.trash.TrashPurger;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import io.sandrift.volume.lineage.Lineages;
+import io.sandrift.volume.text.Words;
+import java.time.Clock;
+import java.util.Set;
+
+/** Wires the trash, and starts its purger. */
+final class NodeTrash {
+  private NodeTrash() {}
+
+  static Trash start(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      OnlineVolumes online,
+      CatalogGuard guard,
+      AccessLists access,
+      Clock clock,
+      OpenParts parts) {
+    Trash trash =
+        new Trash(
+            new VolumeTransitions(storage.zookeeper(), clock),
+            new Lineages(storage.zookeeper(), clock),
+            storage.mirror(),
+            settings.get(ServerSettings.VOLUME_TRASH),
+            () -> requireChecked(guard),
+            access::remove);
+    parts
+        .add(
+            new TrashPurger(
+                trash,
+                online.trash(),
+                storage.mirror(),
+                storage.store()::usageOnDisk,
+                () -> cluster.membership().isFirst(storage.self()),
+                clock))
+        .start();
+    return trash;
+  }
+
+  /** Any server with data may be the only one that knows of a restore. */
+  private static void requireChecked(CatalogGuard guard) {
+    guard.saveChanges();
+    Set<ServerId> unchecked = guard.unchecked();
+    if (!unchecked.isEmpty()) {
+      throw new CatalogException(
+          "nothing is purged until %s can confirm that ZooKeeper wasn't restored from a backup; start what is missing, or see 'sandrift cluster recover --help'"
+              .formatted(Words.listed(unchecked)));
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package io.sandrift.volume.catalog;
+
+/** A volume's state forbids a change; the message says what to do. */
+public final class VolumeRefusal extends RuntimeException {
+  public enum Reason {
+    /** The volume doesn't exist any more, or isn't in the trash. */
+    GONE,
+    DELETED,
+    PROTECTED,
+    NAME_TAKEN
+  }
+
+  private final Reason reason;
+
+  public VolumeRefusal(Reason reason, String message) {
+    super(message);
+    this.reason = reason;
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,248 @@
+package io.sandrift.volume.catalog;
+
+import io.sandrift.volume.catalog.VolumeStatus.Deletion;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.api.transaction.CuratorOp;
+import org.apache.curator.framework.recipes.cache.ChildData;
+
+/**
+ * Renames, protects, trashes, restores and purges volumes. Each is one transaction, by
+ * compare-and-set, on the volume that the caller has seen and never on a namesake. None moves the
+ * record, so whatever is kept under the volume's id or key follows by itself.
+ *
+ * <pre>
+ *   live ── trash ─▶ in the trash ── purge ─▶ gone
+ *     ◀── restore ──    └─ release ─▶ only its snapshots are left ── purge ─▶ gone
+ * </pre>
+ *
+ * <p>Older servers can't read the records that this writes; the caller checks that there are none.
+ * Safe for all threads; blocks on ZooKeeper, and throws {@link VolumeRefusal} or {@link
+ * CatalogException}.
+ */
+public final class VolumeTransitions {
+  /** The child of a deleted volume's record in which its schedules wait. */
+  private static final String SCHEDULES = "/schedules";
+
+  private interface Change {
+    /** Returns the changed volume, and may add operations to the transaction. */
+    Volume apply(Volume now, List<CuratorOp> operations) throws Exception;
+  }
+
+  private final CuratorFramework zookeeper;
+  private final InstantSource clock;
+  private final NameIndex index;
+
+  public VolumeTransitions(CuratorFramework zookeeper, InstantSource clock) {
+    this.zookeeper = zookeeper;
+    this.clock = clock;
+    this.index = new NameIndex(zookeeper);
+  }
+
+  /** Gives a volume another name. Its target stays. */
+  public Volume rename(Volume seen, VolumeName name) {
+    name.requireUnreserved();
+    return change(
+        "rename",
+        seen,
+        (now, operations) -> {
+          now.requireLive();
+          requireFree(name, now, "choose another name, or rename that volume first");
+          return now.with(name, now.status());
+        });
+  }
+
+  public Volume protect(Volume seen, boolean isOn) {
+    return change(
+        "protect",
+        seen,
+        (now, operations) -> now.requireLive().with(now.name(), now.status().withProtection(isOn)));
+  }
+
+  /**
+   * Moves a volume into the trash, which frees its name and its target. It loses its reservations,
+   * and its schedules rest.
+   */
+  public Volume trash(Volume seen, Duration retention, boolean keepsSnapshots) {
+    return change(
+        "delete",
+        seen,
+        (now, operations) -> {
+          if (now.isDeleted()) {
+            return now;
+          }
+          now.requireUnprotected("deleted");
+          dropReservations(now, operations);
+          move(schedulesOf(now), ZooKeeperVolumeCatalog.path(now.key()) + SCHEDULES, operations);
+          Instant at = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+          Deletion deletion =
+              new Deletion(
+                  at, now.name(), now.status().target(), at.plus(retention), keepsSnapshots);
+          return now.with(
+              now.name().reservedFor(now.id()),
+              now.status().withDeletion(deletion).withTarget(now.name().substituteFor(now.id())));
+        });
+  }
+
+  /**
+   * Takes a volume out of the trash. Under its former name it gets its former target, and else the
+   * new name's, as far as these are free.
+   */
+  public Volume restore(Volume seen, VolumeName name) {
+    name.requireUnreserved();
+    return change(
+        "restore",
+        seen,
+        (now, operations) -> {
+          if (!now.isDeleted() && now.name().equals(name)) {
+            return now;
+          }
+          if (!now.isInTrash()) {
+            throw leftTheTrash(seen);
+          }
+          requireFree(
+              name, now, "restore it under another name with --as, or rename that volume first");
+          dropReservations(now, operations);
+          move(ZooKeeperVolumeCatalog.path(now.key()) + SCHEDULES, schedulesOf(now), operations);
+          VolumeName wanted = name.equals(now.deletion().name()) ? now.deletion().target() : name;
+          VolumeName target =
+              index.holder(NameIndex.Claim.TARGET, wanted).isEmpty()
+                  ? wanted
+                  : now.status().target();
+          return now.with(name, now.status().restoredAt(target));
+        });
+  }
+
+  /**
+   * Deletes a volume for good, as {@link VolumeCatalog#delete} does.
+   *
+   * @throws VolumeRefusal if it was trashed or restored since the caller saw it
+   */
+  public void purge(Volume seen) {
+    ZooKeeperVolumeCatalog.retrying(
+        "delete volume '" + seen.name() + "'",
+        () -> {
+          Optional<Volume> now = read(seen).map(ZooKeeperVolumeCatalog::decode);
+          if (now.isPresent()) {
+            requireSameStay(seen, now.get());
+            new VolumeDeletion(zookeeper, now.get()).commit();
+          }
+          return now;
+        });
+  }
+
+  /**
+   * The operation that ends a volume's time in the trash, while its snapshots stay.
+   *
+   * @throws VolumeRefusal if it was restored or purged since the caller saw it
+   */
+  public CuratorOp releasing(Volume seen) throws Exception {
+    ChildData znode = read(seen).orElseThrow(() -> leftTheTrash(seen));
+    Volume now = ZooKeeperVolumeCatalog.decode(znode);
+    requireSameStay(seen, now);
+    Deletion was = now.deletion();
+    return write(
+        znode,
+        now.with(
+            now.name(),
+            now.status()
+                .withDeletion(new Deletion(was.at(), was.name(), was.target(), null, true))));
+  }
+
+  private static void requireSameStay(Volume seen, Volume now) {
+    if (now.isDeleted() != seen.isDeleted()
+        || now.status().restores() != seen.status().restores()) {
+      throw seen.isDeleted() ? leftTheTrash(seen) : gone(seen);
+    }
+  }
+
+  private Volume change(String verb, Volume seen, Change change) {
+    return ZooKeeperVolumeCatalog.retrying(
+        verb + " volume '" + seen.name() + "'",
+        () -> {
+          ChildData znode =
+              read(seen).orElseThrow(() -> seen.isDeleted() ? leftTheTrash(seen) : gone(seen));
+          Volume before = ZooKeeperVolumeCatalog.decode(znode);
+          List<CuratorOp> operations = new ArrayList<>();
+          Volume after = change.apply(before, operations);
+          if (after.equals(before)) {
+            return before;
+          }
+          operations.addAll(index.changing(before, after));
+          operations.add(write(znode, after));
+          Znodes.commit(zookeeper, operations);
+          return after.written();
+        });
+  }
+
+  private Optional<ChildData> read(Volume seen) {
+    return Znodes.find(zookeeper, ZooKeeperVolumeCatalog.path(seen.key()))
+        .filter(znode -> ZooKeeperVolumeCatalog.decode(znode).id().equals(seen.id()));
+  }
+
+  private CuratorOp write(ChildData znode, Volume volume) throws Exception {
+    return zookeeper
+        .transactionOp()
+        .setData()
+        .withVersion(volume.version())
+        .forPath(znode.getPath(), VolumeJson.encode(volume, znode.getData()));
+  }
+
+  private void requireFree(VolumeName name, Volume asking, String advice) {
+    if (index
+        .holder(NameIndex.Claim.NAME, name)
+        .filter(other -> !other.id().equals(asking.id()))
+        .isPresent()) {
+      throw new VolumeRefusal(
+          VolumeRefusal.Reason.NAME_TAKEN, "there is a volume '" + name + "' already; " + advice);
+    }
+  }
+
+  /** Also at a restore, since a server that was late may have written some after the deletion. */
+  private void dropReservations(Volume volume, List<CuratorOp> operations) throws Exception {
+    String record = ZooKeeperVolumeCatalog.path(volume.key());
+    for (String child : Znodes.children(zookeeper, record)) {
+      if ((record + "/" + child).startsWith(ZooKeeperVolumeCatalog.unitPath(volume.key(), 0))) {
+        operations.add(zookeeper.transactionOp().delete().forPath(record + "/" + child));
+      }
+    }
+  }
+
+  private void move(String from, String to, List<CuratorOp> operations) throws Exception {
+    Optional<ChildData> znode = Znodes.find(zookeeper, from);
+    if (znode.isEmpty()) {
+      return;
+    }
+    Znodes.makeParent(zookeeper, ZooKeeperVolumeCatalog.SCHEDULES);
+    if (Znodes.find(zookeeper, to).isPresent()) {
+      operations.add(zookeeper.transactionOp().delete().forPath(to));
+    }
+    operations.add(zookeeper.transactionOp().create().forPath(to, znode.get().getData()));
+    operations.add(
+        zookeeper
+            .transactionOp()
+            .delete()
+            .withVersion(znode.get().getStat().getVersion())
+            .forPath(from));
+  }
+
+  private static String schedulesOf(Volume volume) {
+    return ZooKeeperVolumeCatalog.SCHEDULES + "/" + volume.id();
+  }
+
+  private static VolumeRefusal gone(Volume seen) {
+    return new VolumeRefusal(VolumeRefusal.Reason.GONE, "there is no volume '" + seen.name() + "'");
+  }
+
+  private static VolumeRefusal leftTheTrash(Volume seen) {
+    return new VolumeRefusal(
+        VolumeRefusal.Reason.GONE,
+        "volume '" + seen.name() + "' is no longer in the trash; see 'sandrift trash list'");
+  }
+}

@@ -1,0 +1,41 @@
+package io.sandrift.volume.cli;
+
+import io.sandrift.volume.catalog.VolumeName;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Commands accept a target's name for a volume's. After a rename, the name in it may be another
+ * volume's, which the command must not touch.
+ */
+final class TargetArguments {
+  private TargetArguments() {}
+
+  /**
+   * @throws CommandFailure if the command was given a target whose name part is another volume's
+   */
+  static void check(CommandSpec command, AdminClient server) {
+    command.positionalParameters().stream()
+        .filter(parameter -> parameter.type() == VolumeName.class)
+        .flatMap(parameter -> parameter.originalStringValues().stream())
+        .flatMap(text -> VolumeName.ofTarget(text).stream())
+        .forEach(name -> check(name, server));
+  }
+
+  private static void check(VolumeName name, AdminClient server) {
+    String target;
+    try {
+      target = server.get(ApiPaths.VOLUMES + "/" + name).path("target").asText();
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        return;
+      }
+      throw e;
+    }
+    if (!target.equals(name.targetName())) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND,
+          "%s isn't the target of volume '%s'; give a volume's name, which 'sandrift volume list --search %s' finds"
+              .formatted(name.targetName(), name, name.targetName()));
+    }
+  }
+}

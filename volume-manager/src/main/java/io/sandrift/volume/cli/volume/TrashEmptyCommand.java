@@ -1,0 +1,82 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.Terminal;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Words;
+import java.io.Console;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift trash empty}. */
+@Command(
+    name = "empty",
+    description =
+        "Delete the volumes in the trash for good, or one of them. Asks first, unless --yes is given.",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE + "; or the answer was no",
+      ExitCode.USAGE_LINE + "; or there is no terminal to ask at",
+      "3:the trash has no such volume",
+      "4:it has several of that name",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {"  sandrift trash empty", "  sandrift trash empty scratch --yes"})
+final class TrashEmptyCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Only the volume with this name or id.")
+  private @Nullable VolumeName volume;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask.")
+  private boolean yes;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    AdminClient server = shared.connect();
+    if (!yes) {
+      confirm(
+          volume == null
+              ? Words.counted(server.get(TrashCommand.PATH).path("volumes").size(), "volume")
+              : "'" + volume + "'");
+    }
+    JsonNode answer = server.delete(TrashCommand.PATH + (volume == null ? "" : "/" + volume));
+    shared.print(
+        answer,
+        () ->
+            TextTable.headed(
+                "Deleted for good: "
+                    + Words.counted(answer.path("purged").asInt(), "volume")
+                    + "."));
+  }
+
+  private static void confirm(String what) {
+    Console console =
+        Terminal.console()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.USAGE,
+                        "emptying the trash must be confirmed, and there is no terminal to ask at; repeat with --yes"));
+    if (!Terminal.agrees(console, "Delete " + what + " in the trash for good?")) {
+      throw new CommandFailure(ExitCode.FAILURE, "nothing was deleted");
+    }
+  }
+}

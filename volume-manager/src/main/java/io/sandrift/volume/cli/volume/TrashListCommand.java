@@ -1,0 +1,64 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.cli.snapshot.SnapshotViews;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code sandrift trash list}. */
+@Command(
+    name = "list",
+    aliases = "ls",
+    description = {
+      "List the deleted volumes that can be restored, the newest first.",
+      "",
+      "USED is what all copies take; it counts as free. A volume that shares its data with others has no figure."
+    },
+    footer = {"  sandrift trash list", "  sandrift trash list -o json | jq -r '.volumes[].id'"})
+final class TrashListCommand implements Runnable {
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode trash = shared.connect().get(TrashCommand.PATH);
+    if (shared.format() == OutputFormat.table && trash.path("volumes").isEmpty()) {
+      shared.err().println("The trash is empty." + whyOff(trash));
+      shared.err().flush();
+    } else {
+      shared.print(trash, () -> table(trash.path("volumes")));
+    }
+  }
+
+  private static String whyOff(JsonNode trash) {
+    if (!trash.path("olderServers").isEmpty()) {
+      return " Deletions are final until you have upgraded "
+          + SnapshotViews.listed(trash.path("olderServers"))
+          + ".";
+    }
+    return trash.path("retentionSeconds").asLong() == 0
+        ? " Deletions are final, since volume.trash is 0s."
+        : "";
+  }
+
+  private static TextTable table(JsonNode volumes) {
+    TextTable table =
+        TextTable.headed("NAME", "SIZE", "USED", "SNAPSHOTS", "DELETED", "KEPT UNTIL", "ID");
+    for (JsonNode volume : volumes) {
+      table.row(
+          volume.path("name").asText(),
+          new ByteSize(volume.path("sizeBytes").asLong()).toString(),
+          volume.has("allocatedBytes")
+              ? new ByteSize(volume.path("allocatedBytes").asLong()).toString()
+              : "-",
+          volume.path("snapshots").asText(),
+          TrashCommand.time(volume, "deleted"),
+          TrashCommand.time(volume, "until"),
+          volume.path("id").asText());
+    }
+    return table;
+  }
+}

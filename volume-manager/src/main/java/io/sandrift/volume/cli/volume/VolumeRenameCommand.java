@@ -1,0 +1,67 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextTable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume rename}. */
+@Command(
+    name = "rename",
+    description = {
+      "Give a volume another name. Its hosts stay connected.",
+      "",
+      "Its target's name and its disk's identity stay, and so do its snapshots, schedules, access list and limits."
+          + " A new volume that takes the old name gets a target with a suffix."
+    },
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      ExitCode.NOT_FOUND_LINE,
+      "4:the new name is taken, or a server isn't upgraded",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {"  sandrift volume rename scratch reports"})
+final class VolumeRenameCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Name of the volume.")
+  private @Nullable VolumeName name;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NEW",
+      converter = NameConverter.class,
+      description = "Its new name.")
+  private @Nullable VolumeName newName;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode volume =
+        shared
+            .connect()
+            .put(
+                ApiPaths.VOLUMES + "/" + name + "/name",
+                JsonNodeFactory.instance.objectNode().put("name", String.valueOf(newName)));
+    shared.print(
+        volume,
+        () ->
+            TextTable.headed(
+                "Volume '%s' is now '%s'. Its target stays %s."
+                    .formatted(name, newName, volume.path("target").asText())));
+  }
+}

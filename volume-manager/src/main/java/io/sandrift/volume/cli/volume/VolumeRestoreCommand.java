@@ -1,0 +1,75 @@
+package io.sandrift.volume.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift volume restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Bring a deleted volume back from the trash.",
+      "",
+      "It has its data, snapshots, schedules, access list and disk identity, but no reservations or attachments."
+    },
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:the trash has no such volume",
+      "4:another volume has the name",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {"  sandrift volume restore db", "  sandrift volume restore db --as db-old"})
+final class VolumeRestoreCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "The name that it had. Of several, the one that was deleted last is restored.")
+  private @Nullable VolumeName name;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "Its id from 'sandrift trash list', instead of NAME.")
+  private @Nullable UUID id;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NEW",
+      converter = NameConverter.class,
+      description = "Restore it under this name, and with that name's target.")
+  private @Nullable VolumeName newName;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    if ((name == null) == (id == null)) {
+      throw new ParameterException(shared.command().commandLine(), "give either NAME or --id");
+    }
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    if (newName != null) {
+      request.put("as", newName.value());
+    }
+    JsonNode volume =
+        shared
+            .connect()
+            .post(TrashCommand.PATH + "/" + (id == null ? name : id) + "/restore", request);
+    shared.print(volume, () -> VolumeViews.one(volume));
+  }
+}
