@@ -26,6 +26,7 @@ import io.sandrift.volume.cli.repartition.RepartitionCommand;
 import io.sandrift.volume.cli.session.PolicyCommand;
 import io.sandrift.volume.cli.session.SessionCommand;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
+import io.sandrift.volume.cli.volume.TrashCommand;
 import io.sandrift.volume.cli.volume.VolumeCommand;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +98,7 @@ public final class Sandrift implements Runnable {
             .addSubcommand(new VolumeImportCommand())
             .addSubcommand(new VolumeExportCommand()));
     line.addSubcommand(new SnapshotCommand());
+    line.addSubcommand(new TrashCommand());
     line.addSubcommand(new RepartitionCommand());
     line.addSubcommand(new MonitorCommand(environment));
     line.addSubcommand(new LoadCommand());

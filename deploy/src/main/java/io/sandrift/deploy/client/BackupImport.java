@@ -108,7 +108,7 @@ final class BackupImport {
 
   /** The checks and the snapshot go by the volume's name, so the data must go there too. */
   private void requireOwnTarget(DeviceUrl url) {
-    IscsiName own = new IscsiName(volume.name().targetName());
+    IscsiName own = new IscsiName(volume.targetName());
     if (!url.target().equals(own)) {
       throw refusal(
           ExitCode.USAGE,

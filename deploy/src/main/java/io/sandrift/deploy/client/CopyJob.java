@@ -148,7 +148,7 @@ final class CopyJob {
     DeviceUrl url =
         new DeviceUrl(
             live.portals(),
-            new IscsiName(name.targetName()),
+            new IscsiName(volume.targetName() + ":" + name.name()),
             live.lun(),
             live.user(),
             live.secret());

@@ -37,4 +37,9 @@ public interface HostedLineages {
   default HostedLineage current(HostedLineage volume) {
     return hosted(volume.spec().id()).orElse(volume);
   }
+
+  /** The bytes in this server's store that emptying the trash is sure to free. */
+  default long trashBytes() {
+    return 0;
+  }
 }

@@ -132,7 +132,7 @@ public final class Distribution
     this.allocator = new Allocator(environment, policies::of, clock);
     this.intakes =
         new Intakes(environment, allocator, zookeeper, rpc, thread, waiting, designations, clock);
-    this.served = new ServedSessions(environment.self());
+    this.served = new ServedSessions(environment.self(), targets);
     this.locator = new SessionLocator(rpc, thread, clock);
     this.links = new ClientLinks(environment, thread, limits, clock);
     ServerSelector selection =

@@ -1,12 +1,14 @@
 package io.sandrift.server.distribution;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.iscsi.PresentedTargets;
 import io.sandrift.server.iscsi.Target;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +28,14 @@ final class ServedSessions {
   }
 
   private final ServerId self;
+  private final PresentedTargets targets;
   private final Map<String, Served> sessions = new LinkedHashMap<>();
 
-  ServedSessions(ServerId self) {
+  /**
+   * @param targets give the names that the sessions' volumes have now
+   */
+  ServedSessions(ServerId self, PresentedTargets targets) {
+    this.targets = targets;
     this.self = self;
   }
 
@@ -72,7 +79,7 @@ final class ServedSessions {
         identity.isid().toString(),
         session.client(),
         each.target().name(),
-        each.target().alias(),
+        Objects.requireNonNullElse(targets.find(each.target().name()), each.target()).alias(),
         each.target().service(),
         self.value(),
         session.sinceMillis(),

@@ -45,14 +45,18 @@ import io.sandrift.server.admin.volumes.AttachmentsResource;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
+import io.sandrift.server.admin.volumes.OlderServers;
 import io.sandrift.server.admin.volumes.ParseResource;
 import io.sandrift.server.admin.volumes.QuotaResource;
 import io.sandrift.server.admin.volumes.Quotas;
 import io.sandrift.server.admin.volumes.RecoveryResource;
 import io.sandrift.server.admin.volumes.ReplicaAdmission;
 import io.sandrift.server.admin.volumes.ServiceClasses;
+import io.sandrift.server.admin.volumes.TrashResource;
 import io.sandrift.server.admin.volumes.VolumeDefaultsResource;
+import io.sandrift.server.admin.volumes.VolumeDeletions;
 import io.sandrift.server.admin.volumes.VolumeMapResource;
+import io.sandrift.server.admin.volumes.VolumeStatusResource;
 import io.sandrift.server.admin.volumes.VolumeUse;
 import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.admin.volumes.WhyResource;
@@ -77,6 +81,7 @@ import io.sandrift.server.settings.HostPort;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -111,6 +116,7 @@ record AdminStage(
     NodeStatus status =
         new NodeStatus(
             storage.store(),
+            volumes.online()::trashBytes,
             cluster.portals()::sessions,
             balancing.isolation()::obstacle,
             scrub::problem);
@@ -163,7 +169,7 @@ record AdminStage(
                     .filter(server -> !cluster.servers().contains(server))
                     .count());
     GoneServers gone = new GoneServers(storage.zookeeper(), status, redundancies, usageQuery);
-    ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone);
+    ServerRemoval removal = new ServerRemoval(repartitioner, distribution, gone, volumes.trash());
     MoveOperations moves = new MoveOperations(distribution, status, questions, clock);
     AuditLog audit = AdminSetup.audit(storage.directory().audit());
     storage
@@ -198,18 +204,44 @@ record AdminStage(
     watches.start();
     ImportResource imports =
         new ImportResource(
-            catalog,
-            id -> mirror.volumes().stream().anyMatch(volume -> volume.id().equals(id)),
-            snapshots.lineages(),
-            volumes.imports(),
-            link,
-            clock);
+            catalog, mirror::volume, snapshots.lineages(), volumes.imports(), link, clock);
     Quotas quotas = new Quotas(storage.zookeeper(), catalog);
     Supplier<Optional<UUID>> clusterId =
         () ->
             Optional.of(storage.catalog().check().identity())
                 .filter(known -> !known.equals(ClusterIdentity.NONE))
                 .map(ClusterIdentity::id);
+    VolumeTransitions transitions = new VolumeTransitions(storage.zookeeper(), clock);
+    OlderServers older =
+        new OlderServers(
+            storage.zookeeper(),
+            status::members,
+            id -> distribution.isDraining(id) && volumes.online().areAllAwayFrom(id));
+    VolumesResource volumesResource =
+        new VolumesResource(
+                catalog,
+                volumes.hosting(),
+                usageQuery,
+                link,
+                access,
+                admission,
+                redundancies,
+                lineageLookup,
+                snapshots::clone,
+                mounts::requireNone,
+                new ServiceClasses(
+                    mirror::volumes,
+                    List.of(
+                        qos.classes()::names,
+                        () -> distribution.policies().keySet(),
+                        () ->
+                            status.members().stream()
+                                .flatMap(member -> member.services().stream())
+                                .toList())),
+                quotas,
+                new VolumeDeletions(volumes.trash(), older, volumes.hosting(), volumes.access()))
+            .showing(all -> imports.addedTo(use.fieldsOf(all)))
+            .warningOf(history::warnings);
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
@@ -229,29 +261,18 @@ record AdminStage(
                 link,
                 clock),
             imports,
-            new VolumesResource(
-                    catalog,
-                    volumes.hosting(),
-                    usageQuery,
-                    link,
-                    access,
-                    admission,
-                    redundancies,
-                    lineageLookup,
-                    snapshots::clone,
-                    mounts::requireNone,
-                    new ServiceClasses(
-                        mirror::volumes,
-                        List.of(
-                            qos.classes()::names,
-                            () -> distribution.policies().keySet(),
-                            () ->
-                                status.members().stream()
-                                    .flatMap(member -> member.services().stream())
-                                    .toList())),
-                    quotas)
-                .showing(all -> imports.addedTo(use.fieldsOf(all)))
-                .warningOf(history::warnings),
+            volumesResource,
+            new VolumeStatusResource(
+                catalog, transitions, older, volumesResource::settledView, link),
+            new TrashResource(
+                volumes.trash(),
+                transitions,
+                older,
+                volumes.access(),
+                lineageLookup,
+                usageQuery,
+                volumesResource::settledView,
+                link),
             new SnapshotsResource(
                 snapshots,
                 room,

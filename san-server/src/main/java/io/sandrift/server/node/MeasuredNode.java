@@ -97,7 +97,7 @@ final class MeasuredNode implements MeasuredServer {
   @Override
   public StoreUsage storeUsage() {
     try {
-      lastUsage = store.usageOnDisk();
+      lastUsage = store.usageOnDisk().less(volumes.trashBytes());
     } catch (IOException e) {
       // The file system didn't answer; what it said before is nearer the truth than nothing.
       return lastUsage;

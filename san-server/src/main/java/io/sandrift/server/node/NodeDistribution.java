@@ -141,7 +141,7 @@ final class NodeDistribution implements DistributionEnvironment {
 
   @Override
   public int minIops(String volume) {
-    return qos.limitsOf(volume).minIops();
+    return qos.guaranteeOf(volume);
   }
 
   @Override

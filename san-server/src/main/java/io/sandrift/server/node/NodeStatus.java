@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ final class NodeStatus implements ServerStatus {
   private record Registered(Member self, Membership membership) {}
 
   private final ExtentStore store;
+  private final LongSupplier trashBytes;
   private final IntSupplier sessions;
   private final Supplier<Optional<String>> isolation;
   private final Supplier<Optional<String>> damage;
@@ -31,10 +33,12 @@ final class NodeStatus implements ServerStatus {
    */
   NodeStatus(
       ExtentStore store,
+      LongSupplier trashBytes,
       IntSupplier sessions,
       Supplier<Optional<String>> isolation,
       Supplier<Optional<String>> damage) {
     this.store = store;
+    this.trashBytes = trashBytes;
     this.sessions = sessions;
     this.isolation = isolation;
     this.damage = damage;
@@ -66,7 +70,7 @@ final class NodeStatus implements ServerStatus {
   @Override
   public StoreSpace store() {
     try {
-      StoreUsage usage = store.usage();
+      StoreUsage usage = store.usage().less(trashBytes.getAsLong());
       return new StoreSpace(usage.capacity(), usage.allocated());
     } catch (IOException e) {
       throw new CatalogException("the store's file system doesn't tell its space: " + e, e);

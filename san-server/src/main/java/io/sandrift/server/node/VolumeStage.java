@@ -21,6 +21,7 @@ import io.sandrift.server.hosting.idle.IdleVolumes;
 import io.sandrift.server.hosting.isolation.SplitWatch;
 import io.sandrift.server.hosting.isolation.UnresponsiveServers;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.TargetGuard;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.ImportMarks;
@@ -81,7 +82,8 @@ record VolumeStage(
     Qos qos,
     LostLogins lost,
     Disconnects disconnects,
-    SplitWatch splits) {
+    SplitWatch splits,
+    Trash trash) {
 
   static VolumeStage open(
       NodeSettings settings,
@@ -130,6 +132,7 @@ record VolumeStage(
     Qos qos =
         parts.add(
             new Qos(
+                mirror::volumeOfTarget,
                 mirror::volume,
                 storage.zookeeper(),
                 cluster.peers().calls(),
@@ -242,6 +245,7 @@ record VolumeStage(
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
+    Trash trash = NodeTrash.start(settings, storage, cluster, online, guard, access, clock, parts);
     Snapshots snapshots =
         parts.add(
             new Snapshots(
@@ -251,7 +255,8 @@ record VolumeStage(
                 online,
                 storage.store(),
                 lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
-                cluster.peers().calls()));
+                cluster.peers().calls(),
+                trash::giveWayIn));
     snapshots.start(guard::beforeCollecting);
     BlockRepairer mender =
         parts.add(new BlockRepairer(storage.store(), online, replication, catalog));
@@ -297,7 +302,8 @@ record VolumeStage(
         qos,
         lost,
         disconnects,
-        splits);
+        splits,
+        trash);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
+import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.monitoring.diagnosis.WatchedServer;
@@ -79,5 +80,10 @@ record WatchedNode(StorageStage ground, ClusterStage cluster, VolumeStage volume
   @Override
   public Optional<Sample> sample() {
     return Optional.ofNullable(volumes.load().get().find(self())).map(ServerLoad::sample);
+  }
+
+  @Override
+  public String volumeOf(Session session) {
+    return volumes.qos().nameOf(Qos.volumeOf(session));
   }
 }

@@ -384,6 +384,13 @@ public final class ServerSettings {
           Duration.ofSeconds(30),
           "Time that a volume stays open after its last session or snapshot, beyond volume.keep-open.");
 
+  public static final Setting<Duration> VOLUME_TRASH =
+      declare(
+          "volume.trash",
+          SettingType.duration(Duration.ZERO, Duration.ofDays(365)),
+          Duration.ofHours(24),
+          "Time for which a deleted volume can be restored, unless its space is needed; 0s turns the trash off.");
+
   public static final Setting<String> REPLICATION_LEASE =
       declare(
           "replication.lease",

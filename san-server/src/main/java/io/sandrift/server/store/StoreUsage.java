@@ -13,4 +13,9 @@ public record StoreUsage(long capacity, long allocated, long reclaiming) {
   public long free() {
     return Math.max(0, capacity - allocated);
   }
+
+  /** This usage if so many bytes were freed. */
+  public StoreUsage less(long bytes) {
+    return new StoreUsage(capacity, Math.max(0, allocated - bytes), reclaiming);
+  }
 }

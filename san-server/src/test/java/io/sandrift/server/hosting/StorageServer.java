@@ -124,7 +124,7 @@ public final class StorageServer implements AutoCloseable {
 
   public void open(Volume opened) throws Exception {
     volume = opener.open(LineageSpec.of(opened));
-    disk = opener.open(volume, new PublishedLun(new LunSpec(opened, null)));
+    disk = opener.open(volume, new PublishedLun(new LunSpec(opened, null), servers -> false));
   }
 
   OpenLineage volume() {

@@ -17,7 +17,7 @@ class NodeStatusTest {
   @Test
   void aFullDiskIsAWarningAndNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 1L << 60, 2))) {
-      NodeStatus status = new NodeStatus(store, () -> 0, Optional::empty, Optional::empty);
+      NodeStatus status = new NodeStatus(store, () -> 0, () -> 0, Optional::empty, Optional::empty);
       assertThat(status.warnings()).singleElement().asString().startsWith("the disk is full");
       assertThat(status.obstacles()).containsExactly("the server is still starting");
     }
@@ -27,7 +27,8 @@ class NodeStatusTest {
   void anIdleStoreWhoseFilesCannotBeOpenedIsAnObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
       Files.delete(directory.resolve("store.json"));
-      assertThat(new NodeStatus(store, () -> 0, Optional::empty, Optional::empty).obstacles())
+      assertThat(
+              new NodeStatus(store, () -> 0, () -> 0, Optional::empty, Optional::empty).obstacles())
           .anySatisfy(obstacle -> assertThat(obstacle).contains("file system has failed"));
     }
   }
@@ -35,7 +36,8 @@ class NodeStatusTest {
   @Test
   void aDiskWithRoomIsNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
-      assertThat(new NodeStatus(store, () -> 0, Optional::empty, Optional::empty).obstacles())
+      assertThat(
+              new NodeStatus(store, () -> 0, () -> 0, Optional::empty, Optional::empty).obstacles())
           .containsExactly("the server is still starting");
     }
   }

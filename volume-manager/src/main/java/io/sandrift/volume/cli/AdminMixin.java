@@ -33,7 +33,9 @@ public class AdminMixin {
   private CommandSpec command = CommandSpec.create();
 
   public AdminClient connect() {
-    return admin.connect();
+    AdminClient server = admin.connect();
+    TargetArguments.check(command, server);
+    return server;
   }
 
   public OutputFormat format() {

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options for the server's address and the user's credentials. */
 public final class AdminOption {
@@ -37,14 +39,20 @@ public final class AdminOption {
               + " there).")
   private @Nullable String tokenFile;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
   /**
    * The server that the user named.
    *
    * @throws CommandFailure if the address or a file can't be used
    */
   public AdminClient connect() {
-    return AdminClient.at(
-        address, token(), authority == null || authority.isEmpty() ? null : authority);
+    AdminClient server =
+        AdminClient.at(
+            address, token(), authority == null || authority.isEmpty() ? null : authority);
+    TargetArguments.check(command, server);
+    return server;
   }
 
   private @Nullable String token() {

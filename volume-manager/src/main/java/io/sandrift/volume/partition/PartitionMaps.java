@@ -3,6 +3,7 @@ package io.sandrift.volume.partition;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageMembers;
 import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -252,7 +253,9 @@ public final class PartitionMaps {
     try {
       zookeeper
           .transaction()
-          .forOperations(new MapZnodes(zookeeper, name, id).transaction(from, to));
+          .forOperations(
+              new MapZnodes(zookeeper, from.isById() ? name : keyOf(name, id), id)
+                  .transaction(from, to));
       return Optional.of(to.map());
     } catch (KeeperException.BadVersionException
         | KeeperException.NoNodeException
@@ -263,10 +266,28 @@ public final class PartitionMaps {
     }
   }
 
+  private VolumeName keyOf(VolumeName name, VolumeId id) throws Exception {
+    return ZooKeeperVolumeCatalog.has(zookeeper, name, id)
+        ? name
+        : new NameIndex(zookeeper).keyOf(name);
+  }
+
   private Optional<StoredMap> read(VolumeName name, VolumeId lineage) {
     return read(name)
         .filter(stored -> stored.map().volume().equals(lineage))
-        .or(() -> readShared(name, lineage));
+        .or(() -> readShared(name, lineage))
+        .or(() -> readByKey(name, lineage));
+  }
+
+  /** The map of a volume whose name isn't its key, or has changed since the caller learned it. */
+  private Optional<StoredMap> readByKey(VolumeName name, VolumeId lineage) {
+    return read(new NameIndex(zookeeper).keyOf(name))
+        .filter(stored -> stored.map().volume().equals(lineage))
+        .or(
+            () ->
+                get(name, ZooKeeperVolumeCatalog.mapPath(lineage))
+                    .filter(map -> get(name, ZooKeeperVolumeCatalog.deletedPath(lineage)).isEmpty())
+                    .map(PartitionMapJson::decode));
   }
 
   /** The map of a lineage that has outlived the volume of that name. */

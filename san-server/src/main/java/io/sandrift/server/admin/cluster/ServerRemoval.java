@@ -7,6 +7,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.DistributionException;
 import io.sandrift.server.distribution.Drain;
+import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.replication.repartition.Repartitioner;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.redundancy.RemovalWords;
@@ -44,8 +45,11 @@ public final class ServerRemoval implements OperationSource {
   private final Repartitioner repartitioner;
   private final Distribution distribution;
   private final GoneServers gone;
+  private final Trash trash;
 
-  public ServerRemoval(Repartitioner repartitioner, Distribution distribution, GoneServers gone) {
+  public ServerRemoval(
+      Repartitioner repartitioner, Distribution distribution, GoneServers gone, Trash trash) {
+    this.trash = trash;
     this.gone = Objects.requireNonNull(gone);
     this.repartitioner = Objects.requireNonNull(repartitioner);
     this.distribution = Objects.requireNonNull(distribution);
@@ -93,6 +97,8 @@ public final class ServerRemoval implements OperationSource {
     if (obstacle.isPresent()) {
       throw new Problem(409, "plan-refused", obstacle.get());
     }
+    // Its part of a deleted volume may be the only one, and would hold the removal up.
+    trash.giveWayAt(server);
     change(() -> distribution.remove(server, by));
     return gone.replicasAt(server) > 0 ? KIND + "-" + server : DrainOperations.id(server);
   }
@@ -104,6 +110,9 @@ public final class ServerRemoval implements OperationSource {
   /** Starts moving the server's partitions. Returns false if there is nothing to move. */
   private boolean moveAway(ServerId server, long bytesPerSecond, String by) {
     Planning planning = repartitioner.plan(PlanRequest.removing(server));
+    if (planning instanceof Planning.Refused && trash.giveWayAt(server)) {
+      planning = repartitioner.plan(PlanRequest.removing(server));
+    }
     if (planning instanceof Planning.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
     }

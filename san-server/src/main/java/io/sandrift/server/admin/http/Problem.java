@@ -3,6 +3,7 @@ package io.sandrift.server.admin.http;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.HttpStatus;
+import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -50,6 +51,16 @@ public final class Problem extends RuntimeException {
       case EXISTS -> new Problem(409, "snapshot-exists", detail);
       case REFUSED -> new Problem(409, "snapshot-refused", detail);
       case BUSY -> new Problem(503, "snapshot-busy", detail);
+    };
+  }
+
+  static Problem of(VolumeRefusal refusal) {
+    String detail = String.valueOf(refusal.getMessage());
+    return switch (refusal.reason()) {
+      case GONE -> new Problem(404, detail);
+      case DELETED -> new Problem(409, "volume-deleted", detail);
+      case PROTECTED -> new Problem(409, "volume-protected", detail);
+      case NAME_TAKEN -> new Problem(409, "volume-exists", detail);
     };
   }
 

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.MethodNotAllowedResponse;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeRefusal;
 import io.sandrift.volume.lineage.LineageException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,6 +28,8 @@ final class ProblemAnswers {
             answer(context, new Problem(503, String.valueOf(failure.getMessage()))));
     routes.exception(
         LineageException.class, (refusal, context) -> answer(context, Problem.of(refusal)));
+    routes.exception(
+        VolumeRefusal.class, (refusal, context) -> answer(context, Problem.of(refusal)));
     routes.exception(HttpResponseException.class, ProblemAnswers::refused);
     routes.exception(
         Exception.class,

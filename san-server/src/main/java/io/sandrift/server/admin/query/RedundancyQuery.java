@@ -263,7 +263,7 @@ public final class RedundancyQuery {
       answers.put(self, reports(question));
     }
 
-    /** The redundancy of all placed volumes, the worst first, then by name. */
+    /** The redundancy of all placed volumes outside the trash, the worst first, then by name. */
     public List<Redundancy> all() {
       List<Redundancy> all = assessAll();
       assessments.keep(all);
@@ -278,7 +278,9 @@ public final class RedundancyQuery {
 
     private List<Redundancy> assessAll() {
       List<Redundancy> all = new ArrayList<>();
-      mirror.volumes().forEach(volume -> of(volume).ifPresent(all::add));
+      mirror.volumes().stream()
+          .filter(volume -> !volume.isUnusable())
+          .forEach(volume -> of(volume).ifPresent(all::add));
       return all;
     }
 

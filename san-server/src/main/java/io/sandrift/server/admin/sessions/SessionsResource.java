@@ -72,7 +72,8 @@ public final class SessionsResource implements AdminResource {
     String server = exchange.parameter("server").orElse("");
     String client = exchange.parameter("client").orElse("");
     ListRequest request = ListRequest.of(exchange);
-    SessionQuery query = new SessionQuery(volume, server, client, request.search(), request.sort());
+    SessionQuery query =
+        new SessionQuery(targetOf(volume), server, client, request.search(), request.sort());
     SessionPage page =
         DistributionCalls.within(
             ListRequest.checked(
@@ -98,6 +99,19 @@ public final class SessionsResource implements AdminResource {
           .addObject()
           .put("server", server.value())
           .put("reason", server + " doesn't answer, and may serve more sessions");
+    }
+  }
+
+  /** Sessions are selected by the last part of their target, which a rename leaves alone. */
+  private String targetOf(String name) {
+    int end = name.contains(":") ? name.indexOf(':') : name.length();
+    try {
+      return catalog
+          .find(new VolumeName(name.substring(0, end)))
+          .map(volume -> volume.status().target() + name.substring(end))
+          .orElse(name);
+    } catch (IllegalArgumentException | CatalogException unknown) {
+      return name;
     }
   }
 

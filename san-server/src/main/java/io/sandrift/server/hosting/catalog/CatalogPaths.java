@@ -3,6 +3,7 @@ package io.sandrift.server.hosting.catalog;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.LineageMembers;
+import io.sandrift.volume.catalog.NameIndex;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import java.util.List;
 
@@ -36,7 +37,10 @@ public final class CatalogPaths {
   /** The trees that refer to the catalog's state, and that a recovery therefore deletes. */
   public static final List<String> DROPPED =
       List.of(
-          Ensemble.ROOT + "/nexuses", Ensemble.ROOT + "/copies", Ensemble.ROOT + "/repartition");
+          NameIndex.NAMES,
+          Ensemble.ROOT + "/nexuses",
+          Ensemble.ROOT + "/copies",
+          Ensemble.ROOT + "/repartition");
 
   /** The parent of the next three, which all servers watch. */
   public static final String CLUSTER = Ensemble.ROOT + "/cluster";

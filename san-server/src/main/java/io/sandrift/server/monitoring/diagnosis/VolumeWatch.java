@@ -3,7 +3,6 @@ package io.sandrift.server.monitoring.diagnosis;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
-import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.monitoring.diagnosis.Observation.Disk;
@@ -203,9 +202,9 @@ final class VolumeWatch {
     done.forEach(
         (session, traffic) -> {
           double amount = traffic.commands() + traffic.bytes() / BYTES_PER_COMMAND;
-          forwarded.merge(Qos.volumeOf(session), -amount, Double::sum);
+          forwarded.merge(server.volumeOf(session), -amount, Double::sum);
           if (counts.test(session)) {
-            work.merge(Qos.volumeOf(session), amount, Double::sum);
+            work.merge(server.volumeOf(session), amount, Double::sum);
           }
         });
     forwarded.forEach(
@@ -228,7 +227,7 @@ final class VolumeWatch {
   }
 
   private List<Session> own(Set<Session> sessions) {
-    return sessions.stream().filter(session -> Qos.volumeOf(session).equals(volume)).toList();
+    return sessions.stream().filter(session -> server.volumeOf(session).equals(volume)).toList();
   }
 
   private Map<ServerId, Long> requests(List<Session> sessions) {

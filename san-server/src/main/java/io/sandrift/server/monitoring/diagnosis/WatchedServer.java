@@ -37,4 +37,7 @@ public interface WatchedServer {
 
   /** The server's last load sample. */
   Optional<Sample> sample();
+
+  /** The present name of the volume or snapshot that a session has mounted. */
+  String volumeOf(Session session);
 }
