@@ -1,0 +1,136 @@
+package io.sandrift.server.admin.monitoring;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.monitoring.support.ServerReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** {@code /v1/support-bundle}: one ZIP file with what is needed to find a fault. */
+public final class SupportResource implements AdminResource {
+  private static final String TOPIC = "admin.support";
+  private static final String LOG_FIELD = "mostLogCharacters";
+  private static final int MOST_LOG_CHARACTERS = 1 << 20;
+  private static final int MOST_LOG_CHARACTERS_IN_ALL = 16 << 20;
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
+  /** Commands wait a minute for the answer. */
+  private static final Duration STATUS_LIMIT = Duration.ofSeconds(30);
+
+  /** The answers that a bundle holds, the most important first. None of them has a secret. */
+  private static final List<String> STATUS =
+      List.of(
+          "/v1/cluster",
+          "/v1/alerts",
+          "/v1/audit?kind=all&limit=1000",
+          "/v1/volumes?limit=1000",
+          "/v1/sessions?limit=1000",
+          "/v1/capacity",
+          "/v1/load?details=true",
+          "/v1/load/history",
+          "/v1/scrub",
+          "/v1/policies",
+          "/v1/limits",
+          "/v1/assignments",
+          "/v1/notifications/channels",
+          "/v1/notifications/silences");
+
+  /** These wait for ZooKeeper when it is away. */
+  private static final List<String> STATUS_IN_ZOOKEEPER =
+      List.of("/v1/operations", "/v1/repartition/plans");
+
+  private final ServerReport own;
+  private final Supplier<Map<ServerId, PeerQuestions.Reply>> reports;
+  private final ZooKeeperStatus zookeeper;
+  private final InstantSource clock;
+  private final Semaphore making = new Semaphore(1);
+
+  /** Answers the other servers from now on. */
+  public SupportResource(
+      ServerReport own,
+      Supplier<List<Member>> members,
+      PeerQuestions peers,
+      ZooKeeperStatus zookeeper,
+      InstantSource clock) {
+    this.own = own;
+    this.zookeeper = zookeeper;
+    this.clock = clock;
+    this.reports = () -> ask(peers, members.get().stream().map(Member::id).toList());
+    peers.serve(TOPIC, (from, question) -> own.files(question.path(LOG_FIELD).asInt()));
+  }
+
+  /** For a server that waits for a recovery, and can't ask the others. */
+  public SupportResource(ServerReport own, InstantSource clock) {
+    this.own = own;
+    this.zookeeper = ZooKeeperStatus.ALWAYS;
+    this.clock = clock;
+    this.reports =
+        () -> Map.of(own.server(), new PeerQuestions.Reply(own.files(MOST_LOG_CHARACTERS), ""));
+  }
+
+  private static Map<ServerId, PeerQuestions.Reply> ask(
+      PeerQuestions peers, List<ServerId> servers) {
+    int share =
+        Math.min(MOST_LOG_CHARACTERS, MOST_LOG_CHARACTERS_IN_ALL / Math.max(1, servers.size()));
+    return peers.askAll(
+        servers, TOPIC, Json.MAPPER.createObjectNode().put(LOG_FIELD, share), ANSWER_LIMIT);
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("supportBundle", "/v1/support-bundle")
+        .get("/v1/support-bundle", Role.ADMIN, exchange -> answer(exchange, routes));
+  }
+
+  private void answer(Exchange exchange, AdminRoutes routes) throws Exception {
+    if (!making.tryAcquire()) {
+      throw new Problem(503, "this server is making another bundle; repeat in a moment");
+    }
+    try {
+      SupportBundle bundle = new SupportBundle(own.server(), clock.instant(), own.redaction());
+      reports.get().forEach(bundle::addServer);
+      addStatus(bundle, exchange, routes);
+      exchange
+          .context()
+          .contentType("application/zip")
+          .header("Content-Disposition", "attachment; filename=\"" + bundle.name() + ".zip\"")
+          .header("Cache-Control", "no-store")
+          .result(bundle.finish());
+    } finally {
+      making.release();
+    }
+  }
+
+  private void addStatus(SupportBundle bundle, Exchange exchange, AdminRoutes routes) {
+    Instant end = clock.instant().plus(STATUS_LIMIT);
+    for (String request : Stream.concat(STATUS.stream(), STATUS_IN_ZOOKEEPER.stream()).toList()) {
+      String file = request.replaceAll("^/v1/|\\?.*", "").replace('/', '-') + ".json";
+      try {
+        if (STATUS_IN_ZOOKEEPER.contains(request)) {
+          zookeeper.require();
+        }
+        if (clock.instant().isAfter(end)) {
+          throw new Problem(504, "the other answers took too long");
+        }
+        routes.read(exchange, request).ifPresent(view -> bundle.addStatus(file, view));
+      } catch (Exception e) {
+        bundle.lacks(file, e instanceof Problem ? String.valueOf(e.getMessage()) : e.toString());
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.sandrift.server.admin.notify;
+
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.monitoring.notify.ChannelSender;
+import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.transport.Authority;
+import io.sandrift.server.monitoring.notify.transport.Mail;
+import io.sandrift.server.monitoring.notify.transport.Webhook;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Reads the body that adds a channel. The audit log hides its secrets by their fields' names. */
+final class ChannelRequest {
+  private static final List<String> COMMON = List.of("name", "kind", "authority");
+  private static final Map<Channel.Kind, List<String>> OWN =
+      Map.of(
+          Channel.Kind.MAIL,
+              List.of("label", "onlyCritical", "smtp", "tls", "user", "password", "from", "to"),
+          Channel.Kind.WEBHOOK, List.of("label", "onlyCritical", "secretUrl", "format"),
+          Channel.Kind.HEARTBEAT, List.of("secretUrl", "everySeconds"));
+  private static final long LEAST_SECONDS = 10;
+  private static final long MOST_SECONDS = Duration.ofDays(1).toSeconds();
+  private static final int MOST_PASSWORD_CHARACTERS = 1000;
+
+  private ChannelRequest() {}
+
+  /**
+   * @throws Problem 422 naming what is wrong
+   */
+  static Channel read(Exchange exchange, ChannelSender sender, Instant now) {
+    RequestBody body =
+        exchange.body(
+            Stream.concat(COMMON.stream(), OWN.values().stream().flatMap(List::stream))
+                .distinct()
+                .toArray(String[]::new));
+    Channel.Kind kind = choice(body, "kind", Channel.Kind.class);
+    for (var field : body.object().properties()) {
+      if (!COMMON.contains(field.getKey())
+          && !OWN.getOrDefault(kind, List.of()).contains(field.getKey())) {
+        throw new Problem(422, "a " + word(kind) + " channel has no '" + field.getKey() + "'");
+      }
+    }
+    try {
+      return channel(body, kind, sender, now);
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Channel channel(
+      RequestBody body, Channel.Kind kind, ChannelSender sender, Instant now) {
+    String name = body.text("name");
+    String authority = body.text("authority", "");
+    Authority.sockets(authority);
+    Channel.Smtp smtp = kind == Channel.Kind.MAIL ? smtp(body) : null;
+    String secret = smtp != null ? body.text("password", "") : body.text("secretUrl").strip();
+    return new Channel(
+        name,
+        now.truncatedTo(ChronoUnit.MILLIS),
+        kind,
+        smtp != null ? String.join(", ", smtp.to()) : new Webhook(secret).origin(),
+        sender.seal(name, secret),
+        authority,
+        body.text("label", "Sandrift"),
+        body.bool("onlyCritical", false),
+        body.has("format")
+            ? choice(body, "format", Channel.Format.class)
+            : usualFormat(smtp == null ? secret : ""),
+        kind == Channel.Kind.HEARTBEAT ? everySeconds(body) : 0,
+        smtp);
+  }
+
+  /** Slack's and Teams' URLs are known by their hosts. */
+  private static Channel.Format usualFormat(String url) {
+    if (url.startsWith("https://hooks.slack.com/")) {
+      return Channel.Format.SLACK;
+    }
+    return url.matches(
+            "https://[^/]+\\.(webhook\\.office|logic\\.azure|api\\.powerplatform)\\.com[:/].*")
+        ? Channel.Format.TEAMS
+        : Channel.Format.JSON;
+  }
+
+  private static Channel.Smtp smtp(RequestBody body) {
+    String user = body.text("user", "");
+    String password = body.text("password", "");
+    if (user.isEmpty() != password.isEmpty() || password.length() > MOST_PASSWORD_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "give a user and a password of at most "
+              + MOST_PASSWORD_CHARACTERS
+              + " characters, or neither");
+    }
+    return Mail.smtp(
+        body.text("smtp"),
+        body.has("tls") ? choice(body, "tls", Channel.Tls.class) : null,
+        user,
+        body.text("from"),
+        body.texts("to"));
+  }
+
+  private static long everySeconds(RequestBody body) {
+    long seconds = body.integer("everySeconds", 60);
+    if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS) {
+      throw new IllegalArgumentException(
+          "a heartbeat every " + seconds + " s is out of range; expected 10s to 1d");
+    }
+    return seconds;
+  }
+
+  private static <E extends Enum<E>> E choice(RequestBody body, String field, Class<E> type) {
+    String text = body.text(field);
+    List<E> all = List.of(type.getEnumConstants());
+    return all.stream()
+        .filter(each -> each.name().equalsIgnoreCase(text))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new Problem(
+                    422,
+                    "field '"
+                        + field
+                        + "' is none of "
+                        + Words.listed(all.stream().map(ChannelRequest::word).toList())));
+  }
+
+  /** As the API writes a choice. */
+  static String word(Enum<?> choice) {
+    return choice.name().toLowerCase(Locale.ROOT);
+  }
+}

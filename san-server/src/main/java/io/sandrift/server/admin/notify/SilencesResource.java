@@ -1,0 +1,146 @@
+package io.sandrift.server.admin.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.notify.NotifyTables;
+import io.sandrift.server.monitoring.notify.policy.Silence;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.text.Visible;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** {@code /v1/notifications/silences}: alerts about which no message is sent for a while. */
+public final class SilencesResource implements AdminResource {
+  private static final String PATH = "/v1/notifications/silences";
+  private static final Duration LONGEST = Duration.ofDays(90);
+  private static final int MOST = 200;
+  private static final int MOST_REASON_CHARACTERS = 200;
+
+  private final NotifyTables tables;
+  private final ZooKeeperStatus zookeeper;
+  private final InstantSource clock;
+
+  public SilencesResource(NotifyTables tables, ZooKeeperStatus zookeeper, InstantSource clock) {
+    this.tables = tables;
+    this.zookeeper = zookeeper;
+    this.clock = clock;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("silences", PATH)
+        .get(PATH, Role.VIEWER, this::list)
+        .post(PATH, Role.OPERATOR, this::add)
+        .delete(PATH + "/{silence}", Role.OPERATOR, this::remove);
+  }
+
+  private void list(Exchange exchange) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    answer
+        .putArray("silences")
+        .addAll(tables.silences(clock.instant()).stream().map(SilencesResource::view).toList());
+    Stream.of(AlertType.values())
+        .map(AlertType::toString)
+        .sorted()
+        .forEach(answer.putArray("alertNames")::add);
+    exchange.answer(answer);
+  }
+
+  private void add(Exchange exchange) {
+    RequestBody body = exchange.body("seconds", "alert", "server", "volume", "reason");
+    Instant now = clock.instant();
+    Silence silence;
+    try {
+      silence = silence(body, exchange.caller().name(), now);
+    } catch (IllegalArgumentException e) {
+      throw new Problem(422, String.valueOf(e.getMessage()));
+    }
+    zookeeper.require();
+    if (tables.silences(now).size() >= MOST) {
+      throw new Problem(409, "a cluster has at most " + MOST + " silences; end some");
+    }
+    tables.add(silence, now);
+    exchange.created(PATH + "/" + silence.id(), view(silence));
+  }
+
+  private static Silence silence(RequestBody body, String user, Instant now) {
+    long seconds = body.integer("seconds");
+    if (seconds < 1 || seconds > LONGEST.toSeconds()) {
+      throw new IllegalArgumentException(
+          "a silence of " + seconds + " s is out of range; expected 1s to 90d");
+    }
+    String server = body.text("server", "");
+    String volume = body.text("volume", "").toLowerCase(Locale.ROOT);
+    String reason = body.text("reason", "");
+    if (reason.length() > MOST_REASON_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "a reason has at most " + MOST_REASON_CHARACTERS + " characters");
+    }
+    return new Silence(
+        UUID.randomUUID().toString().substring(0, 8),
+        alertName(body.text("alert", "")),
+        server.isEmpty() ? "" : new ServerId(server).value(),
+        volume.isEmpty() ? "" : new VolumeName(volume).value(),
+        now.plusSeconds(seconds).truncatedTo(ChronoUnit.MILLIS),
+        Visible.line(reason),
+        user);
+  }
+
+  private static String alertName(String typed) {
+    List<String> names = Stream.of(AlertType.values()).map(AlertType::toString).sorted().toList();
+    return typed.isEmpty()
+        ? ""
+        : names.stream()
+            .filter(typed::equalsIgnoreCase)
+            .findAny()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "there is no alert '"
+                            + Exchange.shortened(typed)
+                            + "'; expected one of "
+                            + String.join(", ", names)));
+  }
+
+  private void remove(Exchange exchange) {
+    zookeeper.require();
+    String id = exchange.path("silence");
+    if (!tables.removeSilence(id)) {
+      throw new Problem(
+          404,
+          "there is no silence '"
+              + Exchange.shortened(id)
+              + "'; 'sandrift notify silences' shows them");
+    }
+    exchange.done();
+  }
+
+  private static JsonNode view(Silence silence) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("id", silence.id())
+        .put("alert", silence.alert())
+        .put("server", silence.server())
+        .put("volume", silence.volume())
+        .put("until", silence.until().toString())
+        .put("reason", silence.reason())
+        .put("by", silence.by());
+  }
+}

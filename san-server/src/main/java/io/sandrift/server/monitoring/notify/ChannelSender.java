@@ -1,0 +1,98 @@
+package io.sandrift.server.monitoring.notify;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.iscsi.access.SecretCipher;
+import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.policy.Delivery;
+import io.sandrift.server.monitoring.notify.transport.Courier;
+import io.sandrift.server.monitoring.notify.transport.DeliveryException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Seals and opens the channels' secrets, and delivers with them. Safe for all threads. */
+public final class ChannelSender implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChannelSender.class);
+  private static final Duration STEP_LIMIT = Duration.ofSeconds(15);
+  private static final Duration WHOLE_LIMIT = Duration.ofSeconds(45);
+
+  /** The most channels of a cluster. Each has a thread, so that a slow one delays no other. */
+  public static final int MOST_CHANNELS = 16;
+
+  private final Courier courier;
+  private final SecretCipher cipher;
+  private final Worker threads = new Worker("notify-send", MOST_CHANNELS);
+
+  public ChannelSender(ServerId self, byte[] clusterSecret) {
+    this.courier = new Courier(self, STEP_LIMIT);
+    this.cipher = new SecretCipher(clusterSecret);
+  }
+
+  public String seal(String channel, String secret) {
+    return secret.isEmpty() ? "" : cipher.seal(secret, purpose(channel));
+  }
+
+  /** The channel's URL or password; empty if it was sealed with another cluster secret. */
+  public Optional<String> secretOf(Channel channel) {
+    try {
+      return Optional.of(
+          channel.sealedSecret().isEmpty()
+              ? ""
+              : cipher.open(channel.sealedSecret(), purpose(channel.name())));
+    } catch (GeneralSecurityException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String purpose(String channel) {
+    return "channel " + channel;
+  }
+
+  /** Sends all at once, and waits. Returns an error for each, which is empty for a success. */
+  public List<String> deliver(List<Delivery> deliveries) {
+    List<CompletableFuture<String>> outcomes =
+        deliveries.stream()
+            .map(
+                delivery ->
+                    threads
+                        .submit(() -> deliver(delivery))
+                        .orTimeout(WHOLE_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        // An unforeseen exception's text may quote the URL.
+                        .exceptionally(
+                            failure ->
+                                "the delivery did not finish ("
+                                    + failure.getClass().getSimpleName()
+                                    + ")"))
+            .toList();
+    return outcomes.stream().map(CompletableFuture::join).toList();
+  }
+
+  private String deliver(Delivery delivery) {
+    Channel channel = delivery.channel();
+    Optional<String> secret = secretOf(channel);
+    if (secret.isEmpty()) {
+      return "its secret was stored under another cluster secret; remove the channel, and add it again";
+    }
+    try {
+      courier.deliver(delivery, secret.get());
+      if (delivery.message() != null) {
+        LOG.info("Sent message {} to channel {}", delivery.message().id(), channel.name());
+      }
+      return "";
+    } catch (DeliveryException e) {
+      LOG.warn("Channel {} was not reached: {}", channel.name(), e.getMessage());
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

@@ -1,0 +1,76 @@
+package io.sandrift.server.monitoring.notify.policy;
+
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Compares the open alerts with what a channel was told, so that one event makes one message. For
+ * one thread.
+ */
+final class AlertSelection {
+  /** A server's alert ends this long after its return, together with those of its volumes. */
+  static final Duration RETURN_WAIT = Duration.ofSeconds(30);
+
+  /** Copies may be missing for this long after a server's return, as part of the same event. */
+  static final Duration RESYNC_WAIT = Duration.ofMinutes(15);
+
+  private final Map<String, Long> lastSeenDown = new HashMap<>();
+  private Map<String, Alert> open = Map.of();
+  private long now;
+
+  /** Takes this round's open alerts. */
+  void observe(List<Alert> alerts, long nowMillis) {
+    now = nowMillis;
+    open = new LinkedHashMap<>();
+    for (Alert alert : alerts) {
+      open.putIfAbsent(alert.key(), alert);
+      if (alert.is(AlertType.SERVER_DOWN)) {
+        lastSeenDown.put(alert.key(), now);
+      }
+    }
+    lastSeenDown.values().removeIf(at -> now - at > RESYNC_WAIT.toMillis());
+  }
+
+  /**
+   * @param isAbsent whether a server can't report now; its alerts are not taken for ended
+   */
+  Changes changes(
+      Channel channel, Outbox outbox, List<Silence> silences, Predicate<String> isAbsent) {
+    Map<String, Alert> told = new TreeMap<>();
+    outbox.told().values().stream()
+        .filter(Outbox.Told::open)
+        .forEach(each -> told.put(each.alert().key(), each.alert()));
+    boolean explainsCopies = !lastSeenDown.isEmpty() || toldOfServerLately(outbox);
+    return new Changes(
+        open.values().stream()
+            .filter(alert -> channel.wants(alert) && !told.containsKey(alert.key()))
+            .filter(alert -> !(explainsCopies && alert.is(AlertType.COPIES_MISSING)))
+            .filter(alert -> !Silence.cover(silences, alert, Instant.ofEpochMilli(now)))
+            .toList(),
+        told.values().stream().filter(alert -> hasEnded(alert, isAbsent)).toList());
+  }
+
+  private boolean toldOfServerLately(Outbox outbox) {
+    return outbox.told().values().stream()
+        .filter(each -> each.alert().is(AlertType.SERVER_DOWN))
+        .anyMatch(each -> each.open() || now - each.atMillis() <= RESYNC_WAIT.toMillis());
+  }
+
+  private boolean hasEnded(Alert alert, Predicate<String> isAbsent) {
+    if (open.containsKey(alert.key())
+        || (!alert.server().isEmpty() && isAbsent.test(alert.server()))) {
+      return false;
+    }
+    // The server that returns has not seen its own alert.
+    return !alert.is(AlertType.SERVER_DOWN)
+        || now - lastSeenDown.computeIfAbsent(alert.key(), key -> now) >= RETURN_WAIT.toMillis();
+  }
+}

@@ -1,0 +1,86 @@
+package io.sandrift.server.monitoring.notify.policy;
+
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.volume.text.Visible;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A place that is told of alerts, or that expects heartbeats.
+ *
+ * @param destination what may be shown: the recipients, or a URL's scheme and host
+ * @param sealedSecret the URL, or the mail server's password, encrypted; empty if there is none
+ * @param authority PEM certificates that are trusted instead of the system's; may be empty
+ * @param label names the cluster in messages
+ * @param everySeconds the interval of a heartbeat; otherwise 0
+ */
+public record Channel(
+    String name,
+    Instant created,
+    Kind kind,
+    String destination,
+    String sealedSecret,
+    String authority,
+    String label,
+    boolean onlyCritical,
+    Format format,
+    long everySeconds,
+    @Nullable Smtp smtp) {
+
+  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,39}");
+  private static final int MOST_LABEL_CHARACTERS = 60;
+
+  public enum Kind {
+    MAIL,
+    WEBHOOK,
+    HEARTBEAT
+  }
+
+  /** The body that a webhook expects. */
+  public enum Format {
+    JSON,
+    SLACK,
+    MATTERMOST,
+    TEAMS
+  }
+
+  /** How the connection to a mail server is encrypted. */
+  public enum Tls {
+    STARTTLS,
+    IMPLICIT,
+    NONE
+  }
+
+  /**
+   * @param user empty to send without logging in
+   */
+  public record Smtp(String host, int port, Tls tls, String user, String from, List<String> to) {}
+
+  public Channel {
+    if (!isName(name)) {
+      throw new IllegalArgumentException(
+          "a channel's name has 1 to 40 lower-case letters, digits and hyphens, such as ops-mail");
+    }
+    if (label.isBlank()
+        || label.length() > MOST_LABEL_CHARACTERS
+        || !Visible.line(label).equals(label)) {
+      throw new IllegalArgumentException(
+          "a label is one line of 1 to " + MOST_LABEL_CHARACTERS + " characters");
+    }
+  }
+
+  public static boolean isName(String text) {
+    return NAME.matcher(text).matches();
+  }
+
+  /** Tells this channel from an earlier one of the same name. */
+  public String id() {
+    return name + "." + created.toEpochMilli();
+  }
+
+  boolean wants(Alert alert) {
+    return kind != Kind.HEARTBEAT && (!onlyCritical || alert.severity().equals("critical"));
+  }
+}

@@ -1,0 +1,10 @@
+package io.sandrift.server.monitoring.notify.policy;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something to send to a channel.
+ *
+ * @param message null for a heartbeat
+ */
+public record Delivery(Channel channel, @Nullable Message message) {}

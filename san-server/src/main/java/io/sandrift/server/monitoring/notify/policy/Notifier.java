@@ -1,0 +1,265 @@
+package io.sandrift.server.monitoring.notify.policy;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * One server's part in sending notifications.
+ *
+ * <p>Every server works out what is due. Before it acts, it exchanges {@link Outbox}es with the
+ * others, and acts only if it is the first of those that answer. A message is shared before it is
+ * delivered, and again afterwards. So another server takes over without ZooKeeper, and repeats a
+ * message only if the sender died between its delivery and the second sharing.
+ *
+ * <p>While nothing is due and ZooKeeper is there, servers exchange nothing. One thread calls {@link
+ * #round}; {@link #answer} and {@link #outbox} are for any thread, and don't block.
+ */
+public final class Notifier {
+  /** A registered server must be silent for this long before the others act without it. */
+  static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** A server whose round takes longer leaves the sending to others. */
+  private static final Duration HUNG_AFTER = Duration.ofMinutes(2);
+
+  /** The other servers give the first one this many rounds to act, before they ask around. */
+  private static final int HEAD_START = 2;
+
+  private final ServerId self;
+  private final NotifierEnvironment environment;
+  private final InstantSource clock;
+  private final int gatherRounds;
+  private final Outage outage = new Outage();
+  private final AlertSelection selection = new AlertSelection();
+  private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
+  private final Map<ServerId, Instant> silentSince = new HashMap<>();
+
+  /** By channel, for how many rounds it has had changes. Rounds don't pass while a server hangs. */
+  private final Map<String, Integer> gathered = new HashMap<>();
+
+  private int dueRounds;
+  private volatile Instant roundBegan = Instant.EPOCH;
+  private volatile boolean isConnected;
+  private volatile boolean isSending;
+
+  /**
+   * @param gatherRounds how long a change waits for others to share its message
+   */
+  public Notifier(
+      ServerId self, NotifierEnvironment environment, int gatherRounds, InstantSource clock) {
+    this.self = self;
+    this.environment = environment;
+    this.gatherRounds = gatherRounds;
+    this.clock = clock;
+  }
+
+  public Outbox outbox(Channel channel) {
+    return outboxes.getOrDefault(channel.id(), Outbox.EMPTY);
+  }
+
+  /** Takes in another server's outboxes, and answers with this server's standing. */
+  public Standing answer(Map<String, Outbox> theirs) {
+    merge(theirs);
+    return new Standing(
+        clock.instant().isBefore(roundBegan.plus(HUNG_AFTER)),
+        isConnected && environment.zookeeperAwaySince().isEmpty(),
+        isSending,
+        environment.openAlerts().stream()
+            .filter(
+                alert -> alert.server().equals(self.value()) && !alert.is(AlertType.SERVER_DOWN))
+            .toList(),
+        Map.copyOf(outboxes));
+  }
+
+  public void round() {
+    roundBegan = clock.instant();
+    outage.observe(environment.zookeeperAwaySince(), roundBegan);
+    isConnected = !outage.isOn();
+    List<Channel> channels = environment.channels();
+    merge(environment.stored());
+    Set<String> ids = channels.stream().map(Channel::id).collect(Collectors.toSet());
+    outboxes.keySet().retainAll(ids);
+    gathered.keySet().retainAll(ids);
+
+    Map<ServerId, Standing> answers = outage.isOn() && !channels.isEmpty() ? share() : null;
+    selection.observe(answers == null ? recordedAlerts() : reportedAlerts(answers), clock.millis());
+    for (Channel channel : channels) {
+      int rounds = gathered.getOrDefault(channel.id(), 0);
+      gathered.put(channel.id(), changes(channel).isEmpty() ? 0 : rounds + 1);
+    }
+    dueRounds = channels.stream().anyMatch(each -> isRipe(each) || isDue(each)) ? dueRounds + 1 : 0;
+    if (dueRounds > (environment.servers().indexOf(self) == 0 ? 0 : HEAD_START)) {
+      act(channels, senders(answers == null ? share() : answers));
+    } else if (answers == null) {
+      silentSince.clear();
+    }
+  }
+
+  private void act(List<Channel> channels, List<ServerId> senders) {
+    if (!senders.contains(self)) {
+      return;
+    }
+    isSending = true;
+    try {
+      if (senders.get(0).equals(self) && queue(channels)) {
+        publish();
+      }
+      List<Delivery> deliveries =
+          channels.stream()
+              .filter(channel -> isDue(channel) && turn(channel, senders).equals(self))
+              .map(
+                  each ->
+                      new Delivery(each, outbox(each).waiting().stream().findFirst().orElse(null)))
+              .toList();
+      if (!deliveries.isEmpty()) {
+        deliver(deliveries);
+        publish();
+      }
+    } finally {
+      isSending = false;
+    }
+  }
+
+  private boolean queue(List<Channel> channels) {
+    boolean hasQueued = false;
+    for (Channel channel : channels) {
+      Changes changes = changes(channel);
+      if (isRipe(channel) && !changes.isEmpty()) {
+        merge(
+            Map.of(
+                channel.id(), outbox(channel).withMessage(channel.id(), changes, clock.millis())));
+        gathered.remove(channel.id());
+        hasQueued = true;
+      }
+    }
+    return hasQueued;
+  }
+
+  private void deliver(List<Delivery> deliveries) {
+    List<String> errors = environment.deliver(deliveries);
+    for (int i = 0; i < deliveries.size(); i++) {
+      Channel channel = deliveries.get(i).channel();
+      merge(
+          Map.of(
+              channel.id(),
+              outbox(channel)
+                  .withAttempt(deliveries.get(i).message(), self, errors.get(i), clock.millis())));
+    }
+  }
+
+  /** After a failure the next server tries, since it may have a way out that this one lacks. */
+  private ServerId turn(Channel channel, List<ServerId> senders) {
+    Outbox.Attempt last = outbox(channel).attempt();
+    int failed =
+        last.failures() == 0
+            ? -1
+            : senders.stream().map(ServerId::value).toList().indexOf(last.server());
+    return senders.get((failed + 1) % senders.size());
+  }
+
+  /** The servers that may send, in order; none while it is unclear whether another does. */
+  private List<ServerId> senders(Map<ServerId, Standing> answers) {
+    if (silentSince.size() > longSilent().size()
+        || answers.values().stream().anyMatch(each -> each.able() && each.sending())) {
+      return List.of();
+    }
+    Map<ServerId, Standing> able = new HashMap<>(answers);
+    able.put(self, answer(Map.of()));
+    able.values().removeIf(each -> !each.able());
+    if (able.values().stream().anyMatch(Standing::connected)) {
+      able.values().removeIf(each -> !each.connected());
+    }
+    return environment.servers().stream().filter(able::containsKey).toList();
+  }
+
+  private void publish() {
+    environment.store(Map.copyOf(outboxes));
+    share();
+  }
+
+  private Map<ServerId, Standing> share() {
+    List<ServerId> others =
+        environment.servers().stream().filter(server -> !server.equals(self)).toList();
+    Instant asked = clock.instant();
+    Map<ServerId, Standing> answers = environment.share(others, Map.copyOf(outboxes));
+    answers.values().forEach(standing -> merge(standing.outboxes()));
+    others.forEach(server -> silentSince.putIfAbsent(server, asked));
+    silentSince
+        .keySet()
+        .removeIf(server -> answers.containsKey(server) || !others.contains(server));
+    return answers;
+  }
+
+  private Map<ServerId, Instant> longSilent() {
+    Map<ServerId, Instant> servers = new TreeMap<>(silentSince);
+    servers.values().removeIf(since -> roundBegan.isBefore(since.plus(PATIENCE)));
+    return servers;
+  }
+
+  private List<Alert> recordedAlerts() {
+    return environment.openAlerts().stream()
+        .filter(alert -> !alert.is(AlertType.ZOOKEEPER_AWAY))
+        .toList();
+  }
+
+  /** Without ZooKeeper, each server's own word replaces its record, and silence means down. */
+  private List<Alert> reportedAlerts(Map<ServerId, Standing> answers) {
+    Set<String> answering =
+        answers.keySet().stream().map(ServerId::value).collect(Collectors.toSet());
+    List<Alert> alerts = new ArrayList<>(outage.alert(self).stream().toList());
+    recordedAlerts().stream()
+        .filter(alert -> !answering.contains(alert.server()))
+        .forEach(alerts::add);
+    answers.values().forEach(standing -> alerts.addAll(standing.own()));
+    longSilent()
+        .forEach(
+            (server, since) -> {
+              if (!environment.isAbsent(server.value())) {
+                alerts.add(
+                    Alert.since(
+                        since,
+                        AlertType.SERVER_DOWN,
+                        server.value(),
+                        "server "
+                            + server
+                            + " doesn't answer server "
+                            + self
+                            + "; check it and the network"));
+              }
+            });
+    return alerts;
+  }
+
+  private Changes changes(Channel channel) {
+    return selection.changes(
+        channel,
+        outbox(channel),
+        environment.silences(),
+        server -> environment.isAbsent(server) || silentSince.containsKey(new ServerId(server)));
+  }
+
+  private boolean isRipe(Channel channel) {
+    return gathered.getOrDefault(channel.id(), 0) > gatherRounds;
+  }
+
+  private boolean isDue(Channel channel) {
+    return outbox(channel).isDue(channel, clock.millis());
+  }
+
+  private void merge(Map<String, Outbox> others) {
+    long now = clock.millis();
+    others.forEach(
+        (id, theirs) -> outboxes.merge(id, theirs, (mine, same) -> mine.merged(same, now)));
+  }
+}

@@ -1,0 +1,148 @@
+package io.sandrift.server.monitoring.notify.policy;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.Alert;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one channel was told, and what waits to be delivered to it. Every server has a copy. Copies
+ * merge to the same result in any order, so they need neither ZooKeeper nor a leader.
+ *
+ * @param told by {@link Alert#key}
+ * @param messages the oldest first
+ */
+public record Outbox(Map<String, Told> told, List<Message> messages, Attempt attempt) {
+  public static final Outbox EMPTY = new Outbox(Map.of(), List.of(), new Attempt(0, "", "", 0, 0));
+
+  static final int MOST_MESSAGES = 50;
+  static final Duration MESSAGES_KEPT = Duration.ofDays(1);
+  private static final Duration ENDS_KEPT = Duration.ofDays(7);
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
+  private static final Duration LONGEST_RETRY = Duration.ofMinutes(2);
+
+  /**
+   * @param atMillis rises with each change, also if the servers' clocks differ
+   */
+  public record Told(Alert alert, boolean open, long atMillis) {}
+
+  /**
+   * The latest attempt at a delivery.
+   *
+   * @param error empty if it succeeded
+   * @param failures how many have failed in a row
+   * @param deliveredMillis the time of the latest success; 0 if there was none
+   */
+  public record Attempt(
+      long atMillis, String server, String error, int failures, long deliveredMillis) {}
+
+  public Outbox {
+    told = Map.copyOf(told);
+    messages = List.copyOf(messages);
+    Objects.requireNonNull(attempt);
+  }
+
+  /** Combines two copies, and drops what is too old. */
+  public Outbox merged(Outbox other, long now) {
+    Map<String, Told> alerts = new HashMap<>(told);
+    other.told.forEach(
+        (key, theirs) ->
+            alerts.merge(
+                key,
+                theirs,
+                BinaryOperator.maxBy(
+                    Comparator.comparingLong(Told::atMillis).thenComparing(Told::toString))));
+    alerts.values().removeIf(each -> !each.open && now - each.atMillis > ENDS_KEPT.toMillis());
+    List<Message> all =
+        Stream.concat(messages.stream(), other.messages.stream())
+            .collect(
+                Collectors.toMap(
+                    Message::id,
+                    message -> message,
+                    BinaryOperator.maxBy(
+                        Comparator.comparing(Message::delivered)
+                            .thenComparingLong(Message::atMillis))))
+            .values()
+            .stream()
+            .filter(message -> now - message.atMillis() <= MESSAGES_KEPT.toMillis())
+            .sorted(Comparator.comparingLong(Message::atMillis).thenComparing(Message::id))
+            .toList();
+    return new Outbox(
+        alerts,
+        all.subList(Math.max(0, all.size() - MOST_MESSAGES), all.size()),
+        Collections.max(
+            List.of(attempt, other.attempt),
+            Comparator.comparingLong(Attempt::atMillis).thenComparing(Attempt::toString)));
+  }
+
+  public List<Message> waiting() {
+    return messages.stream().filter(message -> !message.delivered()).toList();
+  }
+
+  /** Queues one message. Two servers that queue the same changes give it the same id. */
+  Outbox withMessage(String channelId, Changes changes, long now) {
+    Map<String, Told> next = new HashMap<>(told);
+    SortedSet<String> identity = new TreeSet<>();
+    for (Alert alert :
+        Stream.concat(changes.opened().stream(), changes.ended().stream()).toList()) {
+      Told before = told.get(alert.key());
+      long former = before == null ? 0 : before.atMillis;
+      identity.add(alert.key() + "@" + former);
+      next.put(
+          alert.key(),
+          new Told(alert, changes.opened().contains(alert), Math.max(now, former + 1)));
+    }
+    String id =
+        UUID.nameUUIDFromBytes((channelId + identity).getBytes(StandardCharsets.UTF_8)).toString();
+    long at =
+        messages.isEmpty() ? now : Math.max(now, messages.get(messages.size() - 1).atMillis() + 1);
+    Message message = new Message(id, at, changes.opened(), changes.ended(), false);
+    return merged(new Outbox(next, List.of(message), attempt), now);
+  }
+
+  /**
+   * @param message null for a heartbeat
+   * @param error empty if it was delivered
+   */
+  Outbox withAttempt(@Nullable Message message, ServerId server, String error, long now) {
+    long at = Math.max(now, attempt.atMillis + 1);
+    boolean isDelivered = error.isEmpty();
+    return merged(
+        new Outbox(
+            Map.of(),
+            isDelivered && message != null ? List.of(message.asDelivered()) : List.of(),
+            isDelivered
+                ? new Attempt(at, server.value(), "", 0, now)
+                : new Attempt(
+                    at, server.value(), error, attempt.failures + 1, attempt.deliveredMillis)),
+        now);
+  }
+
+  /** Whether a heartbeat or a message should go out now. */
+  boolean isDue(Channel channel, long now) {
+    // The attempt may be from a server whose clock is ahead.
+    long age = Math.abs(now - attempt.atMillis);
+    boolean mayRetry = attempt.failures > 0 && age >= retryMillis();
+    return channel.kind() == Channel.Kind.HEARTBEAT
+        ? mayRetry || age >= channel.everySeconds() * 1000
+        : !waiting().isEmpty() && (attempt.failures == 0 || mayRetry);
+  }
+
+  private long retryMillis() {
+    return Math.min(
+        LONGEST_RETRY.toMillis(), FIRST_RETRY.toMillis() << Math.min(10, attempt.failures - 1));
+  }
+}

@@ -1,0 +1,27 @@
+package io.sandrift.server.monitoring.notify.transport;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.policy.Delivery;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Delivers to any kind of channel.
+ *
+ * @param timeout for connecting, and for each answer
+ */
+public record Courier(ServerId sender, Duration timeout) {
+
+  /**
+   * @param secret the channel's URL or password
+   */
+  public void deliver(Delivery delivery, String secret) throws DeliveryException {
+    Channel channel = delivery.channel();
+    if (channel.kind() == Channel.Kind.MAIL) {
+      Mail.send(channel, secret, Objects.requireNonNull(delivery.message()), sender, timeout);
+    } else {
+      new Webhook(secret).call(channel, delivery.message(), sender, timeout);
+    }
+  }
+}

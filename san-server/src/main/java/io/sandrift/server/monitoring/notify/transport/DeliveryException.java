@@ -1,0 +1,50 @@
+package io.sandrift.server.monitoring.notify.transport;
+
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLException;
+
+/** A message was not accepted. The text names the cause, and holds no secret. */
+public final class DeliveryException extends Exception {
+  public DeliveryException(String message) {
+    super(Visible.line(Words.shortened(message, 400)));
+  }
+
+  /** Explains a failure of the network or of TLS. */
+  static DeliveryException ofConnection(String place, Throwable failure) {
+    Throwable root = failure;
+    boolean isTls = false;
+    boolean isCertificate = false;
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      root = cause;
+      isTls |= cause instanceof SSLException;
+      isCertificate |= cause instanceof CertificateException;
+    }
+    if (root instanceof UnknownHostException) {
+      return new DeliveryException("the host of " + place + " is unknown; check its name, and DNS");
+    }
+    if (root instanceof SocketTimeoutException) {
+      return new DeliveryException(
+          place + " doesn't answer in time; check the port, the kind of TLS, and the firewall");
+    }
+    String cause = " (" + root.getMessage() + ")";
+    if (isCertificate) {
+      return new DeliveryException(
+          "the certificate of "
+              + place
+              + " isn't trusted"
+              + cause
+              + "; use the name that is in it, and give its authority with --ca-file");
+    }
+    return new DeliveryException(
+        isTls
+            ? "there is no TLS connection to "
+                + place
+                + cause
+                + "; check the port and the kind of TLS"
+            : place + " can't be reached" + cause + "; check the address, and the firewall");
+  }
+}

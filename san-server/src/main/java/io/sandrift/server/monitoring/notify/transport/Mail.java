@@ -1,0 +1,173 @@
+package io.sandrift.server.monitoring.notify.transport;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.policy.Message;
+import io.sandrift.volume.text.Visible;
+import io.sandrift.volume.text.Words;
+import jakarta.mail.AuthenticationFailedException;
+import jakarta.mail.MessagingException;
+import jakarta.mail.SendFailedException;
+import jakarta.mail.Session;
+import jakarta.mail.Transport;
+import jakarta.mail.internet.AddressException;
+import jakarta.mail.internet.InternetAddress;
+import jakarta.mail.internet.MimeMessage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends plain-text mail. With TLS, the certificate and its name are checked, and TLS is required.
+ */
+public final class Mail {
+  private static final Logger LOG = LoggerFactory.getLogger(Mail.class);
+  private static final int MOST_RECIPIENTS = 20;
+  private static final Pattern ADDRESS =
+      Pattern.compile("[\\w.!#$%&'*+/=?^{|}~-]{1,64}@[A-Za-z0-9.-]{1,253}");
+
+  private Mail() {}
+
+  /**
+   * Checks a mail server's settings.
+   *
+   * @param server {@code HOST} or {@code HOST:PORT}
+   * @param tls null to go by the port
+   * @throws IllegalArgumentException naming what is wrong
+   */
+  public static Channel.Smtp smtp(
+      String server, Channel.@Nullable Tls tls, String user, String from, List<String> to) {
+    Matcher address =
+        Pattern.compile("([\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::([1-9][0-9]{0,4}))?").matcher(server);
+    if (!address.matches()
+        || (address.group(2) != null && Integer.parseInt(address.group(2)) > 0xffff)) {
+      throw new IllegalArgumentException(
+          "the mail server is no HOST or HOST:PORT, such as smtp.example.com:587");
+    }
+    int usual = tls == Channel.Tls.IMPLICIT ? 465 : tls == Channel.Tls.NONE ? 25 : 587;
+    int port = address.group(2) == null ? usual : Integer.parseInt(address.group(2));
+    if (tls == Channel.Tls.NONE && !user.isEmpty()) {
+      throw new IllegalArgumentException(
+          "without TLS the password could be read on the way; use TLS, or send without a user");
+    }
+    if (!Visible.line(user).equals(user) || user.length() > 320) {
+      throw new IllegalArgumentException("the user is one line of at most 320 characters");
+    }
+    if (to.isEmpty() || to.size() > MOST_RECIPIENTS) {
+      throw new IllegalArgumentException("a mail has 1 to " + MOST_RECIPIENTS + " recipients");
+    }
+    to.forEach(Mail::requireAddress);
+    requireAddress(from);
+    return new Channel.Smtp(
+        address.group(1).replaceAll("[\\[\\]]", ""),
+        port,
+        tls != null ? tls : port == 465 ? Channel.Tls.IMPLICIT : Channel.Tls.STARTTLS,
+        user,
+        from,
+        List.copyOf(to));
+  }
+
+  private static void requireAddress(String text) {
+    try {
+      if (ADDRESS.matcher(text).matches()) {
+        new InternetAddress(text).validate();
+        return;
+      }
+    } catch (AddressException e) {
+      // Refused below.
+    }
+    throw new IllegalArgumentException(
+        "'"
+            + Visible.line(Words.shortened(text, 60))
+            + "' is no mail address, such as ops@example.com");
+  }
+
+  static void send(
+      Channel channel, String password, Message message, ServerId sender, Duration timeout)
+      throws DeliveryException {
+    Channel.Smtp smtp = Objects.requireNonNull(channel.smtp());
+    String place = "mail server " + smtp.host() + ":" + smtp.port();
+    Session session = Session.getInstance(properties(smtp, channel.authority(), timeout));
+    boolean isSent = false;
+    try (Transport transport = session.getTransport("smtp")) {
+      MimeMessage mail =
+          compose(session, smtp, message, MessageText.of(message, channel.label(), sender));
+      boolean logsIn = !smtp.user().isEmpty();
+      transport.connect(
+          smtp.host(), smtp.port(), logsIn ? smtp.user() : null, logsIn ? password : null);
+      transport.sendMessage(mail, mail.getAllRecipients());
+      isSent = true;
+    } catch (AuthenticationFailedException e) {
+      throw new DeliveryException(place + " refuses user '" + smtp.user() + "' or its password");
+    } catch (SendFailedException e) {
+      // A repetition would send it again to the recipients that have it.
+      if (e.getValidSentAddresses() == null
+          || e.getValidSentAddresses().length == 0
+          || message.opened().size() + message.ended().size() == 0) {
+        throw refusal(place, e, password);
+      }
+      LOG.warn("Channel {}: {}", channel.name(), refusal(place, e, password).getMessage());
+    } catch (MessagingException e) {
+      if (!isSent) {
+        throw e.getCause() instanceof IOException
+            ? DeliveryException.ofConnection(place, e)
+            : refusal(place, e, password);
+      }
+    }
+  }
+
+  private static DeliveryException refusal(
+      String place, MessagingException failure, String password) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    String words = String.valueOf(cause.getMessage()).strip();
+    return new DeliveryException(
+        place + " refuses: " + (password.isEmpty() ? words : words.replace(password, "(hidden)")));
+  }
+
+  private static Properties properties(Channel.Smtp smtp, String authority, Duration timeout) {
+    Properties properties = new Properties();
+    for (String limit : List.of("connectiontimeout", "timeout")) {
+      properties.put("mail.smtp." + limit, Long.toString(timeout.toMillis()));
+    }
+    String startsTls = Boolean.toString(smtp.tls() == Channel.Tls.STARTTLS);
+    properties.put("mail.smtp.starttls.enable", startsTls);
+    properties.put("mail.smtp.starttls.required", startsTls);
+    properties.put("mail.smtp.ssl.enable", Boolean.toString(smtp.tls() == Channel.Tls.IMPLICIT));
+    properties.put("mail.smtp.ssl.checkserveridentity", "true");
+    properties.put("mail.smtp.ssl.socketFactory", Authority.sockets(authority));
+    properties.put("mail.smtp.socketFactory.fallback", "false");
+    properties.put("mail.smtp.auth", Boolean.toString(!smtp.user().isEmpty()));
+    properties.put("mail.smtp.sendpartial", "true");
+    properties.put("mail.smtp.quitwait", "false");
+    return properties;
+  }
+
+  private static MimeMessage compose(
+      Session session, Channel.Smtp smtp, Message message, MessageText text)
+      throws MessagingException {
+    MimeMessage mail =
+        new MimeMessage(session) {
+          @Override
+          protected void updateMessageID() throws MessagingException {
+            setHeader(
+                "Message-ID",
+                "<" + message.id() + smtp.from().substring(smtp.from().indexOf('@')) + ">");
+          }
+        };
+    mail.setFrom(new InternetAddress(smtp.from()));
+    mail.setRecipients(MimeMessage.RecipientType.TO, String.join(",", smtp.to()));
+    // A reader would decode what looks like an encoded word (RFC 2047).
+    mail.setSubject(text.subject().replace("=?", "= ?"), "UTF-8");
+    mail.setHeader("Auto-Submitted", "auto-generated");
+    mail.setText(text.body() + "\n", "UTF-8");
+    mail.saveChanges();
+    return mail;
+  }
+}

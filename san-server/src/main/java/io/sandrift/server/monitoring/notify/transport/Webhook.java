@@ -1,0 +1,117 @@
+package io.sandrift.server.monitoring.notify.transport;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.notify.policy.Channel;
+import io.sandrift.server.monitoring.notify.policy.Message;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.HttpRetryException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the URL of a webhook or a heartbeat. Everything in it but the host is a secret. */
+public final class Webhook {
+  private static final int MOST_CHARACTERS = 2000;
+
+  private final URI url;
+
+  /**
+   * @throws IllegalArgumentException if the text is no URL; the message doesn't repeat it
+   */
+  public Webhook(String text) {
+    URI parsed;
+    try {
+      parsed = new URI(new URI(text.strip()).toASCIIString());
+    } catch (URISyntaxException e) {
+      parsed = null;
+    }
+    if (parsed == null
+        || text.length() > MOST_CHARACTERS
+        || parsed.getHost() == null
+        || parsed.getPort() == 0
+        || parsed.getPort() > 0xffff
+        || !("https".equalsIgnoreCase(parsed.getScheme())
+            || "http".equalsIgnoreCase(parsed.getScheme()))) {
+      throw new IllegalArgumentException(
+          "the URL is not of the form https://HOST/PATH or http://HOST/PATH");
+    }
+    this.url = parsed;
+  }
+
+  /** The part that may be shown. */
+  public String origin() {
+    return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
+  }
+
+  /** Posts the message; a heartbeat is a GET. Follows no redirect. */
+  void call(Channel channel, @Nullable Message message, ServerId sender, Duration timeout)
+      throws DeliveryException {
+    HttpURLConnection connection = null;
+    try {
+      String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
+      connection =
+          (HttpURLConnection)
+              URI.create(origin() + url.getRawPath() + query).toURL().openConnection();
+      if (connection instanceof HttpsURLConnection secure) {
+        secure.setSSLSocketFactory(Authority.sockets(channel.authority()));
+      }
+      connection.setConnectTimeout((int) timeout.toMillis());
+      connection.setReadTimeout((int) timeout.toMillis());
+      connection.setInstanceFollowRedirects(false);
+      connection.setRequestProperty("User-Agent", "Sandrift");
+      connection.setRequestProperty("Accept", "*/*");
+      if (url.getUserInfo() != null) {
+        byte[] login = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
+        connection.setRequestProperty(
+            "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+      }
+      if (message != null) {
+        post(connection, message.id(), Json.bytes(WebhookBody.of(channel, message, sender)));
+      }
+      requireAccepted(connection.getResponseCode());
+    } catch (HttpRetryException e) {
+      requireAccepted(e.responseCode());
+    } catch (IOException e) {
+      throw DeliveryException.ofConnection(origin(), e);
+    } finally {
+      if (connection != null) {
+        connection.disconnect();
+      }
+    }
+  }
+
+  private static void post(HttpURLConnection connection, String id, byte[] body)
+      throws IOException {
+    connection.setRequestMethod("POST");
+    connection.setRequestProperty("Content-Type", "application/json; charset=utf-8");
+    connection.setRequestProperty("Idempotency-Key", id);
+    connection.setDoOutput(true);
+    // Otherwise Java silently posts a second time when the answer is lost.
+    connection.setFixedLengthStreamingMode(body.length);
+    try (OutputStream out = connection.getOutputStream()) {
+      out.write(body);
+    }
+  }
+
+  /** The answer's body is not shown, because error pages repeat the path. */
+  private void requireAccepted(int status) throws DeliveryException {
+    if (status / 100 == 2) {
+      return;
+    }
+    String advice =
+        switch (status) {
+          case 301, 302, 303, 307, 308 -> "give the URL that it redirects to";
+          case 400, 415, 422 -> "check the channel's format";
+          case 401, 403, 404, 405, 410 -> "check that the URL is whole, and still valid";
+          default -> "check that service";
+        };
+    throw new DeliveryException(origin() + " answered HTTP " + status + "; " + advice);
+  }
+}

@@ -1,0 +1,116 @@
+package io.sandrift.server.monitoring.support;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.ServerId;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.lang.management.RuntimeMXBean;
+import java.lang.management.ThreadInfo;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** This server's files of a support bundle. Safe for all threads. */
+public final class ServerReport {
+  private static final int MOST_FRAMES = 64;
+  private static final List<String> PROPERTIES =
+      List.of(
+          "java.vendor",
+          "java.runtime.version",
+          "java.vm.name",
+          "os.name",
+          "os.version",
+          "os.arch");
+
+  private final ServerId self;
+  private final Map<String, String> settings;
+  private final Supplier<Redaction> redaction;
+  private final RecentLog log;
+
+  /**
+   * @param settings the values in force, by key
+   */
+  public ServerReport(
+      ServerId self, Map<String, String> settings, Supplier<Redaction> redaction, RecentLog log) {
+    this.self = self;
+    this.settings = settings;
+    this.redaction = redaction;
+    this.log = log;
+  }
+
+  public ServerId server() {
+    return self;
+  }
+
+  public Redaction redaction() {
+    return redaction.get();
+  }
+
+  /** The files' texts by their names, without secrets. */
+  public ObjectNode files(int mostLogCharacters) {
+    Redaction hidden = redaction.get();
+    return Json.MAPPER
+        .createObjectNode()
+        .put("settings.json", hidden.json(Json.MAPPER.valueToTree(settings)).toPrettyString())
+        .put("system.json", hidden.json(system()).toPrettyString())
+        .put("log.txt", hidden.text(log.tail(mostLogCharacters)))
+        .put("threads.txt", hidden.text(threads()));
+  }
+
+  /** Leaves out the environment and the values of system properties, where passwords are usual. */
+  private static JsonNode system() {
+    RuntimeMXBean runtime = ManagementFactory.getRuntimeMXBean();
+    MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    ObjectNode view =
+        Json.MAPPER
+            .createObjectNode()
+            .put(
+                "version",
+                Objects.requireNonNullElse(
+                    ServerReport.class.getPackage().getImplementationVersion(), "development"))
+            .put("now", Instant.now().toString())
+            .put("timeZone", ZoneId.systemDefault().toString())
+            .put("uptimeSeconds", runtime.getUptime() / 1000)
+            .put("processors", Runtime.getRuntime().availableProcessors())
+            .put("loadAverage", ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
+            .put("heapUsedBytes", heap.getUsed())
+            .put("heapMaxBytes", heap.getMax());
+    PROPERTIES.forEach(name -> view.put(name, System.getProperty(name)));
+    ArrayNode options = view.putArray("javaOptions");
+    for (String option : runtime.getInputArguments()) {
+      options.add(
+          option.matches("-XX:\\w+=[\\d.]+[kKmMgG]?")
+              ? option
+              : option.replaceFirst("(?s)=.*", "=" + Redaction.HIDDEN));
+    }
+    ObjectNode collections = view.putObject("garbageCollectionMillis");
+    ManagementFactory.getGarbageCollectorMXBeans()
+        .forEach(each -> collections.put(each.getName(), each.getCollectionTime()));
+    return view;
+  }
+
+  private static String threads() {
+    StringBuilder dump = new StringBuilder();
+    for (ThreadInfo thread :
+        ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, MOST_FRAMES)) {
+      dump.append('"').append(thread.getThreadName()).append("\" ").append(thread.getThreadState());
+      if (thread.getLockName() != null) {
+        dump.append(" on ").append(thread.getLockName());
+      }
+      if (thread.getLockOwnerName() != null) {
+        dump.append(" owned by \"").append(thread.getLockOwnerName()).append('"');
+      }
+      for (StackTraceElement frame : thread.getStackTrace()) {
+        dump.append("\n\tat ").append(frame);
+      }
+      dump.append("\n\n");
+    }
+    return dump.toString();
+  }
+}

@@ -1,0 +1,207 @@
+package io.sandrift.volume.cli.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.files.SecretFile;
+import io.sandrift.volume.files.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift notify add}. */
+@Command(
+    name = "add",
+    description = {
+      "Add a channel: mail, a webhook or a heartbeat.",
+      "",
+      "It gets one message when alerts open, and one when they end. URLs and passwords are stored encrypted, and never shown again."
+    },
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "4:there is a channel of that name",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = {
+      "  sandrift notify add ops --mail ops@example.com --from san@example.com \\",
+      "      --smtp smtp.example.com:587 --user san --password-file smtp.password",
+      "  sandrift notify add chat --webhook slack.url --format slack",
+      "  sandrift notify add alive --heartbeat https://monitor.example.com/ping/4f2a --every 1m"
+    })
+final class NotifyAddCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the channel.")
+  private String name = "";
+
+  @Option(
+      names = "--mail",
+      paramLabel = "ADDRESS",
+      split = ",",
+      description = "Send mail to these.")
+  private List<String> recipients = new ArrayList<>();
+
+  @Option(
+      names = "--smtp",
+      paramLabel = "HOST[:PORT]",
+      description = "The mail server (default port 587).")
+  private @Nullable String smtp;
+
+  @Option(names = "--from", paramLabel = "ADDRESS", description = "The sender of the mail.")
+  private @Nullable String from;
+
+  @Option(
+      names = "--tls",
+      paramLabel = "KIND",
+      description = "starttls, implicit or none (default: implicit at port 465, else starttls).")
+  private @Nullable String tls;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "Log in at the mail server as this user.")
+  private @Nullable String user;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Holds the user's password; - is standard input.")
+  private @Nullable Path passwordFile;
+
+  @Option(
+      names = "--webhook",
+      paramLabel = "URL|FILE",
+      description = "Post to this URL, or to the one in this file; - is standard input.")
+  private @Nullable String webhook;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "json, slack, mattermost or teams (default: json, unless the URL is Slack's or Teams').")
+  private @Nullable String format;
+
+  @Option(
+      names = "--heartbeat",
+      paramLabel = "URL|FILE",
+      description = "Request this URL regularly, so that its service notices a dead cluster.")
+  private @Nullable String heartbeat;
+
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      description = "The heartbeat's interval (default 1m).")
+  private @Nullable String every;
+
+  @Option(names = "--only-critical", description = "Leave out warnings.")
+  private boolean onlyCritical;
+
+  @Option(
+      names = "--label",
+      paramLabel = "TEXT",
+      description = "Names this cluster in messages (default Sandrift).")
+  private @Nullable String label;
+
+  @Option(
+      names = "--ca-file",
+      paramLabel = "FILE",
+      description = "Trust the authority in this PEM file instead of the system's.")
+  private @Nullable Path authority;
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    String kind = kind();
+    ObjectNode body;
+    try {
+      body = body(kind);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+    }
+    JsonNode channel = shared.connect().post(NotifyCommand.CHANNELS, body);
+    shared.print(channel, () -> NotifyListCommand.table(List.of(channel)));
+    if (shared.format() == OutputFormat.table) {
+      shared.err().println("Try it with 'sandrift notify test " + name + "'.");
+    }
+  }
+
+  private String kind() {
+    if (Stream.of(!recipients.isEmpty(), webhook != null, heartbeat != null)
+            .filter(given -> given)
+            .count()
+        != 1) {
+      throw usage("give one of --mail, --webhook and --heartbeat");
+    }
+    String kind = webhook != null ? "webhook" : heartbeat != null ? "heartbeat" : "mail";
+    List<String> foreign =
+        switch (kind) {
+          case "mail" -> List.of("--format", "--every");
+          case "webhook" ->
+              List.of("--smtp", "--from", "--tls", "--user", "--password-file", "--every");
+          default ->
+              List.of(
+                  "--smtp",
+                  "--from",
+                  "--tls",
+                  "--user",
+                  "--password-file",
+                  "--format",
+                  "--label",
+                  "--only-critical");
+        };
+    for (String option : foreign) {
+      if (shared.command().commandLine().getParseResult().hasMatchedOption(option)) {
+        throw usage(option + " doesn't go with --" + kind);
+      }
+    }
+    if (kind.equals("mail") && (smtp == null || from == null)) {
+      throw usage("--mail needs --smtp and --from");
+    }
+    return kind;
+  }
+
+  private ObjectNode body(String kind) throws IOException {
+    String url = webhook != null ? webhook : heartbeat;
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("name", name)
+            .put("kind", kind)
+            .put(
+                "secretUrl",
+                url == null || url.contains("://") ? url : SecretFile.token(Path.of(url)))
+            .put("format", format)
+            .put("everySeconds", every == null ? null : NotifyCommand.seconds("--every", every))
+            .put("smtp", smtp)
+            .put("from", from)
+            .put("tls", tls)
+            .put("user", user)
+            .put("password", passwordFile == null ? null : SecretFile.fresh(passwordFile))
+            .put("label", label)
+            .put("onlyCritical", onlyCritical ? Boolean.TRUE : null)
+            .put("authority", authority == null ? null : TextFile.read(authority));
+    if (!recipients.isEmpty()) {
+      recipients.stream().map(String::strip).forEach(body.putArray("to")::add);
+    }
+    return body.removeNulls();
+  }
+
+  private ParameterException usage(String words) {
+    return new ParameterException(shared.command().commandLine(), words);
+  }
+}

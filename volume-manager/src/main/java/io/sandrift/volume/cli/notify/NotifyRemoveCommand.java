@@ -1,0 +1,42 @@
+package io.sandrift.volume.cli.notify;
+
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ExitCode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift notify remove}. */
+@Command(
+    name = "remove",
+    aliases = "rm",
+    description = "Remove a channel, and drop the messages that wait for it.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    footerHeading = "%nExamples:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such channel",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = "  sandrift notify remove ops")
+final class NotifyRemoveCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the channel.")
+  private String name = "";
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    admin.connect().delete(NotifyCommand.path(NotifyCommand.CHANNELS, name));
+    spec.commandLine().getErr().println("Channel '" + name + "' is removed.");
+  }
+}

@@ -1,0 +1,68 @@
+package io.sandrift.volume.cli.notify;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminMixin;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code sandrift notify silence}. */
+@Command(
+    name = "silence",
+    description = {
+      "Send no message about some alerts for a while; without criteria, about any.",
+      "",
+      "Alerts that are still open at the end are sent then. Heartbeats go on."
+    },
+    footer = {
+      "  sandrift notify silence --for 2h --server server-2 --reason 'new disks'",
+      "  sandrift notify silence --for 7d --alert Overcommitted"
+    })
+final class SilenceCommand implements Runnable {
+
+  @Option(
+      names = "--for",
+      required = true,
+      paramLabel = "TIME",
+      description = "How long, up to 90d.")
+  private String length = "";
+
+  @Option(
+      names = "--alert",
+      paramLabel = "NAME",
+      description = "Only this alert, such as StoreFilling.")
+  private String alert = "";
+
+  @Option(names = "--server", paramLabel = "ID", description = "Only alerts about this server.")
+  private String server = "";
+
+  @Option(
+      names = "--volume",
+      paramLabel = "NAME",
+      description = "Only alerts that name this volume, and no other that isn't silenced.")
+  private String volume = "";
+
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "Why, for those who see the silence.")
+  private String reason = "";
+
+  @Mixin private AdminMixin shared = new AdminMixin();
+
+  @Override
+  public void run() {
+    JsonNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("seconds", NotifyCommand.seconds("--for", length))
+            .put("alert", alert)
+            .put("server", server)
+            .put("volume", volume)
+            .put("reason", reason);
+    JsonNode silence = shared.connect().post(NotifyCommand.SILENCES, body);
+    shared.print(silence, () -> SilenceListCommand.table(List.of(silence)));
+  }
+}

@@ -1,0 +1,44 @@
+package io.sandrift.volume.cli.notify;
+
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.ExitCode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift notify unsilence}. */
+@Command(
+    name = "unsilence",
+    description = "End a silence now. Alerts that are still open are then sent.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    footerHeading = "%nExamples:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such silence",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footer = "  sandrift notify unsilence 3fa85f64")
+final class UnsilenceCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "ID",
+      description = "As 'sandrift notify silences' shows it.")
+  private String name = "";
+
+  @Mixin private AdminOption admin = new AdminOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    admin.connect().delete(NotifyCommand.path(NotifyCommand.SILENCES, name));
+    spec.commandLine().getErr().println("Silence " + name + " has ended.");
+  }
+}
