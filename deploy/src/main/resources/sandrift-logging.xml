@@ -2,6 +2,7 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <!-- Defines the appender "console"; the setting log.format chooses which. -->
   <include resource="sandrift-logging-${sandrift.log.format:-text}.xml"/>
+  <appender name="recent" class="io.sandrift.deploy.logging.RecentLines"/>
   <logger name="org.apache.zookeeper" level="ERROR"/>
   <logger name="org.apache.curator" level="ERROR"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
@@ -12,5 +13,6 @@
 
   <root level="${sandrift.log:-INFO}">
     <appender-ref ref="console"/>
+    <appender-ref ref="recent"/>
   </root>
 </configuration>

@@ -21,7 +21,9 @@ import io.sandrift.volume.cli.cluster.ServerMaintenanceCommand;
 import io.sandrift.volume.cli.cluster.ServerRemoveCommand;
 import io.sandrift.volume.cli.cluster.ServerUndrainCommand;
 import io.sandrift.volume.cli.cluster.StoreCommand;
+import io.sandrift.volume.cli.cluster.SupportBundleCommand;
 import io.sandrift.volume.cli.cluster.TopCommand;
+import io.sandrift.volume.cli.notify.NotifyCommand;
 import io.sandrift.volume.cli.repartition.RepartitionCommand;
 import io.sandrift.volume.cli.session.PolicyCommand;
 import io.sandrift.volume.cli.session.SessionCommand;
@@ -107,6 +109,8 @@ public final class Sandrift implements Runnable {
     line.addSubcommand(new AttachmentCommand());
     line.addSubcommand(new UserCommand());
     line.addSubcommand(new AuditCommand());
+    line.addSubcommand(new NotifyCommand());
+    line.addSubcommand(new SupportBundleCommand());
     line.addSubcommand(new OperationCommand());
     line.addSubcommand(new ClientCommand());
     line.addSubcommand(new SimulateCommand());

@@ -125,6 +125,48 @@ class DashboardAdminIT {
   }
 
   @Test
+  void aChannelIsAddedTestedAndRemoved() throws Exception {
+    try (WebhookReceiver receiver = new WebhookReceiver()) {
+      dashboard.open("/alerts");
+
+      dashboard.act(
+          "add-channel",
+          "name=hook",
+          "kind=webhook",
+          "secretUrl=" + receiver.url("/hidden-part"),
+          "onlyCritical=true");
+      dashboard.act("test-channel");
+
+      assertThat(receiver.awaitMessages(1)).containsExactly("server-1 [Sandrift] Test");
+      assertThat(dashboard.text("#page")).contains("critical alerts").doesNotContain("hidden-part");
+      dashboard.act("remove-channel");
+      dashboard.awaitText("#page", "Nobody is told");
+    }
+  }
+
+  @Test
+  void aSilenceIsSetAndEnded() throws Exception {
+    dashboard.open("/alerts");
+
+    dashboard.act("silence", "alert=StoreFull", "server=server-1");
+    dashboard.awaitText("[data-key=Silences]", "StoreFull at server-1");
+    dashboard.act("end-silence");
+
+    assertThat(run("notify silences")).doesNotContain("StoreFull");
+  }
+
+  @Test
+  void aSupportBundleIsDownloaded() throws Exception {
+    dashboard.open("/alerts");
+    browser.script(
+        "HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }");
+
+    assertThat(dashboard.act("support-bundle").outcome()).containsPattern("[0-9] KiB");
+    assertThat(browser.script("return window.saved").asText())
+        .matches("sandrift-support-[0-9-]+.zip");
+  }
+
+  @Test
   void aScrubIsStartedAndItsResultShown() throws Exception {
     dashboard.open("/servers");
 

@@ -24,7 +24,10 @@ import io.sandrift.server.admin.monitoring.EventsResource;
 import io.sandrift.server.admin.monitoring.HealthResource;
 import io.sandrift.server.admin.monitoring.LoadResource;
 import io.sandrift.server.admin.monitoring.MetricsResource;
+import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.admin.monitoring.TrendsResource;
+import io.sandrift.server.admin.notify.ChannelsResource;
+import io.sandrift.server.admin.notify.SilencesResource;
 import io.sandrift.server.admin.query.LocalReplicaReports;
 import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.Readiness;
@@ -177,7 +180,18 @@ record AdminStage(
         .replacement()
         .ifPresent(words -> audit.trail().record(replaced(storage.self(), words, clock)));
     History history =
-        History.open(settings, storage, cluster, volumes, link, audit.trail(), clock, parts);
+        History.open(
+            settings,
+            storage,
+            cluster,
+            volumes,
+            link,
+            distribution::isRemoved,
+            audit.trail(),
+            clock,
+            parts);
+    Reporting reporting =
+        Reporting.open(settings, storage, cluster, history.alerts(), clock, parts);
     HistoryRounds rounds =
         parts.add(
             new HistoryRounds(
@@ -300,6 +314,9 @@ record AdminStage(
                 history.trends(), storage.self(), history::keepers, questions, clock),
             new CapacityResource(history.capacity(), history::keepers, questions),
             new AlertsResource(history.alerts()),
+            new ChannelsResource(reporting.notifications(), link, storage.self(), clock),
+            new SilencesResource(reporting.notifications().tables(), link, clock),
+            new SupportResource(reporting.report(), status::members, questions, link, clock),
             new PoliciesResource(distribution, cluster.portals().targets()),
             new ServersResource(distribution, status, removal, gone, redundancies, clock),
             new RepartitionResource(repartitioner, catalog),
@@ -324,7 +341,8 @@ record AdminStage(
                     link,
                     new NodeRoles(distribution, cluster.portals().group()),
                     clusterId)
-                .warningOf(() -> imports.warningsAfter(history.warnings())),
+                .warningOf(
+                    () -> imports.warningsAfter(reporting.warningsAfter(history.warnings()))),
             new UsersResource(users, clock));
     AdminServer server =
         parts.add(

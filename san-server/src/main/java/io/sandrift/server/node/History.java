@@ -20,6 +20,7 @@ import io.sandrift.server.settings.ServerSettings;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
@@ -38,6 +39,7 @@ record History(
       ClusterStage cluster,
       VolumeStage volumes,
       ZooKeeperStatus link,
+      Predicate<ServerId> isRemoved,
       AuditTrail trail,
       Clock clock,
       OpenParts parts) {
@@ -49,7 +51,13 @@ record History(
     Alerts alerts =
         parts.add(
             new Alerts(
-                self, storage.zookeeper(), link::awaySince, cluster.membership(), trail, clock));
+                self,
+                storage.zookeeper(),
+                link::awaySince,
+                cluster.membership(),
+                isRemoved,
+                trail,
+                clock));
     Capacity capacity =
         new Capacity(
             self,

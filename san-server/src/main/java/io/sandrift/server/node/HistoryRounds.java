@@ -142,6 +142,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     Optional<Instant> away = zookeeper.awaySince();
     if (away.isPresent()) {
       unreportedOutage = away.get();
+      history.alerts().noteOwn(ownFindings());
       return;
     }
     Alerts alerts = history.alerts();

@@ -5,6 +5,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.monitoring.notify.Notifications;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.scsi.spc.DiskIdentity;
@@ -143,7 +144,8 @@ public final class Node implements AutoCloseable {
         services.isEmpty() ? Set.of() : Set.of(services.split(",", -1)),
         version,
         clock.instant(),
-        PeerVersions.OURS.abilities(DiskIdentity.NAA_6, History.ABILITY, AttachedHosts.ABILITY),
+        PeerVersions.OURS.abilities(
+            DiskIdentity.NAA_6, History.ABILITY, Notifications.ABILITY, AttachedHosts.ABILITY),
         zone(cluster));
   }
 

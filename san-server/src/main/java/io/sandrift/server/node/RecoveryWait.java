@@ -5,6 +5,7 @@ import io.sandrift.server.admin.cluster.OutdatedCatalogResource;
 import io.sandrift.server.admin.cluster.SavedUsers;
 import io.sandrift.server.admin.http.AdminServer;
 import io.sandrift.server.admin.monitoring.DashboardResource;
+import io.sandrift.server.admin.monitoring.SupportResource;
 import io.sandrift.server.hosting.catalog.CatalogCheck;
 import io.sandrift.server.hosting.catalog.recovery.CatalogRebuild;
 import io.sandrift.server.hosting.catalog.recovery.DiskReport;
@@ -71,6 +72,8 @@ final class RecoveryWait {
                   List.of(
                       new CatalogRecoveryResource(rebuild),
                       new DashboardResource(),
+                      new SupportResource(
+                          Reporting.report(settings, storage.self(), List::of), clock),
                       new OutdatedCatalogResource(
                           storage.self(),
                           storage.ensemble().connectString(),

@@ -11,6 +11,11 @@ public final class NodeSettings {
     this.values = Map.copyOf(values);
   }
 
+  /** The setting's value as it would be written. */
+  public <T> String text(Setting<T> setting) {
+    return setting.text(get(setting));
+  }
+
   /** The setting's value, or its default when nobody set it. */
   @SuppressWarnings("unchecked") // SettingsReader puts what the setting itself parsed
   public <T> T get(Setting<T> setting) {

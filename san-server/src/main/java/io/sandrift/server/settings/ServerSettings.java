@@ -602,6 +602,13 @@ public final class ServerSettings {
           "",
           "Control process of this server's node ('sandrift monitor'), to which it reports.");
 
+  public static final Setting<Duration> NOTIFY_GROUP_WAIT =
+      declare(
+          "notify.group-wait",
+          SettingType.duration(Duration.ofMillis(100), Duration.ofMinutes(10)),
+          Duration.ofSeconds(20),
+          "How long a notification waits, so that alerts with one cause share a message.");
+
   public static final Setting<String> LOG_FORMAT =
       declare(
           "log.format",

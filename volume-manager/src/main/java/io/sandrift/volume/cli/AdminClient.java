@@ -111,6 +111,11 @@ public final class AdminClient {
     return whole instanceof ObjectNode answer ? answer.without("next") : whole;
   }
 
+  /** Fetches a ZIP file. */
+  public byte[] download(String path) {
+    return exchange("GET", path, null).bytes();
+  }
+
   public JsonNode post(String path, JsonNode body) {
     return exchange("POST", path, body).body();
   }
@@ -142,7 +147,7 @@ public final class AdminClient {
    *
    * @param location the path of the created resource or started operation; null if there is none
    */
-  private record Answer(JsonNode body, @Nullable String location) {}
+  private record Answer(JsonNode body, byte[] bytes, @Nullable String location) {}
 
   private Answer exchange(String method, String path, @Nullable JsonNode body) {
     try {
@@ -173,7 +178,10 @@ public final class AdminClient {
         throw refused(status, answer);
       }
       return new Answer(
-          answer.length == 0 ? MissingNode.getInstance() : Json.MAPPER.readTree(answer),
+          answer.length == 0 || "application/zip".equals(connection.getContentType())
+              ? MissingNode.getInstance()
+              : Json.MAPPER.readTree(answer),
+          answer,
           connection.getHeaderField("Location"));
     } catch (SSLException e) {
       throw new CommandFailure(

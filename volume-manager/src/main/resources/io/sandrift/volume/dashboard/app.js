@@ -4,6 +4,7 @@ import { awaitsRecovery } from "./data/cluster.js";
 import { connect, connection, hasRole } from "./data/connection.js";
 import { onRedraw, redraw } from "./data/queries.js";
 import { route } from "./data/route.js";
+import { alertsPage } from "./pages/alerts.js";
 import { classesPage } from "./pages/classes.js";
 import { historyPage } from "./pages/history.js";
 import { loadPage } from "./pages/load.js";
@@ -31,6 +32,7 @@ const SECTIONS = new Map([
   ["trends", { title: "Trends", page: trendsPage }],
   ["classes", { title: "Service classes", page: classesPage }],
   ["repartition", { title: "Repartition", page: repartitionPage }],
+  ["alerts", { title: "Alerts", page: alertsPage }],
   ["history", { title: "History", page: historyPage, one: historyPage }],
   ["users", { title: "Users", page: usersPage, role: "admin" }],
 ]);

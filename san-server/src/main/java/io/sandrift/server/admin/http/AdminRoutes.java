@@ -1,11 +1,13 @@
 package io.sandrift.server.admin.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.HandlerType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -143,6 +145,23 @@ public final class AdminRoutes {
       throw new IllegalStateException("two links are named '" + name + "'");
     }
     return this;
+  }
+
+  /**
+   * What another route answers the same caller; empty if this server has no such route.
+   *
+   * @param request a path without variables, and perhaps a query that needs no decoding
+   */
+  public Optional<JsonNode> read(Exchange outer, String request) throws Exception {
+    String[] parts = request.split("\\?", 2);
+    for (Route route : routes) {
+      if (!route.changes()
+          && route.path().equals(parts[0])
+          && outer.caller().role().covers(route.role())) {
+        return Optional.ofNullable(outer.include(route, parts.length < 2 ? "" : parts[1]));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The titles of all routes, including those that are declared later. */

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,11 @@ public final class Exchange {
   private @Nullable Answer answered;
   private boolean isSecret;
   private @Nullable JsonNode changes;
+
+  /** The query of a route that is being included, and its answer. Otherwise null. */
+  private @Nullable String includedQuery;
+
+  private @Nullable JsonNode included;
 
   Exchange(Context context, Caller caller, RequestAuthenticator entry, AdminRoutes.Route route) {
     this.context = context;
@@ -116,7 +122,13 @@ public final class Exchange {
 
   /** A query parameter, if it was given. */
   public Optional<String> parameter(String name) {
-    List<String> values = context.queryParams(name);
+    List<String> values =
+        includedQuery == null
+            ? context.queryParams(name)
+            : Stream.of(includedQuery.split("&"))
+                .filter(pair -> pair.startsWith(name + "="))
+                .map(pair -> pair.substring(name.length() + 1))
+                .toList();
     if (values.size() > 1) {
       throw new Problem(400, "parameter " + name + " is given more than once");
     }
@@ -265,6 +277,18 @@ public final class Exchange {
     return changes;
   }
 
+  /** Runs another route's endpoint with its own query, and returns its answer unsent. */
+  @Nullable JsonNode include(AdminRoutes.Route other, String query) throws Exception {
+    includedQuery = query;
+    try {
+      other.endpoint().answer(this);
+      return included;
+    } finally {
+      includedQuery = null;
+      included = null;
+    }
+  }
+
   /** Answers 200. */
   public void answer(JsonNode view) {
     answer(200, view);
@@ -272,6 +296,10 @@ public final class Exchange {
 
   /** Answers in JSON, or in YAML if the caller prefers that. */
   public void answer(int status, JsonNode view) {
+    if (includedQuery != null) {
+      included = view;
+      return;
+    }
     String accept = Optional.ofNullable(context.header("Accept")).orElse("");
     String first = accept.split("[,;]", 2)[0].strip().toLowerCase(Locale.ROOT);
     boolean isYaml = first.equals("application/yaml") || first.equals("text/yaml");

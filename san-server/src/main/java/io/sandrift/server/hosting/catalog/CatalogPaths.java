@@ -30,6 +30,8 @@ public final class CatalogPaths {
           IMPORTS,
           WRITERS,
           USERS,
+          Ensemble.ROOT + "/channels",
+          Ensemble.ROOT + "/silences",
           Ensemble.ROOT + "/limits",
           Ensemble.ROOT + "/policies",
           Ensemble.ROOT + "/secret");

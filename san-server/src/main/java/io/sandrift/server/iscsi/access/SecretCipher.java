@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Encrypts secrets for ZooKeeper, with AES-256-GCM and a key derived from the cluster's secret.
  * Each secret's purpose is authenticated with it, so one secret can't be substituted for another.
  */
-final class SecretCipher {
+public final class SecretCipher {
 
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
@@ -26,7 +26,7 @@ final class SecretCipher {
   /**
    * @param clusterSecret the secret that all servers share
    */
-  SecretCipher(byte[] clusterSecret) {
+  public SecretCipher(byte[] clusterSecret) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(clusterSecret, "HmacSHA256"));
@@ -39,7 +39,7 @@ final class SecretCipher {
   /**
    * @param purpose what the secret is for
    */
-  String seal(String secret, String purpose) {
+  public String seal(String secret, String purpose) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     try {
@@ -58,7 +58,7 @@ final class SecretCipher {
    * @throws GeneralSecurityException if it was sealed for something else, or with another cluster's
    *     secret, or was changed
    */
-  String open(String sealed, String purpose) throws GeneralSecurityException {
+  public String open(String sealed, String purpose) throws GeneralSecurityException {
     byte[] both;
     try {
       both = Base64.getDecoder().decode(sealed);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.monitoring.audit.AuditKind;
 import io.sandrift.volume.text.Words;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -31,6 +32,16 @@ public record Alert(
         finding.volumes(),
         sinceMillis,
         nowMillis);
+  }
+
+  /** An alert that is derived from a known state, and isn't recorded. */
+  public static Alert since(Instant since, AlertType type, String server, String summary) {
+    return of(new Finding(type, summary), server, since.toEpochMilli(), since.toEpochMilli());
+  }
+
+  /** The same for as long as the alert is open, and different from that of any other open alert. */
+  public String key() {
+    return name + "/" + server;
   }
 
   public boolean is(AlertType type) {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -151,6 +152,29 @@ record AlertState(Map<String, Presence> servers, List<Alert> alerts, List<JsonNo
                     event.path("target").asText().equals(outage.name())
                         && AuditJson.at(event).toEpochMilli() >= since);
     return isKnown ? this : with(servers, alerts, List.of(outage.raised(), outage.cleared(now)));
+  }
+
+  /** An alert for each server that has been stopped or lost for a while. */
+  Stream<Alert> serversDown(long now) {
+    return new TreeMap<>(servers)
+        .entrySet().stream()
+            .filter(each -> each.getValue().state() != State.RUNNING)
+            .filter(
+                each ->
+                    now - each.getValue().sinceMillis() >= AlertType.SERVER_DOWN.delay.toMillis())
+            .map(
+                each ->
+                    Alert.since(
+                        Instant.ofEpochMilli(each.getValue().sinceMillis()),
+                        AlertType.SERVER_DOWN,
+                        each.getKey(),
+                        "server %s %s; start it, or run 'sandrift server remove %s' if it won't come back"
+                            .formatted(
+                                each.getKey(),
+                                each.getValue().state() == State.LOST
+                                    ? "has died or is cut off"
+                                    : "was stopped",
+                                each.getKey())));
   }
 
   List<Alert> alertsOf(String server) {

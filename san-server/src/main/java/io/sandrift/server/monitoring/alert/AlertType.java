@@ -7,6 +7,7 @@ import java.time.Duration;
  * Sandrift} before the name.
  */
 public enum AlertType {
+  SERVER_DOWN("ServerDown", "critical", Duration.ofSeconds(10)),
   VOLUME_UNREACHABLE("VolumeUnreachable", "critical", Duration.ofSeconds(10)),
   WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
   COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),

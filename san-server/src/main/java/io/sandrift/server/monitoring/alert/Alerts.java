@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,12 +33,13 @@ public final class Alerts implements AutoCloseable {
   private static final Finding AWAY =
       new Finding(
           AlertType.ZOOKEEPER_AWAY,
-          "ZooKeeper can't be reached, so other alerts are neither raised nor cleared; check that it runs");
+          "ZooKeeper can't be reached, so the alerts of other servers may be out of date; check that it runs");
 
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final Membership membership;
   private final Supplier<Optional<Instant>> zookeeperAwaySince;
+  private final Predicate<ServerId> isRemoved;
   private final AuditTrail trail;
   private final InstantSource clock;
   private final AlertStateZnode znode;
@@ -46,17 +48,22 @@ public final class Alerts implements AutoCloseable {
   /** The ids of the events that the audit log has; null until it was read. */
   private @Nullable Set<String> copied;
 
+  /** This server's alerts while ZooKeeper can't record them; otherwise null. */
+  private volatile @Nullable List<Alert> unrecorded;
+
   public Alerts(
       ServerId self,
       CuratorFramework zookeeper,
       Supplier<Optional<Instant>> zookeeperAwaySince,
       Membership membership,
+      Predicate<ServerId> isRemoved,
       AuditTrail trail,
       InstantSource clock) {
     this.self = self;
     this.zookeeper = zookeeper;
     this.membership = membership;
     this.zookeeperAwaySince = zookeeperAwaySince;
+    this.isRemoved = isRemoved;
     this.trail = trail;
     this.clock = clock;
     this.znode = new AlertStateZnode(zookeeper);
@@ -74,15 +81,30 @@ public final class Alerts implements AutoCloseable {
    * doesn't block.
    */
   public List<Alert> open() {
-    return Stream.concat(
+    List<Alert> own = unrecorded;
+    AlertState known = znode.known();
+    AlertState state = own == null ? known : known.withAlerts(self.value(), own, clock.millis());
+    return Stream.of(
             zookeeperAwaySince
                 .get()
                 .map(Instant::toEpochMilli)
                 .map(since -> Alert.of(AWAY, "", since, since))
                 .stream(),
-            znode.known().alerts().stream()
+            state.serversDown(clock.millis()).filter(alert -> isAbsent(alert.server())),
+            state.alerts().stream()
                 .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
+        .flatMap(alerts -> alerts)
         .toList();
+  }
+
+  /** Whether the server doesn't run, and is expected back. On any thread; doesn't block. */
+  public boolean isAbsent(String server) {
+    return !isRunning(server) && !isRemoved.test(new ServerId(server));
+  }
+
+  /** On any thread. */
+  public Optional<Instant> zookeeperAwaySince() {
+    return zookeeperAwaySince.get();
   }
 
   /**
@@ -108,6 +130,21 @@ public final class Alerts implements AutoCloseable {
   /** Reports all current problems of this server. */
   public void reportOwn(List<Finding> findings) throws Exception {
     report(self.value(), findings);
+    unrecorded = null;
+  }
+
+  /** Notes all current problems of this server in memory, while ZooKeeper is away. */
+  public void noteOwn(List<Finding> findings) {
+    String server = self.value();
+    unrecorded =
+        debounces
+            .computeIfAbsent(server, Debounce::new)
+            .next(openAt(server, znode.known()), findings, clock.millis());
+  }
+
+  private List<Alert> openAt(String server, AlertState recorded) {
+    List<Alert> own = unrecorded;
+    return own != null && server.equals(self.value()) ? own : recorded.alertsOf(server);
   }
 
   /** Reports all current problems of the cluster. */
@@ -119,7 +156,7 @@ public final class Alerts implements AutoCloseable {
     long now = clock.millis();
     Debounce debounce = debounces.computeIfAbsent(server, Debounce::new);
     znode.change(
-        old -> old.withAlerts(server, debounce.next(old.alertsOf(server), findings, now), now));
+        old -> old.withAlerts(server, debounce.next(openAt(server, old), findings, now), now));
   }
 
   /** Reports the servers that have joined or left. */

@@ -35,17 +35,27 @@ async function failure(answer) {
   return new ApiError(answer.status, message, problem?.type);
 }
 
-async function request(path, options, ifSilent) {
+async function accepted(path, options, ifSilent) {
   const answer = await fetch(path, { ...options, signal: AbortSignal.timeout(ANSWER_MILLIS) }).catch(() => {
     throw new ApiError(0, ifSilent);
   });
   if (!answer.ok) throw await failure(answer);
-  const text = await answer.text();
+  return answer;
+}
+
+async function request(path, options, ifSilent) {
+  const text = await (await accepted(path, options, ifSilent)).text();
   return text ? JSON.parse(text) : {};
 }
 
 export const get = (path) =>
   request(path, { headers: headers({ Accept: "application/json" }) }, "This server doesn't answer.");
+
+/** A file, with the name that the server gives it. */
+export async function download(path) {
+  const answer = await accepted(path, { headers: headers({}) }, "This server doesn't answer.");
+  return { name: answer.headers.get("Content-Disposition").split('"')[1], blob: await answer.blob() };
+}
 
 export function send(method, path, body = {}) {
   const key = crypto.getRandomValues(new Uint32Array(4)).join("-");
