@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -157,6 +158,34 @@ class RollingUpgradeIT {
           cluster.sandrift("audit");
         }
       }
+    }
+  }
+
+  @EnabledIfSystemProperty(named = "sandrift.replicas", matches = "true")
+  @Test
+  void aNewVolumeHasItsCopiesWhenItsCreationReturns() throws Exception {
+    List<String> previous = List.of("-cp", System.getenv("SANDRIFT_PREVIOUS"));
+    try (RunningCluster cluster = RunningCluster.empty(directory)) {
+      Server newer = cluster.joinFrom(ClassArchive.options(), "server-1");
+      Server older = cluster.joinFrom(previous, "server-2");
+      for (int i = 0; i < 6; i++) {
+        cluster.createVolume("mixed-" + i, Map.of("sizeBytes", 4 << 20, "replicas", 2));
+        assertThat(cluster.sandrift("volume", "show", "mixed-" + i)).contains("2 copies in sync");
+      }
+      try (Initiator initiator = new Initiator(PATIENT);
+          BlockDevice device = initiator.open(DeviceUrl.parse(older.url("mixed-0")));
+          VerifiedLoad load = VerifiedLoad.start(device, 1)) {
+        awaitMore(load);
+        assertThat(older.stop()).isZero();
+        older.restartFrom(ClassArchive.options());
+        awaitMore(load);
+      }
+
+      cluster.createVolume("upgraded", Map.of("sizeBytes", 4 << 20, "replicas", 2));
+
+      // A partition that began with one copy needs three changes to get its second.
+      assertThat(JSON.readTree(cluster.get(newer, "/v1/volumes/upgraded/map")).findValues("epoch"))
+          .anyMatch(epoch -> epoch.asLong() <= 2);
     }
   }
 

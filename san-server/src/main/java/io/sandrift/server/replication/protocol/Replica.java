@@ -165,6 +165,10 @@ public final class Replica {
     }
     PartitionEntry before = entry;
     entry = newer;
+    if (before.isBlank() && !newer.primary().equals(self())) {
+      // The first primary needs a moment to open its links. Taking over would drop its copy.
+      promise();
+    }
     FollowedPrimary following = secondary.following();
     if (primaryRole != null) {
       if (newer.primary().equals(self())) {
@@ -445,6 +449,7 @@ public final class Replica {
   /** Answers a member that asks whether this copy has everything, by the entry of that epoch. */
   void tellStanding(long epoch, Consumer<Answer> reply) {
     if (blankCopy != null && entry.isBlank() && epoch == entry.epoch()) {
+      promise(); // so that this member doesn't compete with the one that asks
       blankCopy.answer(reply);
     } else {
       reply.accept(candidacy.standing(epoch));

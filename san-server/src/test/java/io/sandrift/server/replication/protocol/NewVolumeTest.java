@@ -40,6 +40,23 @@ class NewVolumeTest {
   }
 
   @Test
+  void aMemberThatHasWaitedLongLeavesTheFirstPrimaryTimeForItsLinks() {
+    scene.world.ignoresChangesOf = scene.b;
+    scene.world.swallows = (to, message) -> message instanceof Message.Open;
+    scene.b.start();
+    scene.pass(3000);
+    scene.a.start();
+    scene.pass(10);
+    scene.await(() -> !scene.entry().isBlank());
+    scene.world.ignoresChangesOf = null;
+
+    scene.tellEntry(scene.b);
+    scene.pass(500);
+
+    assertThat(scene.entry().inSync()).containsExactly(scene.a.id, scene.b.id);
+  }
+
+  @Test
   void aHungMemberIsLeftOutAndJoinsLater() {
     startBoth(scene);
     scene.b.pause();
