@@ -103,6 +103,11 @@ final class Copies implements AutoCloseable {
     return cluster.servers().stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
   }
 
+  boolean isLedByItsFirstReplica(String volume) {
+    return map(volume).entries().stream()
+        .allMatch(entry -> entry.primary().equals(entry.replicas().get(0)));
+  }
+
   boolean sharesNoSet(ServerId server) {
     return entries().stream()
         .allMatch(entry -> entry.inSync().size() == 1 || !entry.inSync().contains(server));

@@ -9,6 +9,7 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
@@ -100,7 +101,8 @@ public final class VolumeOpener {
     LineageStore replica = store.replica(volume.id(), unitBytes);
     LineageGates share = owned.get(volume.id());
     if (share == null) {
-      share = new LineageGates(self, layout, replica, map);
+      DiskWatch watch = store.health().watch();
+      share = new LineageGates(self, layout, request -> watch.submit(replica, request), map);
       owned.put(volume.id(), share);
     } else {
       share.follow(map);

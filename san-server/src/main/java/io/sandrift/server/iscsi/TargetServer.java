@@ -77,7 +77,11 @@ public final class TargetServer implements AutoCloseable {
   private final LoginSettings loginSettings;
   private final SessionRegistry sessions;
   private final DataInFlight dataInFlight;
-  private final EventLoopGroup eventLoops;
+  private final SessionLoops eventLoops;
+
+  /** Apart from the sessions' loops, so that a hung disk can't block a portal. */
+  private final EventLoopGroup acceptLoop;
+
   private final boolean isEpoll = Epoll.isAvailable();
   private final List<Channel> portals = new ArrayList<>();
 
@@ -148,8 +152,9 @@ public final class TargetServer implements AutoCloseable {
     this.sessions = new SessionRegistry(new AddressQuota(limits.sessions(), this::isShared));
     this.dataInFlight = new DataInFlight(limits.bytesInFlight());
     IoHandlerFactory io = isEpoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    this.eventLoops =
-        new MultiThreadIoEventLoopGroup(0, new DefaultThreadFactory("iscsi", true), io);
+    this.eventLoops = new SessionLoops(0, io);
+    this.acceptLoop =
+        new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("portals", true), io);
   }
 
   /**
@@ -171,7 +176,7 @@ public final class TargetServer implements AutoCloseable {
    */
   public InetSocketAddress listen(InetSocketAddress address, @Nullable TargetAddress told)
       throws IOException {
-    Channel portal = listening().on(address, "portal", "portal");
+    Channel portal = bind(address, "portal", "portal");
     synchronized (portals) {
       portals.add(portal);
     }
@@ -192,17 +197,22 @@ public final class TargetServer implements AutoCloseable {
     if (told == null && openPortals.listensEverywhereAt(address.getPort())) {
       return () -> {};
     }
-    Channel portal = listening().on(address, "group portal", "address for it");
+    Channel portal = bind(address, "group portal", "address for it");
     return () -> portal.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
   }
 
-  private ListenerOptions listening() {
+  private Channel bind(InetSocketAddress address, String purpose, String setting)
+      throws IOException {
     if (!isStarted) {
       throw new IllegalStateException("a portal must not open before the target server is started");
     }
     Class<? extends ServerChannel> type =
         isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-    return new ListenerOptions(eventLoops, type, SEND_MARKS, this::accept);
+    Channel portal =
+        new ListenerOptions(acceptLoop, eventLoops, type, SEND_MARKS, this::accept)
+            .on(address, purpose, setting);
+    portal.pipeline().addFirst(eventLoops.acceptor());
+    return portal;
   }
 
   int portalGroup() {
@@ -274,6 +284,7 @@ public final class TargetServer implements AutoCloseable {
   @Override
   public void close() {
     endSessions();
+    acceptLoop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     eventLoops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
   }
 
@@ -283,7 +294,7 @@ public final class TargetServer implements AutoCloseable {
   }
 
   /** The event loops of all connections; they end with {@link #close}. */
-  public EventLoopGroup eventLoops() {
+  public SessionLoops eventLoops() {
     return eventLoops;
   }
 

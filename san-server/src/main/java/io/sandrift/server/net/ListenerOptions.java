@@ -16,13 +16,15 @@ import java.util.function.Consumer;
 /**
  * The options of a listening socket.
  *
- * @param loops the event loops of the listening sockets and of accepted connections
+ * @param acceptLoops the event loops of the listening sockets
+ * @param loops the event loops of accepted connections
  * @param type the channel type that matches the loops
  * @param sendMarks the water marks at which an accepted connection becomes unwritable, and writable
  *     again
  * @param accept called with each connection, on its event loop, before anything is read
  */
 public record ListenerOptions(
+    EventLoopGroup acceptLoops,
     EventLoopGroup loops,
     Class<? extends ServerChannel> type,
     WriteBufferWaterMark sendMarks,
@@ -34,6 +36,15 @@ public record ListenerOptions(
    */
   private static final int BACKLOG = 16_384;
 
+  /** Listens on the loops of the accepted connections. */
+  public ListenerOptions(
+      EventLoopGroup loops,
+      Class<? extends ServerChannel> type,
+      WriteBufferWaterMark sendMarks,
+      Consumer<SocketChannel> accept) {
+    this(loops, loops, type, sendMarks, accept);
+  }
+
   /**
    * Binds the socket, and blocks until it listens.
    *
@@ -44,7 +55,7 @@ public record ListenerOptions(
   public Channel on(InetSocketAddress address, String purpose, String setting) throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
-            .group(loops)
+            .group(acceptLoops, loops)
             .channel(type)
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)

@@ -122,7 +122,9 @@ public final class IsolationWatch implements AutoCloseable {
   private boolean round() {
     Set<ServerId> registered = servers.get();
     boolean needsOthers = partitions().anyMatch(PartitionEntry::isReplicated);
-    boolean hasHungForLong = disk.hasHungForLong();
+    // A loop can also hang in a mapped page, which the disk's watch doesn't see.
+    boolean isLoopBlocked = needsOthers && targets.eventLoops().probe();
+    boolean hasHungForLong = disk.hasHungForLong() || isLoopBlocked;
     rule.endRound(needsOthers ? probes.nextRound(registered) : Heard.A_SERVER, hasHungForLong);
     followSplits(splits.nextRound(!volumes.allHosted().isEmpty()));
     Verdict alone = rule.judge(partitions(), registered);
@@ -131,6 +133,9 @@ public final class IsolationWatch implements AutoCloseable {
     isTurningAway = standsAside() || !splitFrom.isEmpty();
     if (isTurningAway || wasTurningAway) {
       turnAway();
+    }
+    if (verdict == Verdict.DISK_HANGS) {
+      targets.eventLoops().abandonBlocked();
     }
     return needsOthers || hasHungForLong || isTurningAway || !isAlone.getAsBoolean();
   }
