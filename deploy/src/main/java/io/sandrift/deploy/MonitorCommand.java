@@ -3,6 +3,7 @@ package io.sandrift.deploy;
 import io.sandrift.load.ensemble.Ensemble;
 import io.sandrift.load.service.NodeMonitor;
 import io.sandrift.load.service.NodeReport;
+import io.sandrift.server.node.setup.MachineSettings;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
 import io.sandrift.server.settings.NodeSettings;
@@ -130,6 +131,7 @@ final class MonitorCommand implements Runnable {
       reader.flag(ServerSettings.ZOOKEEPER_CONNECT, "--zookeeper", zookeeper);
     }
     try {
+      MachineSettings.addTo(reader);
       NodeSettings settings = reader.conclude();
       if (settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()) {
         throw new ParameterException(

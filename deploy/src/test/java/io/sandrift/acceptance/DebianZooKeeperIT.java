@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 class DebianZooKeeperIT {
 
   private static final Pattern CODE_BLOCK = Pattern.compile("(?m)(^ {4}.*\n)+");
-  private static final String PLAIN = "### 1. Start ZooKeeper";
-  private static final String SECURE = "## 2. Configure ZooKeeper";
+  private static final String PLAIN = "## Start ZooKeeper";
+  private static final String SECURE = "### 2. Configure ZooKeeper";
 
   @TempDir Path root;
   private Process node;
 
   @BeforeEach
-  void followGettingStarted() throws Exception {
+  void followThePlainSteps() throws Exception {
     Tool.require("zooinspector", "zookeeper");
     shell(
         """
@@ -49,8 +49,8 @@ class DebianZooKeeperIT {
         cp -r %s .
         """
             .formatted(Path.of("src/dist/ensemble").toAbsolutePath()));
-    append("etc/zookeeper/conf/zoo.cfg", block("getting-started.md", PLAIN, 1));
-    append("etc/default/zookeeper", block("getting-started.md", PLAIN, 2));
+    append("etc/zookeeper/conf/zoo.cfg", block("ensemble.md", PLAIN, 1));
+    append("etc/default/zookeeper", block("ensemble.md", PLAIN, 2));
   }
 
   @AfterEach
@@ -75,7 +75,7 @@ class DebianZooKeeperIT {
   @Test
   void securedNodeAcceptsAServersCertificateAndPassword() throws Exception {
     Tool.require("openssl", "openssl");
-    shell(block("ensemble.md", "## 1.", 0).replace("192.0.2.21", "localhost,127.0.0.1"));
+    shell(block("ensemble.md", "### 1.", 0).replace("192.0.2.21", "localhost,127.0.0.1"));
     // Only root may give a file to another group.
     shell(block("ensemble.md", SECURE, 0).replace("-g zookeeper", ""));
     append("etc/default/zookeeper", block("ensemble.md", SECURE, 1));

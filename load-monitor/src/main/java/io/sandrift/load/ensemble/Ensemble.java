@@ -1,5 +1,6 @@
 package io.sandrift.load.ensemble;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.api.ACLProvider;
@@ -34,9 +36,15 @@ import org.slf4j.LoggerFactory;
  * @param tls how the links are protected; null: not at all
  * @param identity the ZooKeeper identity; null for anonymous access, which leaves all znodes open
  * @param isOpen whether znodes stay open to all clients even with an identity
+ * @param fallback if the connect string names the member on this machine, the other members; null
+ *     for an external ensemble
  */
 public record Ensemble(
-    String connectString, @Nullable Tls tls, @Nullable Identity identity, boolean isOpen) {
+    String connectString,
+    @Nullable Tls tls,
+    @Nullable Identity identity,
+    boolean isOpen,
+    @Nullable Supplier<List<InetSocketAddress>> fallback) {
 
   /** Above everything that the cluster keeps. */
   public static final String ROOT = "/sandrift";
@@ -57,6 +65,12 @@ public record Ensemble(
   private static final int AT_ONCE = 1000;
 
   private static final int LONG_LIST = 200;
+
+  /** An ensemble whose members are all in the connect string. */
+  public Ensemble(
+      String connectString, @Nullable Tls tls, @Nullable Identity identity, boolean isOpen) {
+    this(connectString, tls, identity, isOpen, null);
+  }
 
   /** An ensemble without authentication. */
   public static Ensemble at(String connectString) {
@@ -81,7 +95,8 @@ public record Ensemble(
             .sessionTimeoutMs((int) sessionTimeout.toMillis())
             .connectionTimeoutMs((int) CONNECT_LIMIT.toMillis())
             .retryPolicy(new BoundedExponentialBackoffRetry(50, 1000, 10))
-            .zookeeperFactory(new OrderlyExpiry())
+            .zookeeperFactory(new OrderlyExpiry(fallback))
+            .ensembleTracker(fallback == null)
             .zkClientConfig(configuration)
             .aclProvider(new SameForAll(accessList()));
     if (tls != null) {

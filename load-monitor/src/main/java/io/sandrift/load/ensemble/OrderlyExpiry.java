@@ -1,5 +1,8 @@
 package io.sandrift.load.ensemble;
 
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Supplier;
 import org.apache.curator.utils.ConfigurableZookeeperFactory;
 import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.WatchedEvent;
@@ -7,7 +10,9 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates ZooKeeper handles that always report <em>disconnected</em> before <em>expired</em>. Every
@@ -22,6 +27,18 @@ import org.apache.zookeeper.client.ZKClientConfig;
 public final class OrderlyExpiry implements ZookeeperFactory {
 
   private final ZookeeperFactory handles = new ConfigurableZookeeperFactory();
+  private final @Nullable Supplier<List<InetSocketAddress>> fallback;
+
+  public OrderlyExpiry() {
+    this(null);
+  }
+
+  /**
+   * @param fallback see {@link Ensemble#fallback}
+   */
+  OrderlyExpiry(@Nullable Supplier<List<InetSocketAddress>> fallback) {
+    this.fallback = fallback;
+  }
 
   @Override
   public ZooKeeper newZooKeeper(
@@ -38,8 +55,19 @@ public final class OrderlyExpiry implements ZookeeperFactory {
       boolean canBeReadOnly,
       ZKClientConfig configuration)
       throws Exception {
-    return handles.newZooKeeper(
-        connectString, sessionTimeout, new Orderly(watcher), canBeReadOnly, configuration);
+    if (fallback == null) {
+      return handles.newZooKeeper(
+          connectString, sessionTimeout, new Orderly(watcher), canBeReadOnly, configuration);
+    }
+    InetSocketAddress named = new ConnectStringParser(connectString).getServerAddresses().get(0);
+    InetSocketAddress local = new InetSocketAddress(named.getHostString(), named.getPort());
+    return new ZooKeeper(
+        connectString,
+        sessionTimeout,
+        new Orderly(watcher),
+        canBeReadOnly,
+        new LocalFirst(local, fallback, System::nanoTime),
+        configuration);
   }
 
   /** Puts one handle's events in order. Called only on that handle's event thread. */

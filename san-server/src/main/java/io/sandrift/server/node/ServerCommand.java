@@ -2,6 +2,11 @@ package io.sandrift.server.node;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineSettings;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
@@ -13,6 +18,7 @@ import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.TextTable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -112,16 +118,48 @@ public final class ServerCommand implements Runnable {
       }
     }
     try {
+      Optional<MachineState> machine = MachineSettings.addTo(reader);
       NodeSettings settings = reader.conclude();
+      machine.ifPresent(ServerCommand::requireServer);
       if (untilEof) {
         stopAtEof();
       }
       // Nothing has been logged so far. The first class that logs sets up logging.
       System.setProperty("sandrift.log.format", settings.get(ServerSettings.LOG_FORMAT));
+      if (machine.isPresent()) {
+        stopWhenRemoved(ClusterDirectory.of(settings));
+      }
       new ServerProcess(settings, version, spec.commandLine().getOut()).run(running -> {});
-    } catch (SettingsException e) {
+    } catch (SettingsException | SetupException e) {
       throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static void requireServer(MachineState state) {
+    if (state.obstacle().isPresent()) {
+      throw new CommandFailure(ExitCode.USAGE, state.obstacle().get());
+    }
+    if (state.machine().witness()) {
+      throw new CommandFailure(ExitCode.USAGE, "this machine is a witness, and runs no server");
+    }
+  }
+
+  private static void stopWhenRemoved(ClusterDirectory directory) {
+    new Worker("removal")
+        .every(
+            Duration.ofSeconds(2),
+            () -> {
+              try {
+                if (directory
+                    .state()
+                    .filter(now -> now.stage() == MachineState.Stage.REMOVED)
+                    .isPresent()) {
+                  System.exit(ExitCode.OK);
+                }
+              } catch (SetupException e) {
+                // A damaged file is no reason to stop serving; the next start reports it.
+              }
+            });
   }
 
   private static void stopAtEof() {

@@ -187,6 +187,26 @@ public final class SettingsReader {
     return this;
   }
 
+  /** Takes a value that every other source overrides. Call it after those. */
+  public SettingsReader unlessGiven(Setting<?> setting, String text, String source) {
+    given.putIfAbsent(setting, new Given(text, source));
+    return this;
+  }
+
+  public boolean isGiven(Setting<?> setting) {
+    return given.containsKey(setting);
+  }
+
+  /** A setting's value so far; its default if it is wrong, which {@link #conclude} reports. */
+  public <T> T peek(Setting<T> setting) {
+    Given text = given.get(setting);
+    try {
+      return text == null ? setting.defaultValue() : setting.parse(text.text());
+    } catch (IllegalArgumentException e) {
+      return setting.defaultValue();
+    }
+  }
+
   /**
    * All settings with their values.
    *

@@ -16,9 +16,9 @@ public final class AdminOption {
   @Option(
       names = "--admin",
       paramLabel = "[https://]HOST:PORT",
-      defaultValue = "${env:SANDRIFT_ADMIN:-127.0.0.1:8480}",
-      description = "Admin API of a server (environment: SANDRIFT_ADMIN; default 127.0.0.1:8480).")
-  private String address = "";
+      defaultValue = "${env:SANDRIFT_ADMIN}",
+      description = "Admin API of a server (environment: SANDRIFT_ADMIN; default: this machine's).")
+  private @Nullable String address;
 
   @Option(
       names = "--admin-ca",
@@ -43,16 +43,27 @@ public final class AdminOption {
   private CommandSpec command = CommandSpec.create();
 
   /**
-   * The server that the user named.
+   * The server that the user named, or else this machine's.
    *
    * @throws CommandFailure if the address or a file can't be used
    */
   public AdminClient connect() {
-    AdminClient server =
-        AdminClient.at(
-            address, token(), authority == null || authority.isEmpty() ? null : authority);
+    AdminClient server = client();
     TargetArguments.check(command, server);
     return server;
+  }
+
+  private AdminClient client() {
+    String token = token();
+    String trusted = authority == null || authority.isEmpty() ? null : authority;
+    LocalServer local = address == null ? LocalServer.find().orElse(null) : null;
+    if (local == null) {
+      return AdminClient.at(address == null ? "127.0.0.1:8480" : address, token, trusted);
+    }
+    return AdminClient.at(
+        local.address(),
+        token == null ? read(Path.of(local.tokenFile())) : token,
+        trusted == null ? local.authorityFile() : trusted);
   }
 
   private @Nullable String token() {
@@ -68,7 +79,7 @@ public final class AdminOption {
   }
 
   /** Reads a token from a file that only its owner can read. */
-  private static String read(Path file) {
+  static String read(Path file) {
     try {
       return SecretFile.token(file);
     } catch (IOException e) {

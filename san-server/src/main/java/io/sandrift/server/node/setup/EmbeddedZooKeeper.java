@@ -55,6 +55,12 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
    * @throws SetupException if the port is taken, or its data can't be read
    */
   public static EmbeddedZooKeeper start(Path directory, int port) throws SetupException {
+    if (Files.isRegularFile(directory)) {
+      throw new SetupException(
+          "data directory "
+              + directory.getParent()
+              + " belongs to a cluster, and its server can't run alone; set cluster.dir to this machine's, and check that this user can read it. If that is lost, use 'sandrift cluster join'");
+    }
     ZooKeeperServerEmbedded server = run(directory, port);
     EmbeddedZooKeeper started = new EmbeddedZooKeeper(directory, portOf(server), server);
     started.thread.every(LOOK, started::look);

@@ -6,13 +6,14 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.sandrift.server.net.peer.PeerSecurity;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
-import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
-import javax.net.ssl.SSLException;
+import java.security.GeneralSecurityException;
 
 /**
  * TLS between servers, from PEM files: this server's certificate and key, and the authority that
- * must have signed both sides' certificates. The cluster's secret is still required.
+ * must have signed both sides' certificates. The cluster's secret is still required. Changed files
+ * are used from the next connection on.
  */
 public final class PeerTls {
 
@@ -34,21 +35,23 @@ public final class PeerTls {
     }
     PrivateFile.requirePrivate(ServerSettings.PEER_TLS_KEY.key(), Path.of(key));
     try {
+      ReloadingKeys keys = new ReloadingKeys(Path.of(certificate), Path.of(key));
+      ReloadingTrust trust = new ReloadingTrust(Path.of(authority));
       SslContext connecting =
           SslContextBuilder.forClient()
-              .keyManager(new File(certificate), new File(key))
-              .trustManager(new File(authority))
+              .keyManager(keys)
+              .trustManager(trust)
               // Servers are known by their certificate's authority and the cluster's secret; a host
               // name in a certificate would tie it to one address.
               .endpointIdentificationAlgorithm(null)
               .build();
       SslContext accepting =
-          SslContextBuilder.forServer(new File(certificate), new File(key))
-              .trustManager(new File(authority))
+          SslContextBuilder.forServer(keys)
+              .trustManager(trust)
               .clientAuth(ClientAuth.REQUIRE)
               .build();
       return new PeerSecurity(secret, connecting, accepting);
-    } catch (SSLException | IllegalArgumentException e) {
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new SetupException(
           "TLS between servers can't be set up with peer.tls.certificate "
               + certificate

@@ -9,9 +9,11 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
@@ -19,8 +21,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /** Reads certificates and keys in PEM, the format that authorities issue. */
 public final class PemFiles {
@@ -30,13 +34,11 @@ public final class PemFiles {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
 
-  /** The store lives in memory, and is never written. */
-  private static final char[] NO_PASSWORD = new char[0];
-
   private PemFiles() {}
 
   /**
    * What a server speaks TLS with. Both may be in one file, as ZooKeeper and its clients want them.
+   * Changed files are used from the next connection on.
    *
    * @param certificate the server's certificate, and those between it and its authority
    * @param key its private key, PKCS#8 without a password
@@ -47,15 +49,8 @@ public final class PemFiles {
       throws SetupException {
     PrivateFile.requirePrivate(setting, key);
     try {
-      Certificate[] chain = certificates(certificate);
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, NO_PASSWORD);
-      store.setKeyEntry("server", privateKey(key), NO_PASSWORD, chain);
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), null, null);
+      context.init(new KeyManager[] {new ReloadingKeys(certificate, key)}, null, null);
       return context;
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new SetupException(
@@ -71,18 +66,57 @@ public final class PemFiles {
     }
   }
 
-  private static Certificate[] certificates(Path file) throws IOException, CertificateException {
+  /** Reads a certificate chain and its key, and checks that they belong together. */
+  public static KeyStore.PrivateKeyEntry pair(Path certificate, Path key)
+      throws IOException, GeneralSecurityException {
+    List<X509Certificate> chain = certificates(certificate);
+    PrivateKey privateKey = privateKey(key);
+    Signature signature =
+        Signature.getInstance(
+            switch (privateKey.getAlgorithm()) {
+              case "RSA" -> "SHA256withRSA";
+              case "EC" -> "SHA256withECDSA";
+              default -> "EdDSA";
+            });
+    signature.initSign(privateKey);
+    signature.update((byte) 1);
+    byte[] signed = signature.sign();
+    signature.initVerify(chain.get(0).getPublicKey());
+    signature.update((byte) 1);
+    if (!signature.verify(signed)) {
+      throw new IOException("the key in " + key + " isn't that of the certificate");
+    }
+    return new KeyStore.PrivateKeyEntry(privateKey, chain.toArray(new Certificate[0]));
+  }
+
+  /** Trusts these authorities, and no others. */
+  public static X509TrustManager trusting(List<X509Certificate> authorities)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (X509Certificate authority : authorities) {
+      store.setCertificateEntry("authority" + store.size(), authority);
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(store);
+    return (X509TrustManager) trust.getTrustManagers()[0];
+  }
+
+  /** Returns the certificates in a file; at least one. */
+  public static List<X509Certificate> certificates(Path file)
+      throws IOException, CertificateException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    List<Certificate> chain = new ArrayList<>();
+    List<X509Certificate> chain = new ArrayList<>();
     Matcher matcher = CERTIFICATE.matcher(TextFile.read(file));
     while (matcher.find()) {
       byte[] one = matcher.group().getBytes(StandardCharsets.US_ASCII);
-      chain.add(factory.generateCertificate(new ByteArrayInputStream(one)));
+      chain.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(one)));
     }
     if (chain.isEmpty()) {
       throw new IOException("there is no CERTIFICATE in " + file);
     }
-    return chain.toArray(new Certificate[0]);
+    return chain;
   }
 
   private static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {

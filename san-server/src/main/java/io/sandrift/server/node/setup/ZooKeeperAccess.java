@@ -5,17 +5,20 @@ import io.sandrift.load.ensemble.EnsembleException;
 import io.sandrift.load.ensemble.Identity;
 import io.sandrift.load.ensemble.Identity.Scheme;
 import io.sandrift.load.ensemble.Tls;
+import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.settings.Setting;
 import io.sandrift.volume.files.TextFile;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,7 @@ public final class ZooKeeperAccess {
 
   static final String PASSWORD_FILE = "zookeeper-password";
 
-  private static final String INSIDE_USER = "sandrift";
+  static final String INSIDE_USER = "sandrift";
   private static final int PASSWORD_BYTES = 24;
 
   private ZooKeeperAccess() {}
@@ -37,11 +40,33 @@ public final class ZooKeeperAccess {
    * @throws SetupException if a file can't be used, or others can read it
    */
   public static Ensemble ofSettings(NodeSettings settings) throws SetupException {
+    ClusterDirectory directory = ClusterDirectory.of(settings);
+    Machine machine = MachineSettings.of(settings).map(MachineState::machine).orElse(null);
     return new Ensemble(
         settings.get(ServerSettings.ZOOKEEPER_CONNECT),
         tls(settings),
         identity(settings),
-        settings.get(ServerSettings.ZOOKEEPER_OPEN_ZNODES));
+        settings.get(ServerSettings.ZOOKEEPER_OPEN_ZNODES),
+        machine == null ? null : () -> directory.otherMembers(machine));
+  }
+
+  /**
+   * Access to the member on this machine.
+   *
+   * @param fallback the members to try if that one stays away; null for none, which only a client
+   *     that changes the configuration needs
+   */
+  public static Ensemble ofMachine(
+      ClusterDirectory directory,
+      Machine machine,
+      @Nullable Supplier<List<InetSocketAddress>> fallback)
+      throws SetupException {
+    return new Ensemble(
+        MachineSettings.connectString(machine),
+        new Tls(directory.trusted(), directory.certificate()),
+        identity(Scheme.DIGEST, INSIDE_USER, "cluster.dir", directory.zookeeperPassword()),
+        false,
+        fallback);
   }
 
   /**

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code sandrift cluster}: the servers together. */
 @Command(
     name = "cluster",
-    description = "Look at the cluster as a whole, or recover its catalog.",
+    description = "Build a cluster, look at it as a whole, or recover its catalog.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
     subcommands = {
@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
       ClusterCapacityCommand.class,
       ClusterTrendsCommand.class,
       ClusterAlertsCommand.class,
-      ClusterRecoverCommand.class
+      ClusterMembersCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
       ExitCode.DENIED_LINE
     },
     footerHeading = "%nExamples:%n",
-    footer = "  sandrift cluster status")
+    footer = {"  sandrift cluster status", "  sandrift cluster init --address 192.0.2.11"})
 public final class ClusterCommand implements Runnable {
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -36,6 +36,6 @@ public final class ClusterCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: status, capacity, trends, alerts or recover");
+        spec.commandLine(), "say what to do: " + String.join(", ", spec.subcommands().keySet()));
   }
 }

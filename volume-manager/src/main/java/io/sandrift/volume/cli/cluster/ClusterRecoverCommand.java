@@ -40,9 +40,10 @@ import picocli.CommandLine.Option;
     footer = {
       "  sandrift cluster recover",
       "  sandrift cluster recover --yes",
-      "  sandrift cluster recover --is-off server-3 --accept-loss --yes"
+      "  sandrift cluster recover --is-off server-3 --accept-loss --yes",
+      "  sandrift cluster recover --new-ensemble --yes"
     })
-final class ClusterRecoverCommand implements Runnable {
+public final class ClusterRecoverCommand implements Runnable {
   private static final String PATH = "/v1/cluster/recovery";
 
   @Option(
@@ -65,7 +66,19 @@ final class ClusterRecoverCommand implements Runnable {
 
   @Override
   public void run() {
-    AdminClient client = shared.connect();
+    recover(shared.connect());
+  }
+
+  public boolean isConfirmed() {
+    return yes;
+  }
+
+  public boolean namesAbsentServers() {
+    return !off.isEmpty();
+  }
+
+  /** Shows or does the recovery through that server. */
+  public void recover(AdminClient client) {
     JsonNode preview =
         client.get(
             PATH + (off.isEmpty() ? "" : "?isOff=" + ApiPaths.encoded(String.join(",", off))));

@@ -10,6 +10,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OperationWatch;
 import io.sandrift.volume.cli.RateConverter;
 import java.io.PrintWriter;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +24,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Empty a server for good: move its sessions and its partitions to the others.",
       "Can be repeated after it was cut off. When it has ended, stop the server.",
-      "Of a server that is gone for good, the copies are made anew from the others, at once."
+      "Of a server that is gone for good, the copies are made anew from the others, at once.",
+      "A machine or witness that has joined with a token also leaves ZooKeeper, and erases its keys."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -62,6 +64,25 @@ public final class ServerRemoveCommand implements Runnable {
   public void run() {
     PrintWriter out = spec.commandLine().getOut();
     AdminClient client = admin.connect();
+    MachineRemoval machine = new MachineRemoval(client, server);
+    Optional<JsonNode> member = machine.find();
+    if (member.isPresent() && !member.get().path("hasServer").asBoolean()) {
+      machine.begin();
+    } else {
+      empty(client, out);
+    }
+    if (member.isPresent()) {
+      machine.awaitVoteGivenUp();
+      out.println(
+          server
+              + " has no data and no vote; if it runs, it erases its keys and stops within a minute");
+    } else {
+      out.println(server + " owns nothing and serves nobody; it can be stopped now, or stay off");
+    }
+    out.flush();
+  }
+
+  private void empty(AdminClient client, PrintWriter out) {
     OperationWatch watch = new OperationWatch(client, spec.commandLine().getErr());
     String path = ServerListCommand.SERVERS + "/" + ApiPaths.encoded(server) + "/remove";
     JsonNode request = JsonNodeFactory.instance.objectNode().put("bytesPerSecond", rate.bytes());
@@ -74,7 +95,5 @@ public final class ServerRemoveCommand implements Runnable {
       // when there is nothing left to move, the operation is the drain.
       operation = client.begin(path, request);
     }
-    out.println(server + " owns nothing and serves nobody; it can be stopped now, or stay off");
-    out.flush();
   }
 }

@@ -1,0 +1,96 @@
+package io.sandrift.deploy.machine;
+
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The data of a single server's embedded ZooKeeper, on their way to the first member. They are
+ * renamed, copied, and deleted only when the member runs. A file takes their place, so that no
+ * version starts the embedded ZooKeeper again.
+ */
+record EmbeddedData(Path dataDir) {
+
+  private Path original() {
+    return dataDir.resolve("zookeeper");
+  }
+
+  private Path moved() {
+    return dataDir.resolve("zookeeper.moved");
+  }
+
+  /** Returns the password that the znodes are protected with, if they are. */
+  Optional<String> password() throws IOException {
+    Path file = dataDir.resolve("zookeeper-password");
+    return Files.exists(file) && (Files.isDirectory(original()) || Files.isDirectory(moved()))
+        ? Optional.of(Files.readString(file))
+        : Optional.empty();
+  }
+
+  /** Keeps any server from running until the result is closed. */
+  Closeable lock() throws IOException {
+    Path file = dataDir.resolve("lock");
+    if (Files.notExists(file)) {
+      return () -> {};
+    }
+    FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+    if (channel.tryLock() == null) {
+      channel.close();
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "a server runs on %s, as process %s; stop it, then repeat"
+              .formatted(dataDir, Files.readString(file).strip()));
+    }
+    return channel;
+  }
+
+  /** Keeps the embedded ZooKeeper from starting. */
+  void retire(ClusterDirectory directory) throws IOException {
+    if (Files.isDirectory(original())) {
+      Files.move(original(), moved());
+    }
+    if (Files.notExists(dataDir)) {
+      directory.handOver(Files.createDirectories(dataDir));
+    }
+    directory.write(original(), "This server uses the ZooKeeper in " + directory.path() + ".\n");
+  }
+
+  /** Copies the retired data, if there are any. */
+  void copyTo(ClusterDirectory directory) throws IOException {
+    Path source = moved().resolve("data/version-2");
+    if (Files.notExists(source)) {
+      return;
+    }
+    Path target = directory.zookeeper().resolve("data/version-2");
+    Files.createDirectories(target);
+    try (Stream<Path> files = Files.list(source)) {
+      for (Path file : files.toList()) {
+        Path copy = Files.copy(file, target.resolve(file.getFileName()), LinkOption.NOFOLLOW_LINKS);
+        directory.handOver(copy);
+        try (FileChannel channel = FileChannel.open(copy, LinkOption.NOFOLLOW_LINKS)) {
+          channel.force(true);
+        }
+      }
+    }
+    for (Path each :
+        List.of(target, directory.zookeeper().resolve("data"), directory.zookeeper())) {
+      directory.handOver(each);
+      DurableFiles.syncDirectory(each);
+    }
+  }
+
+  void delete() throws IOException {
+    ClusterDirectory.delete(moved());
+  }
+}

@@ -1,0 +1,181 @@
+package io.sandrift.deploy.machine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.member.Secrets;
+import io.sandrift.server.node.setup.MachineSettings;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.HostPort;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsException;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputOption;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift cluster init}. */
+@Command(
+    name = "init",
+    description = {
+      "Make this machine the first of a new cluster: make keys, and start ZooKeeper and the server.",
+      "",
+      "A single server keeps its volumes, and is restarted once. Needs root. Can be repeated after it was cut off."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      "1:a step has failed; the message says why",
+      ExitCode.USAGE_LINE,
+      "4:the machine is set up in another way, or a port is in use",
+      "6:this user may not do it"
+    },
+    footerHeading = "%nExamples:%n",
+    footer = "  sandrift cluster init --address 192.0.2.11 --group-portal 192.0.2.100")
+final class InitCommand implements Runnable {
+
+  private static final Duration SHORTEST_LIFETIME = Duration.ofMinutes(1);
+  private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
+
+  @Option(
+      names = "--address",
+      required = true,
+      paramLabel = "IP",
+      description = "This machine's address, for hosts and other machines. It must not change.")
+  private String address = "";
+
+  @Option(
+      names = "--group-portal",
+      paramLabel = "IP[:PORT]",
+      description = "An unused address in the same network, at which hosts always find a server.")
+  private @Nullable String groupPortal;
+
+  @Mixin private PlaceOptions place = new PlaceOptions();
+
+  @Option(
+      names = "--certificate-lifetime",
+      paramLabel = "TIME",
+      defaultValue = "365d",
+      converter = TimeConverter.class,
+      description =
+          "Validity of the certificates, which renew themselves (default ${DEFAULT-VALUE}).")
+  private Duration lifetime = Duration.ZERO;
+
+  @Mixin private MachineOptions options;
+  @Mixin private OutputOption output = new OutputOption();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  InitCommand(Map<String, String> environment) {
+    options = new MachineOptions(environment);
+  }
+
+  @Override
+  public void run() {
+    if (lifetime.compareTo(SHORTEST_LIFETIME) < 0 || lifetime.compareTo(LONGEST_LIFETIME) > 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--certificate-lifetime must be 1m to 3650d");
+    }
+    LocalMachine.run(options, spec, this::init);
+  }
+
+  private void init(LocalMachine local)
+      throws IOException, GeneralSecurityException, SetupException, SettingsException {
+    Optional<MachineState> before = local.directory.state();
+    MachineState state = before.isPresent() ? resumed(before.get(), local) : fresh();
+    String secretFile = options.settings(state).get(ServerSettings.CLUSTER_SECRET_FILE);
+    try (Closeable alone = local.lock(Path.of(state.dataDir()))) {
+      if (!local.directory.state().equals(before)) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT, "another command has set this machine up meanwhile");
+      }
+      EnsembleState ensemble = Founding.run(local, state, secretFile);
+      JsonNode status = local.startServer(state);
+      local.tell(
+          "To add a machine, run 'sandrift cluster token' here, and 'sandrift cluster join' there.");
+      local.report("Ready.", state, ensemble, status, output.format(), spec.commandLine().getOut());
+    }
+  }
+
+  private MachineState fresh() throws IOException, SetupException, SettingsException {
+    NodeSettings settings = options.reader().conclude();
+    Machine machine =
+        place
+            .machine(
+                settings,
+                ServerData.find(settings),
+                PlaceOptions.own(address),
+                false,
+                Secrets.random(16))
+            .withNumber(1);
+    PlaceOptions.requireFitting(settings, machine);
+    PlaceOptions.requireFreePorts(machine);
+    String portal =
+        groupPortal != null
+            ? portal(groupPortal)
+            : settings.get(ServerSettings.PORTALS_GROUP).stream()
+                .map(HostPort::toString)
+                .collect(Collectors.joining(","));
+    if (portal.startsWith(Machine.at(machine.address(), 0).replaceFirst("0$", ""))) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--group-portal must be an unused address, because it moves between the machines");
+    }
+    return new MachineState(
+        MachineState.Stage.PREPARING,
+        machine,
+        ServerData.directory(settings).toString(),
+        new MachineState.Cluster(UUID.randomUUID().toString(), portal, lifetime.toMillis()));
+  }
+
+  private MachineState resumed(MachineState state, LocalMachine local) {
+    Machine machine = state.machine();
+    if (state.stage() == MachineState.Stage.JOINING) {
+      throw new CommandFailure(ExitCode.CONFLICT, state.obstacle().orElseThrow());
+    }
+    if (state.stage() == MachineState.Stage.REMOVED) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "this machine was removed from a cluster; to begin anew, delete %s and empty %s"
+              .formatted(local.directory.path(), state.dataDir()));
+    }
+    if (machine.witness()
+        || !machine.address().equals(PlaceOptions.own(address))
+        || (groupPortal != null && !portal(groupPortal).equals(state.cluster().groupPortal()))) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "this machine is in a cluster already, as %s%s at %s, with %s; the setting portals.group changes that portal"
+              .formatted(
+                  machine.witness() ? "witness " : "",
+                  machine.name(),
+                  machine.address(),
+                  state.cluster().groupPortal().isEmpty()
+                      ? "no group portal"
+                      : "the group portal " + state.cluster().groupPortal()));
+    }
+    return state;
+  }
+
+  private static String portal(String typed) {
+    boolean hasPort = typed.matches("[^:]*:\\d+|\\[.*]:\\d+");
+    return hasPort
+        ? typed
+        : Machine.at(typed.replaceAll("[\\[\\]]", ""), MachineSettings.PORTAL_PORT);
+  }
+}

@@ -1,0 +1,151 @@
+package io.sandrift.deploy.machine;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.settings.HostPort;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.Setting;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a new machine, and the checks that it can take its place. */
+final class PlaceOptions {
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description =
+          "Name of this machine and its server (default: that in its data, or its host name).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--zone",
+      paramLabel = "NAME",
+      description = "Failure domain, such as its rack; copies and voters are spread over zones.")
+  private @Nullable String zone;
+
+  /** Returns the machine, without a number. */
+  Machine machine(
+      NodeSettings settings,
+      Optional<ServerData> data,
+      String address,
+      boolean isWitness,
+      String attempt) {
+    String wanted = name != null ? name : settings.get(ServerSettings.SERVER_ID);
+    String kept = data.map(ServerData::name).orElse(wanted);
+    if (!wanted.isEmpty() && !wanted.equals(kept)) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "this machine holds the data of server %s, which can't be renamed to %s"
+              .formatted(kept, wanted));
+    }
+    String chosen = kept.isEmpty() ? hostName() : kept;
+    try {
+      chosen = new ServerId(chosen).value();
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, e.getMessage() + "; choose another --name", e);
+    }
+    String domain = zone != null ? zone : settings.get(ServerSettings.SERVER_ZONE);
+    return new Machine(0, chosen, address, domain, isWitness, attempt, false);
+  }
+
+  private static String hostName() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname"))
+          .strip()
+          .split("\\.")[0]
+          .toLowerCase(Locale.ROOT);
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "this machine doesn't know its name; give one with --name", e);
+    }
+  }
+
+  /** Returns the address as the cluster writes it, if it is one of this machine's. */
+  static String own(String typed) {
+    try (ServerSocket probe = new ServerSocket()) {
+      InetAddress address = InetAddress.getByName(typed);
+      if (address.isAnyLocalAddress()
+          || address.isMulticastAddress()
+          || address.getHostAddress().contains("%")) {
+        throw new IOException("other machines can't reach it");
+      }
+      probe.bind(new InetSocketAddress(address, 0));
+      return address.getHostAddress();
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "'%s' is no address of this machine (%s); 'ip address' lists them"
+              .formatted(typed, e.getMessage()),
+          e);
+    }
+  }
+
+  /** Returns this machine's address on the route to the first reachable one. Sends nothing. */
+  static String towards(List<String> addresses) {
+    for (String address : addresses) {
+      try (DatagramSocket route = new DatagramSocket()) {
+        route.connect(new InetSocketAddress(address, Machine.JOIN_PORT));
+        return own(route.getLocalAddress().getHostAddress());
+      } catch (IOException | UncheckedIOException e) {
+        // The next one may have a route.
+      }
+    }
+    throw new CommandFailure(
+        ExitCode.UNREACHABLE, "this machine has no route to " + String.join(" or ", addresses));
+  }
+
+  static void requireFreePorts(Machine machine) {
+    for (int port = Machine.CLIENT_PORT; port <= Machine.JOIN_PORT; port++) {
+      try (ServerSocket probe = new ServerSocket()) {
+        probe.setReuseAddress(true);
+        probe.bind(new InetSocketAddress(machine.address(), port));
+      } catch (IOException e) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            Machine.at(machine.address(), port)
+                + " is in use, and ZooKeeper needs it; 'ss -ltnp' shows by what",
+            e);
+      }
+    }
+  }
+
+  /** Refuses settings that would override the machine's own, and keep it out of the cluster. */
+  static void requireFitting(NodeSettings settings, Machine machine) {
+    for (Setting<?> setting : ServerSettings.all()) {
+      boolean isOurs =
+          setting
+              .key()
+              .matches(
+                  "zookeeper\\.(connect|user|password-file|embedded-port|tls\\..*)|peer\\.tls\\..*");
+      if (isOurs && !settings.get(setting).equals(setting.defaultValue())) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "the setting %s is for a ZooKeeper or certificates that you run yourself; remove it. A cluster with an external ZooKeeper needs neither 'init' nor 'join'"
+                .formatted(setting.key()));
+      }
+    }
+    HostPort peer = settings.get(ServerSettings.PEER_ADDRESS);
+    if (!peer.equals(ServerSettings.PEER_ADDRESS.defaultValue())
+        && peer.host().matches("127\\..*|localhost|::1")
+        && !machine.address().startsWith("127.")) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "other machines can't reach peer.address " + peer + "; remove that setting");
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.sandrift.deploy.machine;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.Roster;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.server.node.member.KeyRotation;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.curator.framework.CuratorFramework;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift cluster rotate-keys}. */
+@Command(
+    name = "rotate-keys",
+    description = {
+      "Replace the cluster's authority and all certificates, without a restart. Join tokens become invalid.",
+      "",
+      "Use it after a machine was stolen. First cut that one off the network, and remove it. All other machines must run. Needs root. Can be repeated after it was cut off."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      "1:ZooKeeper doesn't answer",
+      ExitCode.USAGE_LINE,
+      "4:a machine is down, or this one is in no cluster",
+      "6:this user may not do it"
+    },
+    footerHeading = "%nExamples:%n",
+    footer = "  sandrift cluster rotate-keys")
+final class RotateKeysCommand implements Runnable {
+
+  private static final Duration STEP_LIMIT = Duration.ofMinutes(3);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  @Mixin private MachineOptions options;
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  RotateKeysCommand(Map<String, String> environment) {
+    options = new MachineOptions(environment);
+  }
+
+  @Override
+  public void run() {
+    LocalMachine.run(options, spec, this::rotate);
+  }
+
+  private void rotate(LocalMachine local)
+      throws IOException, GeneralSecurityException, SetupException {
+    try (CuratorFramework client = local.connect(local.requireMember())) {
+      RosterZnodes znodes = new RosterZnodes(client);
+      ZnodeTable<KeyRotation> table = KeyRotation.table(client);
+      if (table.read(KeyRotation.KEY).isEmpty()) {
+        requireAllRunning(LocalMachine.require(znodes));
+        String old = Files.readString(local.directory.trusted());
+        KeyRotation first = new KeyRotation(KeyRotation.Step.TRUST, old, local.keys.newAuthority());
+        znodes.update(Roster::withoutInvitations);
+        table.create(KeyRotation.KEY, first);
+      }
+      for (Optional<KeyRotation> now = table.read(KeyRotation.KEY); now.isPresent(); ) {
+        KeyRotation step = now.get();
+        local.tell(
+            switch (step.step()) {
+              case TRUST -> "Trusting a new authority.";
+              case REISSUE -> "Making new certificates.";
+              case DISTRUST -> "Dropping the old authority.";
+            });
+        awaitAll(znodes, step);
+        now =
+            table.update(
+                KeyRotation.KEY,
+                found -> found.equals(Optional.of(step)) ? step.advanced() : found);
+      }
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(
+        "Done. Give browsers and other clients of the admin API the new "
+            + local.directory.trusted()
+            + ".");
+    out.flush();
+  }
+
+  private static void requireAllRunning(EnsembleState ensemble) {
+    List<String> down =
+        ensemble.roster().machines().stream()
+            .filter(each -> !ensemble.runs(each) || each.leaving())
+            .map(Machine::name)
+            .toList();
+    if (!down.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "all machines must run, and %s doesn't, or is leaving; start or remove it, and repeat once 'sandrift cluster members' shows that"
+              .formatted(Words.listed(down)));
+    }
+  }
+
+  private static void awaitAll(RosterZnodes znodes, KeyRotation step) {
+    long end = System.nanoTime() + STEP_LIMIT.toNanos();
+    while (true) {
+      EnsembleState ensemble = LocalMachine.require(znodes);
+      List<String> late =
+          ensemble.roster().machines().stream()
+              .filter(
+                  each -> {
+                    Presence presence = ensemble.running().get(each.number());
+                    return presence == null || !presence.keyStep().equals(step.mark());
+                  })
+              .map(Machine::name)
+              .toList();
+      if (late.isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() - end > 0) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            "the rotation waits for %s; start or remove that, then repeat. The cluster works meanwhile"
+                .formatted(Words.listed(late)));
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.sandrift.deploy.machine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The server whose data this machine holds. */
+record ServerData(String name, String dataId) {
+
+  /** Changes nothing. Returns empty if no server has stored anything here. */
+  static Optional<ServerData> find(NodeSettings settings) throws IOException, SetupException {
+    Path file = directory(settings).resolve("server.json");
+    if (Files.notExists(file)) {
+      return Optional.empty();
+    }
+    JsonNode identity = Json.MAPPER.readTree(Files.readAllBytes(file));
+    if (!identity.hasNonNull("id") || !identity.hasNonNull("dataId")) {
+      throw new SetupException(file + " is damaged; restore it from a backup");
+    }
+    return Optional.of(
+        new ServerData(identity.get("id").asText(), identity.get("dataId").asText()));
+  }
+
+  static Path directory(NodeSettings settings) {
+    return Path.of(settings.get(ServerSettings.DATA_DIR)).toAbsolutePath().normalize();
+  }
+}

@@ -1,0 +1,46 @@
+package io.sandrift.deploy.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Starts and stops the machine's two processes. */
+interface Services {
+
+  /** The name is that of the command, and of the unit without {@code sandrift-}. */
+  enum Service {
+    ZOOKEEPER,
+    SERVER;
+
+    String command() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Whether systemd runs, and knows Sandrift's server. */
+  static boolean hasUnits() {
+    return Files.isDirectory(Path.of("/run/systemd/system"))
+        && Stream.of("/etc", "/lib", "/usr/lib", "/usr/local/lib")
+            .anyMatch(
+                root -> Files.exists(Path.of(root, "systemd/system/sandrift-server.service")));
+  }
+
+  /** Does nothing if it runs. */
+  void start(Service service) throws IOException;
+
+  /** Returns when it has stopped. Does nothing if it doesn't run. */
+  void stop(Service service) throws IOException;
+
+  /** Whether it has ended, and won't be restarted. */
+  boolean hasEnded(Service service) throws IOException;
+
+  /** Says where its log is, for an error message. */
+  String log(Service service);
+
+  /** What the administrator must do to have the processes started at boot; empty if nothing. */
+  Optional<String> advice(List<Service> started);
+}

@@ -1,0 +1,52 @@
+package io.sandrift.deploy.machine;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The processes as systemd units. */
+final class SystemdServices implements Services {
+
+  @Override
+  public void start(Service service) throws IOException {
+    systemctl("enable", "--now", unit(service));
+  }
+
+  @Override
+  public void stop(Service service) throws IOException {
+    systemctl("stop", unit(service));
+  }
+
+  @Override
+  public boolean hasEnded(Service service) throws IOException {
+    return systemctl("show", "--property=ActiveState", unit(service))
+        .matches(".*=(failed|inactive)");
+  }
+
+  @Override
+  public String log(Service service) {
+    return "see 'journalctl -u " + unit(service) + "'";
+  }
+
+  @Override
+  public Optional<String> advice(List<Service> started) {
+    return Optional.empty();
+  }
+
+  private static String unit(Service service) {
+    return "sandrift-" + service.command();
+  }
+
+  private static String systemctl(String... arguments) throws IOException {
+    List<String> command = Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList();
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output =
+        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException("'" + String.join(" ", command) + "' has failed: " + output);
+    }
+    return output;
+  }
+}

@@ -1,0 +1,57 @@
+package io.sandrift.deploy.machine;
+
+import io.sandrift.server.node.member.MemberProcess;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.cli.ExitCode;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift zookeeper}. */
+@Command(
+    name = "zookeeper",
+    description = {
+      "Run this machine's ZooKeeper member in the foreground, until Ctrl-C or SIGTERM.",
+      "",
+      "'sandrift cluster init' and 'join' start it. It also admits new machines, and renews this machine's certificate."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:the machine was removed from the cluster",
+      "1:it can't run; the message says why",
+      ExitCode.USAGE_LINE,
+      "4:this machine is in no cluster"
+    },
+    footerHeading = "%nExamples:%n",
+    footer = "  sandrift zookeeper --config /etc/sandrift/sandrift.yaml")
+final class ZooKeeperCommand implements Runnable {
+
+  @Mixin private MachineOptions options;
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  ZooKeeperCommand(Map<String, String> environment) {
+    options = new MachineOptions(environment);
+  }
+
+  @Override
+  public void run() {
+    LocalMachine.run(
+        options,
+        spec,
+        local -> {
+          MachineState state = local.requireMember();
+          // A wrong setting of the server must not cost the cluster a vote.
+          SettingsReader settings = options.reader();
+          System.setProperty("sandrift.log.format", settings.peek(ServerSettings.LOG_FORMAT));
+          new MemberProcess(
+                  local.directory, state, settings.peek(ServerSettings.REPLICATION_REBUILD_AFTER))
+              .run();
+        });
+  }
+}

@@ -1,0 +1,167 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.server.node.member.JoinToken;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.volume.cli.ExitCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds clusters with {@code cluster init} and {@code join}, on loopback addresses. */
+@Timeout(900)
+class JoinIT {
+
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final ByteBuffer BLOCK =
+      ByteBuffer.wrap("data".repeat(1024).getBytes(StandardCharsets.US_ASCII));
+
+  private LoopbackMachine a;
+  private LoopbackMachine b;
+  private LoopbackMachine c;
+
+  @BeforeEach
+  void makeMachines(@TempDir Path root) throws IOException {
+    long process = ProcessHandle.current().pid();
+    String network = "127.%d.%d.".formatted(100 + process / 250 % 100, process % 250);
+    a = new LoopbackMachine(root, "a", network + 11);
+    b = new LoopbackMachine(root, "b", network + 12);
+    c = new LoopbackMachine(root, "c", network + 13);
+  }
+
+  @AfterEach
+  void kill() throws IOException {
+    for (LoopbackMachine machine : List.of(a, b, c)) {
+      machine.kill();
+    }
+  }
+
+  @Test
+  void aTokenAdmitsOneMachine() throws Exception {
+    a.init();
+    String token = a.token();
+
+    assertThat(b.join(0, token + " --witness")).contains("Joined as b. Only a votes");
+
+    assertThat(c.join(ExitCode.DENIED, token)).contains("already used, by b");
+    assertThat(c.cluster.resolve("authority.key")).doesNotExist();
+    assertThat(a.admin("cluster members")).containsPattern("b .* witness +observer +up");
+    assertThat(a.logs() + b.logs()).doesNotContain(JoinToken.parse(token).secret());
+  }
+
+  @Test
+  @Tag("long")
+  void aSingleServerGrowsAndSurvivesTheLossOfTheOnlyVoter() throws Exception {
+    String admin = a.address + ":8480";
+    Process single =
+        Sandrift.start(
+            "server",
+            "--config",
+            a.config.toString(),
+            "--server-id",
+            "a",
+            "--admin-address",
+            admin,
+            "--portals",
+            a.address + ":3260");
+    try {
+      eventually(() -> Sandrift.runHere(admin, 0, "volume create db --size 8MiB --partitions 2"));
+      write(a);
+      assertThat(a.cluster(ExitCode.CONFLICT, "init " + a.place()))
+          .contains("stop it, then repeat");
+    } finally {
+      single.destroy();
+      single.waitFor();
+    }
+
+    a.init();
+    assertIntact(a);
+    b.join(0, a.token());
+    a.admin("volume replicas db 2");
+    eventually(() -> assertThat(a.admin("cluster status --check")).contains("1 whole"));
+
+    a.kill();
+    b.kill();
+    assertThat(b.cluster(0, "recover --new-ensemble --is-off a --accept-loss --yes"))
+        .contains("Recovered 1 volume");
+    eventually(() -> assertIntact(b));
+
+    a.join(0, b.token());
+    eventually(() -> assertThat(b.admin("cluster status --check")).contains("1 whole"));
+    assertIntact(a);
+  }
+
+  @Test
+  @Tag("long")
+  void aMachineIsReinstalledGetsNewKeysAndLeaves() throws Exception {
+    a.init();
+    b.join(0, a.token());
+    assertThat(c.join(0, a.token() + " --witness")).contains("3 voters: any one machine may fail");
+    a.admin("volume create db --size 8MiB --partitions 2");
+    write(a);
+
+    b.kill();
+    ClusterDirectory.delete(b.cluster);
+    eventually(() -> assertThat(a.admin("cluster members")).contains("ZooKeeper is down on b"));
+    assertThat(b.join(0, a.token())).contains("3 voters");
+
+    String oldAuthority = Files.readString(a.cluster.resolve("authority.pem"));
+    a.cluster(0, "rotate-keys");
+    assertThat(c.cluster.resolve("authority.pem")).content().doesNotContain(oldAuthority);
+    b.kill();
+    b.join(0, a.token());
+    assertIntact(b);
+
+    a.admin("server remove c");
+    await().atMost(LIMIT).until(() -> c.process("zookeeper").isEmpty());
+    assertThat(c.cluster.resolve("authority.key")).doesNotExist();
+    eventually(
+        () -> assertThat(a.admin("cluster members")).contains("Only ").doesNotContain(c.address));
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreException(IOException.class)
+        .untilAsserted(check);
+  }
+
+  private static void write(LoopbackMachine machine) throws IOException {
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice device = initiator.open(url(machine))) {
+      device.write(0, BLOCK.duplicate());
+      device.flush();
+    }
+  }
+
+  private static void assertIntact(LoopbackMachine machine) throws IOException {
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice device = initiator.open(url(machine))) {
+      ByteBuffer found = ByteBuffer.allocate(BLOCK.capacity());
+      device.read(0, found);
+      assertThat(found.clear()).isEqualTo(BLOCK);
+    }
+  }
+
+  private static DeviceUrl url(LoopbackMachine machine) {
+    return DeviceUrl.parse("iscsi://" + machine.address + "/iqn.2026-11.io.sandrift:db/0");
+  }
+}

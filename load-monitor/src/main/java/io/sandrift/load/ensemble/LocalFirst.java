@@ -1,0 +1,75 @@
+package io.sandrift.load.ensemble;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.zookeeper.client.HostProvider;
+
+/**
+ * Connects a client to the member on its own machine, and to the others only if that one stays
+ * away.
+ *
+ * <p>A client of a hung member waits for two thirds of its session timeout. The local member
+ * notices a hung leader much sooner, and drops its clients. During the election that follows,
+ * trying other members would risk the hung one. Safe for all threads.
+ */
+final class LocalFirst implements HostProvider {
+
+  /** Longer than an election. */
+  static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** ZooKeeper gives each attempt the session timeout divided by this. */
+  private static final int ATTEMPTS_IN_A_SESSION = 3;
+
+  private final InetSocketAddress local;
+  private final Supplier<List<InetSocketAddress>> others;
+  private final LongSupplier nanoTime;
+
+  private boolean isSearching;
+  private long searchStartNanos;
+  private int turn;
+
+  LocalFirst(
+      InetSocketAddress local, Supplier<List<InetSocketAddress>> others, LongSupplier nanoTime) {
+    this.local = local;
+    this.others = others;
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public int size() {
+    return ATTEMPTS_IN_A_SESSION;
+  }
+
+  /** Never sleeps: ZooKeeper's client pauses before each further attempt. */
+  @Override
+  public synchronized InetSocketAddress next(long spinDelay) {
+    long now = nanoTime.getAsLong();
+    if (!isSearching) {
+      isSearching = true;
+      searchStartNanos = now;
+      turn = 0;
+    }
+    if (now - searchStartNanos < PATIENCE.toNanos()) {
+      return local;
+    }
+    List<InetSocketAddress> candidates = others.get();
+    int index = turn++ % (candidates.size() + 1);
+    return index == candidates.size() ? local : candidates.get(index);
+  }
+
+  @Override
+  public synchronized void onConnected() {
+    isSearching = false;
+  }
+
+  /** Makes a client of another member reconnect, and so return to the local one. */
+  @Override
+  public boolean updateServerList(
+      Collection<InetSocketAddress> ignored, InetSocketAddress current) {
+    return current != null && !current.equals(local);
+  }
+}

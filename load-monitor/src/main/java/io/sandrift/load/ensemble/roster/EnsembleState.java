@@ -1,0 +1,74 @@
+package io.sandrift.load.ensemble.roster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The ensemble at one moment.
+ *
+ * @param seats ZooKeeper's configuration, by number
+ * @param version the configuration's version
+ * @param running the members that run, by number
+ */
+public record EnsembleState(
+    Roster roster, List<Seat> seats, long version, Map<Integer, Presence> running) {
+
+  public Set<Integer> voters() {
+    return seats.stream().filter(Seat::voter).map(Seat::number).collect(Collectors.toSet());
+  }
+
+  public boolean votes(Machine machine) {
+    return voters().contains(machine.number());
+  }
+
+  public boolean runs(Machine machine) {
+    return running.containsKey(machine.number());
+  }
+
+  public boolean leads(Machine machine) {
+    Presence presence = running.get(machine.number());
+    return presence != null && presence.leader();
+  }
+
+  /** How many more voters may fail. */
+  public int spareVoters() {
+    Set<Integer> voters = voters();
+    int alive = (int) voters.stream().filter(running::containsKey).count();
+    return Math.max(0, alive - (voters.size() / 2 + 1));
+  }
+
+  /** Names the members that are down; empty if all run. */
+  public Optional<String> problem() {
+    List<String> down =
+        roster.machines().stream()
+            .filter(each -> !runs(each) && !each.leaving())
+            .map(Machine::name)
+            .toList();
+    return down.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "ZooKeeper is down on %s; start sandrift-zookeeper there, or remove the machine. %s"
+                .formatted(String.join(", ", down), summary()));
+  }
+
+  /** Says in one sentence which failures the ensemble survives. */
+  public String summary() {
+    List<Machine> voters = roster.machines().stream().filter(this::votes).toList();
+    if (voters.size() == 1) {
+      return "Only %s votes; for failover, add %s."
+          .formatted(
+              voters.get(0).name(),
+              roster.machines().size() == 1 ? "two more machines" : "a third machine or a witness");
+    }
+    return voters().size()
+        + " voters: "
+        + switch (spareVoters()) {
+          case 0 -> "no further one may fail.";
+          case 1 -> "any one machine may fail.";
+          default -> "any two machines may fail.";
+        };
+  }
+}

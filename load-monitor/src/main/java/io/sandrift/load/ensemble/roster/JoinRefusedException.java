@@ -1,0 +1,17 @@
+package io.sandrift.load.ensemble.roster;
+
+/** A machine may not join. The message says why, and what to do. */
+public final class JoinRefusedException extends RuntimeException {
+
+  private final boolean isTokenBad;
+
+  public JoinRefusedException(boolean isTokenBad, String message) {
+    super(message);
+    this.isTokenBad = isTokenBad;
+  }
+
+  /** False if the token is good, and the machine conflicts with the cluster. */
+  public boolean isTokenBad() {
+    return isTokenBad;
+  }
+}

@@ -1,0 +1,36 @@
+package io.sandrift.load.ensemble.roster;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** One line of ZooKeeper's configuration: a member that is a voter or an observer. */
+public record Seat(int number, String address, boolean voter) {
+
+  private static final Pattern LINE =
+      Pattern.compile("(?m)^server\\.(\\d+)=\\[?([^\\]\\s]+?)]?:\\d+:\\d+:(participant|observer)");
+
+  /** Returns the seats of a configuration, by number. */
+  public static List<Seat> parse(String configuration) {
+    return LINE.matcher(configuration)
+        .results()
+        .map(
+            line ->
+                new Seat(
+                    Integer.parseInt(line.group(1)),
+                    line.group(2),
+                    line.group(3).equals("participant")))
+        .sorted(Comparator.comparingInt(Seat::number))
+        .toList();
+  }
+
+  public String line() {
+    return "server."
+        + number
+        + "="
+        + Machine.at(address, Machine.QUORUM_PORT)
+        + ":"
+        + Machine.ELECTION_PORT
+        + (voter ? ":participant" : ":observer");
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * The machines of an ensemble that Sandrift runs itself: which belong to it, which may join, and
+ * which vote.
+ *
+ * <p>{@link io.sandrift.load.ensemble.roster.RosterZnodes} blocks on ZooKeeper. All else is
+ * immutable, and does no I/O. Uses {@code load.ensemble} and {@code load.json}.
+ */
+@NullMarked
+package io.sandrift.load.ensemble.roster;
+
+import org.jspecify.annotations.NullMarked;

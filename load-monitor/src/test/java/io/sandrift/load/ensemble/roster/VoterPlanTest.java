@@ -1,0 +1,89 @@
+package io.sandrift.load.ensemble.roster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VoterPlanTest {
+
+  /**
+   * Each word is a machine: V a voter, O an observer. Lower case is down, ! down for long, -
+   * leaving, and a digit names a zone.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "two machines have one voter, V O, V O",
+    "three machines have three, V O O, V V V",
+    "four machines have three, V V V O, V V V O",
+    "six machines have five, V V V O O O, V V V V V O",
+    "a joiner that doesn't run gets no vote, V O o, V O O",
+    "voters don't grow to an even number, V V V O o, V V V O O",
+    "a voter that is down keeps its vote, V V v O, V V V O",
+    "a voter that is down for long is replaced, V V v! O, V V O V",
+    "a lost voter stays if nobody can replace it, V V v!, V V V",
+    "two voters wait for a reinstalled third, V V o, V V O",
+    "voters are spread over zones, V1 V1 V2 O3, V O V V",
+    "a leaving voter hands its vote over, V- V V O, O V V V",
+    "the only voter hands its vote over, V- O, O V",
+    "the only voter stays while its successor is down, V- o, V O",
+    "a running machine becomes the only voter, v V V-, O V O",
+    "zones count less than a running majority, V1 V1 v2 v3 V1-, V V V O O",
+  })
+  void votersAreChosen(String rule, String before, String after) {
+    List<Machine> machines = new ArrayList<>();
+    List<Seat> seats = new ArrayList<>();
+    Map<Integer, Presence> running = new HashMap<>();
+    Set<Integer> lost = new HashSet<>();
+    for (String word : before.split(" ")) {
+      int number = machines.size() + 1;
+      String address = "192.0.2." + number;
+      machines.add(
+          new Machine(
+              number,
+              "m" + number,
+              address,
+              word.replaceAll("\\D", ""),
+              false,
+              "",
+              word.contains("-")));
+      seats.add(new Seat(number, address, word.matches("[Vv].*")));
+      if (Character.isUpperCase(word.charAt(0))) {
+        running.put(number, new Presence(false, 0, ""));
+      }
+      if (word.contains("!")) {
+        lost.add(number);
+      }
+    }
+    EnsembleState state = new EnsembleState(new Roster(99, machines, List.of()), seats, 1, running);
+
+    for (int step = 0; step < 2; step++) {
+      List<Seat> next = VoterPlan.next(state, lost).orElse(state.seats());
+      // ZooKeeper would refuse to promote an observer directly.
+      assertThat(state.seats())
+          .filteredOn(seat -> !seat.voter())
+          .noneMatch(seat -> next.contains(new Seat(seat.number(), seat.address(), true)));
+      state = new EnsembleState(state.roster(), next, 1, running);
+    }
+
+    assertThat(VoterPlan.next(state, lost)).isEmpty();
+    assertThat(state.seats().stream().map(seat -> seat.voter() ? "V" : "O"))
+        .containsExactly(after.split(" "));
+  }
+
+  @Test
+  void aConfigurationIsReadAsItWasWritten() {
+    List<Seat> seats =
+        List.of(new Seat(1, "192.0.2.11", true), new Seat(2, "2001:db8:0:0:0:0:0:2", false));
+
+    assertThat(Seat.parse(seats.get(1).line() + "\n" + seats.get(0).line() + "\nversion=100000002"))
+        .isEqualTo(seats);
+  }
+}

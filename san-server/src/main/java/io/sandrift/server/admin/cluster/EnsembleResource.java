@@ -1,0 +1,107 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.RosterException;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** {@code /v1/ensemble}: the machines of the ZooKeeper that Sandrift runs. */
+public final class EnsembleResource implements AdminResource {
+
+  private static final String PATH = "/v1/ensemble";
+
+  private final RosterZnodes znodes;
+  private final GoneServers servers;
+  private final ZooKeeperStatus zookeeper;
+
+  public EnsembleResource(RosterZnodes znodes, GoneServers servers, ZooKeeperStatus zookeeper) {
+    this.znodes = znodes;
+    this.servers = servers;
+    this.zookeeper = zookeeper;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("ensemble", PATH)
+        .get(PATH, Role.VIEWER, exchange -> exchange.answer(view()))
+        .delete(PATH + "/machines/{name}", Role.ADMIN, this::remove);
+  }
+
+  private ObjectNode view() {
+    Optional<EnsembleState> found = asking(znodes::read);
+    ObjectNode view = JsonNodeFactory.instance.objectNode().put("managed", found.isPresent());
+    ArrayNode machines = view.putArray("machines");
+    found.ifPresent(
+        state -> {
+          view.put("spareVoters", state.spareVoters()).put("summary", state.summary());
+          state.problem().ifPresent(words -> view.put("problem", words));
+          state.roster().machines().forEach(each -> describe(state, each, machines.addObject()));
+        });
+    return view;
+  }
+
+  private void describe(EnsembleState state, Machine machine, ObjectNode view) {
+    view.put("name", machine.name())
+        .put("address", machine.address())
+        .put("zone", machine.zone())
+        .put("role", state.leads(machine) ? "leader" : state.votes(machine) ? "voter" : "observer")
+        .put("running", state.runs(machine))
+        .put("witness", machine.witness())
+        .put("hasServer", hasServer(machine))
+        .put("leaving", machine.leaving());
+    Presence presence = state.running().get(machine.number());
+    if (presence != null) {
+      view.put("certificateEnd", Instant.ofEpochMilli(presence.certificateEndMillis()).toString());
+    }
+  }
+
+  private boolean hasServer(Machine machine) {
+    return !machine.witness() && servers.isKnown(new ServerId(machine.name()));
+  }
+
+  private void remove(Exchange exchange) {
+    String name = exchange.path("name");
+    Machine machine =
+        asking(znodes::read)
+            .flatMap(state -> state.roster().named(name))
+            .orElseThrow(
+                () ->
+                    new Problem(
+                        404,
+                        "there is no machine '"
+                            + name
+                            + "'; 'sandrift cluster members' lists them"));
+    if (hasServer(machine)) {
+      throw new Problem(
+          409,
+          "machine %s has a server; 'sandrift server remove %s' removes both"
+              .formatted(name, name));
+    }
+    asking(() -> znodes.update(roster -> roster.withLeaving(machine.number(), true)));
+    exchange.done();
+  }
+
+  private <T> T asking(Supplier<T> request) {
+    zookeeper.require();
+    try {
+      return request.get();
+    } catch (RosterException e) {
+      throw new Problem(503, "zookeeper-away", String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.PemFiles;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tells when this server's certificates expire, whoever issued them. Safe for all threads. */
+final class CertificateWatch {
+
+  private static final Duration WARNING = Duration.ofDays(30);
+
+  private final ServerId self;
+  private final Map<String, Path> files = new LinkedHashMap<>();
+  private final Map<String, Instant> ends = new ConcurrentHashMap<>();
+  private final Optional<MachineState> machine;
+  private final Path renewed;
+  private final InstantSource clock;
+
+  CertificateWatch(
+      NodeSettings settings, ServerId self, Optional<MachineState> machine, InstantSource clock) {
+    this.self = self;
+    this.machine = machine;
+    this.renewed = ClusterDirectory.of(settings).certificate();
+    this.clock = clock;
+    Map.of(
+            "peer", ServerSettings.PEER_TLS_CERTIFICATE,
+            "admin", ServerSettings.ADMIN_TLS_CERTIFICATE,
+            "zookeeper", ServerSettings.ZOOKEEPER_TLS_IDENTITY)
+        .forEach(
+            (link, setting) -> {
+              if (!settings.get(setting).isEmpty()) {
+                files.put(link, Path.of(settings.get(setting)));
+              }
+            });
+    read();
+  }
+
+  void measureIn(Measurements measurements) {
+    measurements.tell(
+        ServerMetrics.CERTIFICATE_LEFT,
+        () ->
+            ends.keySet().stream()
+                .mapToDouble(link -> (double) left(link).toSeconds())
+                .min()
+                .orElse(Double.POSITIVE_INFINITY));
+  }
+
+  private Duration left(String link) {
+    return Duration.between(clock.instant(), ends.getOrDefault(link, Instant.EPOCH));
+  }
+
+  /** Reads the files again. Blocks. */
+  Optional<Finding> finding() {
+    read();
+    return ends.keySet().stream()
+        .filter(link -> left(link).compareTo(warningFor(link)) < 0)
+        .min(Comparator.comparing(this::left))
+        .map(
+            link ->
+                new Finding(
+                    AlertType.CERTIFICATE_EXPIRING,
+                    "the certificate %s of server %s is valid only until %s; %s"
+                        .formatted(
+                            files.get(link),
+                            self,
+                            ends.get(link),
+                            isRenewed(link)
+                                ? "the log of sandrift-zookeeper says why it isn't renewed"
+                                : "replace the file")));
+  }
+
+  /** Renewal is due when a third of the lifetime is left. */
+  static Duration warningFor(MachineState.Cluster cluster) {
+    return cluster.certificateLifetime().dividedBy(6);
+  }
+
+  private Duration warningFor(String link) {
+    return isRenewed(link) ? warningFor(machine.orElseThrow().cluster()) : WARNING;
+  }
+
+  private boolean isRenewed(String link) {
+    return machine.isPresent() && renewed.equals(files.get(link));
+  }
+
+  private void read() {
+    files.forEach(
+        (link, file) -> {
+          try {
+            ends.put(link, PemFiles.certificates(file).get(0).getNotAfter().toInstant());
+          } catch (IOException | CertificateException e) {
+            // The certificate that was read last stays in use.
+          }
+        });
+  }
+}

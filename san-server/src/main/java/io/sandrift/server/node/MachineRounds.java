@@ -1,0 +1,191 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.admin.query.RedundancyQuery;
+import io.sandrift.server.distribution.Distribution;
+import io.sandrift.server.distribution.Drain;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineSettings;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.Znodes;
+import io.sandrift.volume.text.Words;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A server's part in the ensemble that Sandrift runs, on the thread {@code machine}. It returns to
+ * the local member, takes removed servers' machines out of the roster, and finds what deserves an
+ * alert. With any other ZooKeeper, it watches only the certificates.
+ */
+final class MachineRounds implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MachineRounds.class);
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /** Lets {@code server remove} end, which may be asking the very server that leaves. */
+  private static final Duration LEAVE_AFTER = Duration.ofSeconds(15);
+
+  private final StorageStage storage;
+  private final ClusterStage cluster;
+  private final Distribution distribution;
+  private final RedundancyQuery redundancies;
+  private final ClusterDirectory directory;
+  private final Optional<MachineState> machine;
+  private final CertificateWatch certificates;
+  private final RosterZnodes znodes;
+  private final Clock clock;
+  private final Worker thread = new Worker("machine");
+  private final Map<Integer, Long> leavingSinceNanos = new HashMap<>();
+
+  private long memberSeenMillis;
+
+  MachineRounds(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      Distribution distribution,
+      RedundancyQuery redundancies,
+      Clock clock)
+      throws SetupException {
+    this.storage = storage;
+    this.cluster = cluster;
+    this.distribution = distribution;
+    this.redundancies = redundancies;
+    this.directory = ClusterDirectory.of(settings);
+    this.machine = MachineSettings.of(settings);
+    this.certificates = new CertificateWatch(settings, storage.self(), machine, clock);
+    this.znodes = new RosterZnodes(storage.zookeeper());
+    this.clock = clock;
+  }
+
+  void start(Measurements measurements) {
+    certificates.measureIn(measurements);
+    if (machine.isPresent()) {
+      thread.every(PAUSE, this::round);
+    }
+  }
+
+  /** Blocks. */
+  Optional<Finding> ownFinding() {
+    return certificates.finding();
+  }
+
+  /** Blocks on ZooKeeper. */
+  List<Finding> clusterFindings() {
+    return machine
+        .flatMap(own -> znodes.read().map(state -> findings(state, own.cluster(), clock.instant())))
+        .orElse(List.of());
+  }
+
+  static List<Finding> findings(EnsembleState state, MachineState.Cluster cluster, Instant now) {
+    List<Finding> findings = new ArrayList<>();
+    state
+        .problem()
+        .ifPresent(words -> findings.add(new Finding(AlertType.ZOOKEEPER_MEMBER_DOWN, words)));
+    long soonMillis = now.plus(CertificateWatch.warningFor(cluster)).toEpochMilli();
+    List<String> witnesses =
+        state.roster().machines().stream()
+            .filter(Machine::witness)
+            .filter(
+                each -> {
+                  Presence presence = state.running().get(each.number());
+                  return presence != null && presence.certificateEndMillis() < soonMillis;
+                })
+            .map(Machine::name)
+            .toList();
+    if (!witnesses.isEmpty()) {
+      findings.add(
+          new Finding(
+              AlertType.CERTIFICATE_EXPIRING,
+              "the certificate of witness %s isn't renewed; the log of sandrift-zookeeper there says why"
+                  .formatted(Words.listed(witnesses))));
+    }
+    return findings;
+  }
+
+  private void round() {
+    if (!storage.zookeeper().getZookeeperClient().isConnected()) {
+      leavingSinceNanos.clear();
+      return;
+    }
+    try {
+      returnToLocalMember();
+      if (cluster.servers().stream().sorted().findFirst().equals(Optional.of(storage.self()))) {
+        znodes.read().ifPresent(this::followRemovals);
+      } else {
+        leavingSinceNanos.clear();
+      }
+    } catch (Exception e) {
+      LOG.debug("The ensemble is looked at later", e);
+    }
+  }
+
+  private void returnToLocalMember() throws Exception {
+    long seen = directory.seatsFile().toFile().lastModified();
+    if (seen != memberSeenMillis) {
+      memberSeenMillis = seen;
+      storage
+          .zookeeper()
+          .getZookeeperClient()
+          .getZooKeeper()
+          .updateServerList(storage.ensemble().connectString());
+    }
+  }
+
+  private void followRemovals(EnsembleState state) {
+    long now = System.nanoTime();
+    for (Machine each : state.roster().machines()) {
+      ServerId server = new ServerId(each.name());
+      boolean hasServer =
+          !each.witness()
+              && (!each.leaving()
+                  || Znodes.find(storage.zookeeper(), DeletionMarks.SERVERS + "/" + server)
+                      .isPresent());
+      boolean isLeaving = hasServer ? isRemovedAndEmpty(server) : each.leaving();
+      if (isLeaving != each.leaving()) {
+        znodes.update(roster -> roster.withLeaving(each.number(), isLeaving));
+      }
+      if (!isLeaving || state.votes(each)) {
+        leavingSinceNanos.remove(each.number());
+      } else if (now - leavingSinceNanos.computeIfAbsent(each.number(), first -> now)
+          > LEAVE_AFTER.toNanos()) {
+        znodes.update(roster -> roster.withoutLeaver(each.number()));
+        LOG.info("Machine {} has left the cluster", each.name());
+      }
+    }
+  }
+
+  private boolean isRemovedAndEmpty(ServerId server) {
+    Drain drain = distribution.draining().get(server);
+    if (drain == null || !drain.isRemoval()) {
+      return false;
+    }
+    redundancies.catchUp();
+    return redundancies.replicasAt(server) == 0
+        && (drain.emptied() != null || !cluster.servers().contains(server));
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

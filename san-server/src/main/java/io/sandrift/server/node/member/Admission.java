@@ -1,0 +1,133 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.JoinRefusedException;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Roster;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.hosting.catalog.CatalogPaths;
+import io.sandrift.server.hosting.catalog.ClusterIdentity;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.volume.catalog.DeletionMarks;
+import io.sandrift.volume.catalog.Znodes;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.cache.ChildData;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers a machine that asks to join. Safe for all threads; blocks on ZooKeeper. */
+final class Admission {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  private final CuratorFramework zookeeper;
+  private final RosterZnodes znodes;
+  private final MachineState.Cluster cluster;
+  private final MachineKeys keys;
+  private final InstantSource clock;
+
+  Admission(
+      CuratorFramework zookeeper,
+      MachineState.Cluster cluster,
+      MachineKeys keys,
+      InstantSource clock) {
+    this.zookeeper = zookeeper;
+    this.znodes = new RosterZnodes(zookeeper);
+    this.cluster = cluster;
+    this.keys = keys;
+    this.clock = clock;
+  }
+
+  JoinMessages.Answer answer(JoinMessages.Request request) {
+    Machine joiner = request.machine();
+    if (!zookeeper.getZookeeperClient().isConnected()) {
+      return new JoinMessages.Answer(
+          JoinMessages.Outcome.UNAVAILABLE, "its ZooKeeper member has no majority", null);
+    }
+    try {
+      JoinMessages.Welcome welcome = admit(request);
+      LOG.info("Machine {} at {} joins", joiner.name(), joiner.address());
+      return new JoinMessages.Answer(JoinMessages.Outcome.ADMITTED, "", welcome);
+    } catch (JoinRefusedException e) {
+      LOG.warn("Machine {} at {} is refused: {}", joiner.name(), joiner.address(), e.getMessage());
+      return new JoinMessages.Answer(
+          e.isTokenBad() ? JoinMessages.Outcome.BAD_TOKEN : JoinMessages.Outcome.CONFLICT,
+          String.valueOf(e.getMessage()),
+          null);
+    } catch (Exception e) {
+      LOG.warn("Machine {} can't be admitted now: {}", joiner.name(), e.toString());
+      return new JoinMessages.Answer(
+          JoinMessages.Outcome.UNAVAILABLE, "it can't admit machines now; its log says why", null);
+    }
+  }
+
+  private JoinMessages.Welcome admit(JoinMessages.Request request) throws Exception {
+    Machine joiner = request.machine();
+    String hash = JoinToken.hash(request.secret());
+    Instant now = clock.instant();
+    // The token may have been stored through another member a moment ago.
+    zookeeper.getZookeeperClient().getZooKeeper().sync(RosterZnodes.PARENT);
+    EnsembleState state = znodes.read().orElseThrow();
+    state.roster().requireInvited(hash, joiner, now);
+    if (!request.clusterId().isEmpty() && !request.clusterId().equals(cluster.id())) {
+      throw conflict("this machine belongs to another cluster; remove it there first");
+    }
+    if (KeyRotation.table(zookeeper).read(KeyRotation.KEY).isPresent()) {
+      throw conflict("the keys are being replaced; finish 'sandrift cluster rotate-keys' first");
+    }
+    boolean isReturning = checkData(request);
+    MachineKeys.Shared shared = keys.shared();
+    Roster roster =
+        znodes
+            .update(
+                before -> before.admit(hash, joiner, isReturning, state.running().keySet(), now))
+            .orElseThrow();
+    endRemoval(joiner.name());
+    return new JoinMessages.Welcome(
+        roster.named(joiner.name()).orElseThrow(), cluster, shared, state.seats());
+  }
+
+  /** Returns whether the joiner is a known server, with its data or with leave to replace them. */
+  private boolean checkData(JoinMessages.Request request) {
+    String name = request.machine().name();
+    Optional<String> known =
+        Znodes.find(zookeeper, DeletionMarks.SERVERS + "/" + name)
+            .map(znode -> new String(znode.getData(), StandardCharsets.US_ASCII));
+    if (known.isPresent() && List.of(request.dataId(), request.replaces()).contains(known.get())) {
+      return true;
+    }
+    // Until a new ensemble is recovered, it knows no server. Their starts compare the data then.
+    boolean hasCatalog = !ClusterIdentity.read(zookeeper).equals(ClusterIdentity.NONE);
+    if (hasCatalog && !request.dataId().isEmpty()) {
+      throw conflict(
+          "this machine holds the data of server %s of another cluster; to keep them, run 'sandrift cluster init' here, or else move them away"
+              .formatted(name));
+    }
+    if (known.isPresent()) {
+      throw conflict(
+          "the cluster knows a server %s, whose data aren't here; mount its disks, or choose another --name. If they are lost for good, set store.replaces=%s"
+              .formatted(name, known.get()));
+    }
+    return false;
+  }
+
+  /** A server that is still marked as removed would leave again at once. */
+  private void endRemoval(String name) throws Exception {
+    String path = CatalogPaths.DRAINING + "/" + name;
+    Optional<ChildData> drain = Znodes.find(zookeeper, path);
+    if (drain.isPresent()
+        && Json.MAPPER.readTree(drain.get().getData()).path("removal").asBoolean()) {
+      zookeeper.delete().quietly().forPath(path);
+    }
+  }
+
+  private static JoinRefusedException conflict(String reason) {
+    return new JoinRefusedException(false, reason);
+  }
+}

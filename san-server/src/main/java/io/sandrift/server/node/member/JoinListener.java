@@ -1,0 +1,91 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.task.Worker;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The port at which new machines ask to join. Anybody may connect, so connections are few and
+ * short.
+ */
+final class JoinListener implements AutoCloseable {
+
+  static final int MOST_CONNECTIONS = 8;
+
+  private static final Logger LOG = LoggerFactory.getLogger(JoinListener.class);
+  private static final Duration CONNECTION_LIMIT = Duration.ofSeconds(45);
+
+  private final ServerSocket listener;
+  private final SSLContext tls;
+  private final Function<JoinMessages.Request, JoinMessages.Answer> admission;
+  private final Semaphore places = new Semaphore(MOST_CONNECTIONS);
+
+  /** One more accepts, and another ends late connections. */
+  private final Worker threads = new Worker("join", MOST_CONNECTIONS + 2);
+
+  JoinListener(
+      String address, SSLContext tls, Function<JoinMessages.Request, JoinMessages.Answer> admission)
+      throws IOException {
+    this.tls = tls;
+    this.admission = admission;
+    this.listener = new ServerSocket();
+    listener.setReuseAddress(true);
+    listener.bind(new InetSocketAddress(address, Machine.JOIN_PORT));
+  }
+
+  void start() {
+    threads.every(Duration.ZERO, Duration.ofMillis(10), this::accept);
+  }
+
+  private void accept() {
+    try {
+      Socket socket = listener.accept();
+      if (places.tryAcquire()) {
+        threads.execute(() -> serve(socket));
+      } else {
+        socket.close();
+      }
+    } catch (IOException e) {
+      LOG.debug("No connection was accepted", e);
+    }
+  }
+
+  private void serve(Socket plain) {
+    Future<?> deadline = threads.after(CONNECTION_LIMIT, () -> closeQuietly(plain));
+    try (Socket socket = tls.getSocketFactory().createSocket(plain, null, true)) {
+      JoinMessages.send(
+          socket, admission.apply(JoinMessages.receive(socket, JoinMessages.Request.class)));
+    } catch (IOException e) {
+      LOG.debug("The connection from {} has failed: {}", plain.getInetAddress(), e.getMessage());
+    } finally {
+      deadline.cancel(false);
+      closeQuietly(plain);
+      places.release();
+    }
+  }
+
+  private static void closeQuietly(Closeable socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // Nothing more can be done with it.
+    }
+  }
+
+  @Override
+  public void close() {
+    closeQuietly(listener);
+    threads.close();
+  }
+}

@@ -1,0 +1,126 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.store.file.DurableFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Collectors;
+
+/** Writes what ZooKeeper reads at the member's start. docs/decisions/0015 explains the timing. */
+final class MemberConfiguration {
+
+  private static final String SEATS_KEY = "dynamicConfigFile";
+
+  /** Without a version in its name, so that any configuration of another member replaces it. */
+  private static final String FIRST_SEATS = "zoo.cfg.dynamic";
+
+  private static final String FIXED =
+      """
+      # Written at each start of 'sandrift zookeeper'. Changes are lost.
+      tickTime=250
+      syncLimit=8
+      initLimit=40
+      connectToLearnerMasterLimit=12
+      leaderConnectDelayDuringRetryMs=400
+      leader.maxTimeToWaitForEpoch=1000
+      cnxTimeout=2000
+      quorumCnxnTimeoutMs=15000
+      fastleader.maxNotificationInterval=1000
+      learner.closeSocketAsync=true
+      learner.asyncSending=true
+      leader.closeSocketAsync=true
+      electionPortBindRetry=0
+      minSessionTimeout=2000
+      maxSessionTimeout=120000
+      maxClientCnxns=0
+      standaloneEnabled=false
+      reconfigEnabled=true
+      db.autocreate=false
+      preAllocSize=4096
+      autopurge.snapRetainCount=3
+      autopurge.purgeInterval=1
+      admin.enableServer=false
+      4lw.commands.whitelist=none
+      serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+      client.certReload=true
+      sslQuorum=true
+      sslQuorumReloadCertFiles=true
+      ssl.quorum.hostnameVerification=false
+      """;
+
+  private MemberConfiguration() {}
+
+  /** Returns the path of {@code zoo.cfg}. */
+  static Path write(ClusterDirectory directory, MachineState state) throws IOException {
+    Machine self = state.machine();
+    Path data = directory.zookeeper().resolve("data");
+    Path file = directory.zookeeper().resolve("zoo.cfg");
+    Files.createDirectories(data);
+    DurableFiles.syncDirectory(directory.path());
+    directory.write(data.resolve("myid"), self.number() + "\n");
+    if (state.stage() == MachineState.Stage.FOUNDING) {
+      // Otherwise, a member without data doesn't vote until it has copied them from a leader.
+      directory.write(data.resolve("initialize"), "");
+    }
+    Properties own = new Properties();
+    own.setProperty("dataDir", data.toString());
+    own.setProperty(SEATS_KEY, seats(directory, file, self).toString());
+    own.setProperty("secureClientPortAddress", self.address());
+    own.setProperty("secureClientPort", Integer.toString(Machine.CLIENT_PORT));
+    for (String link : List.of("ssl.", "ssl.quorum.")) {
+      own.setProperty(link + "keyStore.location", directory.certificate().toString());
+      own.setProperty(link + "keyStore.type", "PEM");
+      own.setProperty(link + "trustStore.location", directory.trusted().toString());
+      own.setProperty(link + "trustStore.type", "PEM");
+      own.setProperty(link + "clientAuth", "need");
+      own.setProperty(link + "enabledProtocols", "TLSv1.3");
+    }
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    text.writeBytes(FIXED.getBytes(StandardCharsets.US_ASCII));
+    own.store(text, null);
+    directory.write(file, text.toByteArray());
+    return file;
+  }
+
+  /**
+   * Keeps ZooKeeper's own list if that has this member. Otherwise the member starts as an observer
+   * of the last known voters, so that new members can't form a majority among themselves.
+   */
+  private static Path seats(ClusterDirectory directory, Path file, Machine self)
+      throws IOException {
+    Properties before = new Properties();
+    if (Files.exists(file)) {
+      before.load(new ByteArrayInputStream(Files.readAllBytes(file)));
+    }
+    Path kept =
+        file.resolveSibling(Path.of(before.getProperty(SEATS_KEY, FIRST_SEATS)).getFileName());
+    List<Seat> known = Files.exists(kept) ? Seat.parse(Files.readString(kept)) : directory.seats();
+    if (Files.exists(kept) && known.stream().anyMatch(seat -> seat.number() == self.number())) {
+      return kept;
+    }
+    if (known.isEmpty()) {
+      throw new IOException(
+          "%s is missing or damaged; remove %s, and join again"
+              .formatted(directory.seatsFile(), directory.path()));
+    }
+    List<Seat> seats = new ArrayList<>(known);
+    // A reinstalled machine's former member may still be listed.
+    seats.removeIf(seat -> seat.number() == self.number() || seat.address().equals(self.address()));
+    seats.add(new Seat(self.number(), self.address(), seats.stream().noneMatch(Seat::voter)));
+    Path first = file.resolveSibling(FIRST_SEATS);
+    Files.deleteIfExists(file.resolveSibling(FIRST_SEATS + ".next"));
+    directory.write(
+        first, seats.stream().map(seat -> seat.line() + "\n").collect(Collectors.joining()));
+    return first;
+  }
+}

@@ -1,0 +1,208 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.Ensemble;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.RosterException;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.PemFiles;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.node.setup.ZooKeeperAccess;
+import java.io.IOException;
+import java.net.SocketException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.security.sasl.SaslException;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A ZooKeeper member that owns its process, because ZooKeeper's settings are global to one. It
+ * needs no orderly stop: ZooKeeper syncs every change before it answers.
+ */
+public final class MemberProcess {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberProcess.class);
+  private static final Duration SESSION = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final ClusterDirectory directory;
+  private final MachineState state;
+  private final Duration replaceAfter;
+  private final MachineKeys keys;
+
+  private volatile @Nullable QuorumPeer peer;
+  private volatile boolean isRemoved;
+
+  /** Confined to the thread {@code member}. */
+  private String lastNews = "";
+
+  /**
+   * @param replaceAfter how long a voter may be away before an observer replaces it
+   */
+  public MemberProcess(ClusterDirectory directory, MachineState state, Duration replaceAfter) {
+    this.directory = directory;
+    this.state = state;
+    this.replaceAfter = replaceAfter;
+    this.keys = new MachineKeys(directory, InstantSource.system());
+  }
+
+  /**
+   * Runs the member. Returns when the machine has been removed, and its keys are erased.
+   *
+   * @throws SetupException if the member can't start, or has stopped
+   */
+  public void run() throws SetupException {
+    Machine self = state.machine();
+    try (FileChannel lock =
+        FileChannel.open(
+            directory.path().resolve("zookeeper.lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE)) {
+      if (lock.tryLock() == null) {
+        throw new SetupException("the ZooKeeper member of " + directory.path() + " runs already");
+      }
+      keys.renewIfDue(state);
+      serve();
+      if (!isRemoved) {
+        throw new SetupException("the ZooKeeper member has stopped; the lines above say why");
+      }
+      directory.save(state.at(MachineState.Stage.REMOVED));
+      directory.erase();
+      LOG.info("Machine {} was removed from the cluster; its keys are erased", self.name());
+    } catch (IOException | GeneralSecurityException e) {
+      throw new SetupException(
+          "the ZooKeeper member at %s, in %s, can't run: %s"
+              .formatted(self.address(), directory.path(), e),
+          e);
+    }
+  }
+
+  private void serve() throws SetupException, IOException, GeneralSecurityException {
+    Ensemble local = ZooKeeperAccess.ofMachine(directory, state.machine(), null);
+    // Only a super user may change the configuration.
+    System.setProperty(
+        "zookeeper.X509AuthenticationProvider.superUser", "CN=" + state.machine().name());
+    SSLContext tls =
+        PemFiles.serverContext(directory.certificate(), directory.certificate(), "cluster.dir");
+    Path configuration = MemberConfiguration.write(directory, state);
+    Duration renewalPause =
+        Collections.min(
+            List.of(state.cluster().certificateLifetime().dividedBy(60), Duration.ofMinutes(10)));
+    try (CuratorFramework client = local.client(SESSION);
+        JoinListener joins =
+            new JoinListener(
+                state.machine().address(),
+                tls,
+                new Admission(client, state.cluster(), keys, InstantSource.system())::answer);
+        Worker renewals = new Worker("certificate");
+        Worker thread = new Worker("member")) {
+      MemberRounds rounds = new MemberRounds(directory, state, keys, client, replaceAfter);
+      client.start();
+      joins.start();
+      renewals.every(renewalPause, this::renew);
+      thread.every(PAUSE, () -> round(client, rounds));
+      runZooKeeper(configuration);
+    }
+  }
+
+  private void runZooKeeper(Path configuration) throws IOException, SetupException {
+    try {
+      new Launcher().run(configuration);
+    } catch (Exception e) {
+      QuorumPeer failed = peer;
+      boolean isDamage =
+          e.getCause() instanceof IOException
+              && failed != null
+              && failed.getQuorumCnxManager() == null
+              && !(e.getCause() instanceof SocketException);
+      if (isDamage && othersHaveMajority()) {
+        directory.setMemberDataAside();
+        throw new SetupException(
+            "the member's data can't be read (%s), and are set aside; its next start copies them from the others"
+                .formatted(e.getCause()),
+            e);
+      }
+      throw new IOException(e.getCause() == null ? e : e.getCause());
+    }
+  }
+
+  private boolean othersHaveMajority() throws SetupException {
+    Machine self = state.machine();
+    try (CuratorFramework client =
+        ZooKeeperAccess.ofMachine(directory, self, () -> directory.otherMembers(self))
+            .client(SESSION)) {
+      client.start();
+      return client.blockUntilConnected(30, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private void renew() {
+    try {
+      if (keys.renewIfDue(state)) {
+        LOG.info("The certificate is renewed, until {}", keys.certificateEnd());
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      LOG.error("The certificate can't be renewed: {}", e.toString());
+    }
+  }
+
+  private void round(CuratorFramework client, MemberRounds rounds) {
+    QuorumPeer now = peer;
+    if (now == null || !client.getZookeeperClient().isConnected()) {
+      rounds.pause();
+      tell("waits for a majority of the voters");
+      return;
+    }
+    try {
+      QuorumPeer.ServerState role = now.getPeerState();
+      if (rounds.run(role == QuorumPeer.ServerState.LEADING)) {
+        tell("is " + role.toString().toLowerCase(Locale.ROOT));
+      } else {
+        isRemoved = true;
+        now.shutdown();
+      }
+    } catch (IOException | GeneralSecurityException | RosterException e) {
+      tell("will try again: " + e.getMessage());
+    }
+  }
+
+  private void tell(String news) {
+    if (!news.equals(lastNews)) {
+      lastNews = news;
+      LOG.info("Member {} ({}) {}", state.machine().number(), state.machine().name(), news);
+    }
+  }
+
+  /** ZooKeeper's own start, with a way to its peer. */
+  private final class Launcher extends QuorumPeerMain {
+
+    void run(Path configuration) throws Exception {
+      initializeAndRun(new String[] {configuration.toString()});
+    }
+
+    @Override
+    protected QuorumPeer getQuorumPeer() throws SaslException {
+      QuorumPeer made = super.getQuorumPeer();
+      peer = made;
+      return made;
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.sandrift.server.node.member;
+
+import io.sandrift.load.ensemble.ZnodeTable;
+import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Presence;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.ensemble.roster.VoterPlan;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.server.auth.ProviderRegistry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a member does each second: it shows that it runs, saves the configuration, follows a key
+ * rotation, and, as the leader, makes the configuration match the roster. Confined to one thread.
+ */
+final class MemberRounds {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberRounds.class);
+  private static final Duration TOUCH_PAUSE = Duration.ofSeconds(5);
+
+  private final ClusterDirectory directory;
+  private final MachineState state;
+  private final MachineKeys keys;
+  private final RosterZnodes znodes;
+  private final ZnodeTable<KeyRotation> rotations;
+  private final Duration replaceAfter;
+
+  /** When this member first missed each of the others. */
+  private final Map<Integer, Long> awaySinceNanos = new HashMap<>();
+
+  private long touchedNanos = System.nanoTime();
+  private String keyStep = "";
+
+  /**
+   * @param zookeeper a client of this member alone
+   * @param replaceAfter how long a voter may be away before an observer replaces it
+   */
+  MemberRounds(
+      ClusterDirectory directory,
+      MachineState state,
+      MachineKeys keys,
+      CuratorFramework zookeeper,
+      Duration replaceAfter) {
+    this.directory = directory;
+    this.state = state;
+    this.keys = keys;
+    this.znodes = new RosterZnodes(zookeeper);
+    this.rotations = KeyRotation.table(zookeeper);
+    this.replaceAfter = replaceAfter;
+  }
+
+  /** Returns false if the machine has been removed. */
+  boolean run(boolean isLeader) throws IOException, GeneralSecurityException {
+    Machine self = state.machine();
+    Optional<EnsembleState> found = znodes.read();
+    if (found.isEmpty()
+        && state.stage() == MachineState.Stage.FOUNDING
+        && directory.seats().size() == 1) {
+      znodes.found(self);
+      found = znodes.read();
+    }
+    EnsembleState ensemble =
+        found.orElseThrow(() -> new IOException("ZooKeeper has no list of the machines"));
+    if (ensemble.roster().hasRemoved(self.number()) && !ensemble.votes(self)) {
+      return false;
+    }
+    if (isLeader && ensemble.runs(self)) {
+      reconfigure(ensemble);
+    }
+    followRotation();
+    znodes.announce(
+        self.number(), new Presence(isLeader, keys.certificateEnd().toEpochMilli(), keyStep));
+    save(ensemble.seats());
+    return true;
+  }
+
+  private void reconfigure(EnsembleState ensemble) {
+    long now = System.nanoTime();
+    Set<Integer> away = new HashSet<>(ensemble.voters());
+    away.removeAll(ensemble.running().keySet());
+    awaySinceNanos.keySet().retainAll(away);
+    away.removeIf(
+        number ->
+            now - awaySinceNanos.computeIfAbsent(number, first -> now) < replaceAfter.toNanos());
+    VoterPlan.next(ensemble, away)
+        .filter(seats -> znodes.reconfigure(seats, ensemble.version()))
+        .ifPresent(
+            seats -> LOG.info("The members are now {}", seats.stream().map(Seat::line).toList()));
+  }
+
+  /** Forgets who was away, since this member can't see the others now. */
+  void pause() {
+    awaySinceNanos.clear();
+  }
+
+  private void followRotation() throws IOException, GeneralSecurityException {
+    Optional<KeyRotation> rotation = rotations.read(KeyRotation.KEY);
+    String wanted = rotation.map(KeyRotation::mark).orElse("");
+    if (rotation.isPresent() && !wanted.equals(keyStep)) {
+      rotation.get().apply(directory, keys, state);
+      // ZooKeeper checks clients once more here, with the authorities that it read at its start.
+      ProviderRegistry.addOrUpdateProvider(ProviderRegistry.AUTHPROVIDER_PROPERTY_PREFIX + "x509");
+      LOG.info("Step {} of the key rotation is done here", rotation.get().step());
+    }
+    keyStep = wanted;
+  }
+
+  private void save(List<Seat> seats) throws IOException {
+    if (!seats.isEmpty() && !seats.equals(directory.seats())) {
+      directory.saveSeats(seats);
+    } else if (System.nanoTime() - touchedNanos > TOUCH_PAUSE.toNanos()) {
+      // This tells a server that has turned to another member that it can come back.
+      Files.setLastModifiedTime(directory.seatsFile(), FileTime.from(Instant.now()));
+      touchedNanos = System.nanoTime();
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.sandrift.server.node.setup;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.store.file.DurableFiles;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The directory {@code cluster.dir}: a machine's keys, its state, and its ZooKeeper member's data.
+ *
+ * <p>Only its owner can read it. Files are replaced whole, and belong to that owner even if root
+ * writes them. Safe for all threads, if no two write the same file.
+ */
+public record ClusterDirectory(Path path) {
+
+  private static final int FORMAT = 1;
+
+  private record Seats(List<Seat> seats) {}
+
+  public ClusterDirectory {
+    path = path.toAbsolutePath().normalize();
+  }
+
+  public static ClusterDirectory of(NodeSettings settings) {
+    return new ClusterDirectory(Path.of(settings.get(ServerSettings.CLUSTER_DIR)));
+  }
+
+  /** The certificates of the trusted authorities: one, or two during a rotation. */
+  public Path trusted() {
+    return path.resolve("authority.pem");
+  }
+
+  /** The certificate and key of the authority that signs. */
+  public Path authority() {
+    return path.resolve("authority.key");
+  }
+
+  /** This machine's certificate, its authority's, and its key. */
+  public Path certificate() {
+    return path.resolve("machine.pem");
+  }
+
+  public Path zookeeperPassword() {
+    return path.resolve(ZooKeeperAccess.PASSWORD_FILE);
+  }
+
+  /** Exists only if the first server had a {@code cluster.secret-file}. */
+  public Path clusterSecret() {
+    return path.resolve("cluster-secret");
+  }
+
+  /** Valid at this machine's admin API only. */
+  public Path adminToken() {
+    return path.resolve("admin-token");
+  }
+
+  public Path zookeeper() {
+    return path.resolve("zookeeper");
+  }
+
+  /** The last known configuration. The member also touches it while it serves. */
+  public Path seatsFile() {
+    return path.resolve("members.json");
+  }
+
+  private Path stateFile() {
+    return path.resolve("machine.json");
+  }
+
+  /**
+   * Returns empty if the machine is in no cluster, or the directory is another user's.
+   *
+   * @throws SetupException if the file is damaged, or of a newer version
+   */
+  public Optional<MachineState> state() throws SetupException {
+    if (!Files.exists(stateFile())) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          Json.readStored(Files.readAllBytes(stateFile()), FORMAT, MachineState.class));
+    } catch (IOException e) {
+      throw new SetupException(
+          "%s can't be read (%s); run the version that wrote it, or remove %s and join again"
+              .formatted(stateFile(), e.getMessage(), path),
+          e);
+    }
+  }
+
+  public void save(MachineState state) throws IOException {
+    write(stateFile(), Json.stored(FORMAT, state));
+  }
+
+  /** Returns none if the file can't be read; the running member writes it again. */
+  public List<Seat> seats() {
+    try {
+      return Json.readStored(Files.readAllBytes(seatsFile()), FORMAT, Seats.class).seats();
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
+  public void saveSeats(List<Seat> seats) throws IOException {
+    write(seatsFile(), Json.stored(FORMAT, new Seats(seats)));
+  }
+
+  /** Where the other machines' members take clients. */
+  public List<InetSocketAddress> otherMembers(Machine self) {
+    return seats().stream()
+        .filter(seat -> !seat.address().equals(self.address()) && seat.number() != self.number())
+        .map(seat -> new InetSocketAddress(seat.address(), Machine.CLIENT_PORT))
+        .toList();
+  }
+
+  public void write(Path file, String text) throws IOException {
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Replaces a file durably, so that a crash leaves the old one or the new one. */
+  public void write(Path file, byte[] bytes) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(temporary);
+    try (FileChannel channel =
+        FileChannel.open(
+            temporary,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      for (ByteBuffer left = ByteBuffer.wrap(bytes); left.hasRemaining(); ) {
+        channel.write(left);
+      }
+      handOver(temporary);
+      channel.force(true);
+    }
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncName(file);
+  }
+
+  /** Gives a file to this directory's owner. Doesn't follow a link. */
+  public void handOver(Path file) throws IOException {
+    Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+        .setOwner(Files.getOwner(path));
+  }
+
+  /** Deletes a file or a tree, if it is there. Doesn't follow links. */
+  public static void delete(Path tree) throws IOException {
+    if (Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) {
+      try (Stream<Path> all = Files.walk(tree)) {
+        for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(each);
+        }
+      }
+    }
+  }
+
+  /** Renames the member's data to {@code zookeeper.old}, in place of any older ones. */
+  public void setMemberDataAside() throws IOException {
+    if (Files.exists(zookeeper())) {
+      Path old = path.resolve("zookeeper.old");
+      delete(old);
+      Files.move(zookeeper(), old);
+      DurableFiles.syncDirectory(path);
+    }
+  }
+
+  /** Deletes all but the state and the logs. The member's data hold secrets, too. */
+  public void erase() throws IOException {
+    try (Stream<Path> entries = Files.list(path)) {
+      for (Path entry : entries.toList()) {
+        if (!entry.equals(stateFile()) && !entry.toString().matches(".*\\.(log|lock|pid)")) {
+          delete(entry);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.sandrift.server.node.setup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.X509TrustManager;
+
+/** Trusts the authorities in a file, which may be replaced while the process runs. */
+final class ReloadingTrust implements X509TrustManager {
+
+  private final WatchedFiles<X509TrustManager> file;
+
+  ReloadingTrust(Path authorities) throws IOException, GeneralSecurityException {
+    file =
+        new WatchedFiles<>(
+            List.of(authorities), () -> PemFiles.trusting(PemFiles.certificates(authorities)));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    file.get().checkClientTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    file.get().checkServerTrusted(chain, authType);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return file.get().getAcceptedIssuers();
+  }
+}

@@ -1,0 +1,175 @@
+package io.sandrift.server.node.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import io.sandrift.server.node.setup.PemFiles;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real certificates, at a real join port on loopback. */
+@Timeout(300)
+class MachineKeysTest {
+
+  private static final Duration LIFETIME = Duration.ofDays(365);
+
+  @TempDir static Path template;
+
+  private static final String ADDRESS =
+      "127.35.%d.%d"
+          .formatted(
+              ProcessHandle.current().pid() / 250 % 250, ProcessHandle.current().pid() % 250 + 1);
+  private static final MachineState STATE =
+      new MachineState(
+          MachineState.Stage.MEMBER,
+          new Machine(1, "1st", ADDRESS, "", false, "", false),
+          "/data",
+          new MachineState.Cluster("id", "", LIFETIME.toMillis()));
+
+  private final List<JoinMessages.Request> heard = new CopyOnWriteArrayList<>();
+  private Instant now = Instant.now();
+  private ClusterDirectory directory;
+  private MachineKeys keys;
+
+  @BeforeAll
+  static void makeKeysOnce() throws Exception {
+    MachineKeys keys = new MachineKeys(new ClusterDirectory(template), InstantSource.system());
+    keys.install(new MachineKeys.Shared(keys.newAuthority(), "password", ""));
+    keys.renewIfDue(STATE);
+  }
+
+  @BeforeEach
+  void copyKeys(@TempDir Path path) throws Exception {
+    directory = new ClusterDirectory(path);
+    keys = new MachineKeys(directory, () -> now);
+    try (Stream<Path> files = Files.list(template)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, path.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+  }
+
+  @Test
+  void onlyTheOwnerCanReadAnyFile() throws Exception {
+    try (Stream<Path> files = Files.list(template)) {
+      for (Path file : files.toList()) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+            .isEqualTo("rw-------");
+      }
+    }
+  }
+
+  @Test
+  void aCertificateIsRenewedAfterTwoThirdsOfItsLifetime() throws Exception {
+    now = now.plus(Duration.ofDays(243));
+    assertThat(keys.renewIfDue(STATE)).isFalse();
+
+    now = now.plus(Duration.ofDays(1));
+    assertThat(keys.renewIfDue(STATE)).isTrue();
+    assertThat(keys.certificateEnd())
+        .isBetween(now.plus(LIFETIME).minusSeconds(1), now.plus(LIFETIME));
+  }
+
+  @Test
+  void aRunningListenerUsesAReplacedCertificate() throws Exception {
+    try (JoinListener listener = listen()) {
+      keys.install(new MachineKeys.Shared(keys.newAuthority(), "password", ""));
+      keys.renewIfDue(STATE);
+
+      assertThatThrownBy(() -> join(keys.fingerprint())).hasMessage("heard");
+    }
+  }
+
+  @Test
+  void aKeyThatDoesNotFitLeavesTheOldCertificateInUse() throws Exception {
+    try (JoinListener listener = listen()) {
+      directory.write(
+          directory.certificate(),
+          certificatesIn(directory.certificate())
+              + Files.readString(directory.authority())
+                  .replaceAll("(?s).*(-----BEGIN PRIVATE)", "$1"));
+
+      assertThatThrownBy(() -> join(keys.fingerprint())).hasMessage("heard");
+    }
+  }
+
+  @Test
+  void theSecretIsNotSentToAnotherCluster() throws Exception {
+    try (JoinListener listener = listen()) {
+      assertThatThrownBy(() -> join("00".repeat(32))).hasMessageContaining("another cluster");
+      assertThat(heard).isEmpty();
+    }
+  }
+
+  @Test
+  void aConnectionBeyondTheLimitIsClosed() throws Exception {
+    List<Socket> silent = new ArrayList<>();
+    try (JoinListener listener = listen()) {
+      while (silent.size() <= JoinListener.MOST_CONNECTIONS) {
+        silent.add(new Socket(ADDRESS, Machine.JOIN_PORT));
+      }
+      Socket last = silent.get(JoinListener.MOST_CONNECTIONS);
+      last.setSoTimeout(30_000);
+
+      assertThat(last.getInputStream().read()).isEqualTo(-1);
+    } finally {
+      for (Socket socket : silent) {
+        socket.close();
+      }
+    }
+  }
+
+  private static String certificatesIn(Path file) throws IOException {
+    return Files.readString(file).replaceAll("(?s)-----BEGIN PRIVATE.*", "");
+  }
+
+  private JoinListener listen() throws Exception {
+    SSLContext tls =
+        PemFiles.serverContext(directory.certificate(), directory.certificate(), "cluster.dir");
+    JoinListener listener =
+        await()
+            .ignoreException(BindException.class)
+            .until(
+                () ->
+                    new JoinListener(
+                        ADDRESS,
+                        tls,
+                        request -> {
+                          heard.add(request);
+                          return new JoinMessages.Answer(
+                              JoinMessages.Outcome.CONFLICT, "heard", null);
+                        }),
+                Objects::nonNull);
+    listener.start();
+    return listener;
+  }
+
+  private static void join(String fingerprint) throws Exception {
+    JoinClient.join(
+        new JoinToken(List.of(ADDRESS), fingerprint, "secret"),
+        new JoinMessages.Request("secret", STATE.machine(), "", "", ""));
+  }
+}

@@ -1,0 +1,81 @@
+package io.sandrift.server.node.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.ensemble.roster.Machine;
+import io.sandrift.load.ensemble.roster.Seat;
+import io.sandrift.server.node.setup.ClusterDirectory;
+import io.sandrift.server.node.setup.MachineState;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MemberConfigurationTest {
+
+  private static final Seat FIRST = new Seat(1, "192.0.2.11", true);
+  private static final Seat VOTER = new Seat(2, "192.0.2.12", true);
+  private static final Seat OBSERVER = new Seat(2, "192.0.2.12", false);
+  private static final MachineState STATE =
+      new MachineState(
+          MachineState.Stage.MEMBER,
+          new Machine(2, "b", "192.0.2.12", "", false, "", false),
+          "/data",
+          new MachineState.Cluster("id", "", 1));
+
+  private ClusterDirectory directory;
+
+  @BeforeEach
+  void makeDirectory(@TempDir Path path) {
+    directory = new ClusterDirectory(path);
+  }
+
+  @Test
+  void aVoterThatHasLostItsDataStartsAsAnObserver() throws Exception {
+    directory.saveSeats(List.of(FIRST, VOTER));
+
+    assertThat(seatsAtStart()).containsExactly(FIRST, OBSERVER);
+  }
+
+  @Test
+  void onlyTheFounderMayVoteWithoutData() throws Exception {
+    Path permission = directory.zookeeper().resolve("data/initialize");
+    directory.saveSeats(List.of(VOTER));
+
+    MemberConfiguration.write(directory, STATE);
+    assertThat(permission).doesNotExist();
+
+    MemberConfiguration.write(directory, STATE.at(MachineState.Stage.FOUNDING));
+    assertThat(permission).exists();
+  }
+
+  @Test
+  void aRestartKeepsZooKeepersOwnList() throws Exception {
+    zooKeeperSaves(FIRST.line() + "\n" + VOTER.line());
+
+    assertThat(seatsAtStart()).containsExactly(FIRST, VOTER);
+  }
+
+  @Test
+  void aMemberStartsInTheMiddleOfItsPromotion() throws Exception {
+    zooKeeperSaves(FIRST.line());
+
+    assertThat(seatsAtStart()).containsExactly(FIRST, OBSERVER);
+  }
+
+  private void zooKeeperSaves(String lines) throws Exception {
+    Path file = Files.createDirectories(directory.zookeeper()).resolve("zoo.cfg.dynamic.100000005");
+    Files.writeString(file, lines);
+    Files.writeString(file.resolveSibling("zoo.cfg"), "dynamicConfigFile=" + file);
+  }
+
+  private List<Seat> seatsAtStart() throws Exception {
+    Properties written = new Properties();
+    written.load(new StringReader(Files.readString(MemberConfiguration.write(directory, STATE))));
+    return Seat.parse(Files.readString(Path.of(written.getProperty("dynamicConfigFile"))));
+  }
+}

@@ -1,0 +1,46 @@
+package io.sandrift.volume.cli;
+
+import io.sandrift.load.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * How commands reach the server on this machine without any option. {@code cluster init} and {@code
+ * cluster join} store this in {@code cluster.dir}, where only root and the server can read it.
+ *
+ * @param authorityFile the path of the authority's certificate
+ * @param tokenFile the path of an admin's token
+ */
+public record LocalServer(String address, String authorityFile, String tokenFile) {
+
+  public static final String FILE = "admin.json";
+  public static final String USUAL_DIRECTORY = "/var/lib/sandrift-cluster";
+
+  private static final int FORMAT = 1;
+
+  static Optional<LocalServer> find() {
+    Path file =
+        Path.of(System.getenv().getOrDefault("SANDRIFT_CLUSTER_DIR", USUAL_DIRECTORY), FILE);
+    if (!Files.isReadable(file)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Json.readStored(Files.readAllBytes(file), FORMAT, LocalServer.class));
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          file + " can't be read (" + e.getMessage() + "); name a server with --admin",
+          e);
+    }
+  }
+
+  public byte[] encode() {
+    return Json.stored(FORMAT, this);
+  }
+
+  public AdminClient connect() {
+    return AdminClient.at(address, AdminOption.read(Path.of(tokenFile)), authorityFile);
+  }
+}

@@ -1,0 +1,78 @@
+package io.sandrift.volume.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.StreamSupport;
+
+/** The part of {@code server remove} that concerns the machine's ZooKeeper member. */
+final class MachineRemoval {
+
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final AdminClient client;
+  private final String name;
+
+  MachineRemoval(AdminClient client, String name) {
+    this.client = client;
+    this.name = name;
+  }
+
+  /** Returns empty if Sandrift runs no member on such a machine. */
+  Optional<JsonNode> find() {
+    try {
+      return StreamSupport.stream(
+              client.get(ClusterMembersCommand.PATH).path("machines").spliterator(), false)
+          .filter(machine -> machine.path("name").asText().equals(name))
+          .findFirst();
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.NOT_FOUND) {
+        // The server is of an older version.
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Removes a machine that has no server. */
+  void begin() {
+    client.delete(ClusterMembersCommand.PATH + "/machines/" + ApiPaths.encoded(name));
+  }
+
+  /** Waits until the ensemble can do without the machine. */
+  void awaitVoteGivenUp() {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (!hasGivenUpVote()) {
+      if (System.nanoTime() - end > 0) {
+        throw new CommandFailure(
+            ExitCode.CONFLICT,
+            name
+                + " is still needed as a voter, so leave it running; see 'sandrift cluster members', start the machines that are down, and repeat");
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+
+  private boolean hasGivenUpVote() {
+    try {
+      return find()
+          .map(
+              machine ->
+                  machine.path("leaving").asBoolean()
+                      && machine.path("role").asText().equals("observer"))
+          .orElse(true);
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.FAILURE) {
+        // A change of voters interrupts ZooKeeper for a moment.
+        return false;
+      }
+      throw e;
+    }
+  }
+}
