@@ -212,6 +212,26 @@ groups:
           description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
           runbook: docs/operating.md#zookeeper-is-away
 
+      - alert: SandriftCertificateExpiring
+        expr: max by (job) (sandrift_alerts{alert="CertificateExpiring"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A certificate expires soon"
+          description: "'sandrift cluster alerts' names it."
+          runbook: docs/cluster.md#certificates
+
+      - alert: SandriftZooKeeperMemberDown
+        expr: max by (job) (sandrift_alerts{alert="ZooKeeperMemberDown"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A ZooKeeper member is down"
+          description: "'sandrift cluster members' shows which, and how many more may fail."
+          runbook: docs/cluster.md#voters
+
       - alert: SandriftCatalogOutdated
         expr: max by (job) (sandrift_alerts{alert="CatalogOutdated"}) > 0
         for: 1m

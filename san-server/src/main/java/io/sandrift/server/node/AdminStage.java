@@ -1,9 +1,11 @@
 package io.sandrift.server.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
+import io.sandrift.server.admin.cluster.EnsembleResource;
 import io.sandrift.server.admin.cluster.GoneServers;
 import io.sandrift.server.admin.cluster.OperationsResource;
 import io.sandrift.server.admin.cluster.RepartitionResource;
@@ -192,6 +194,9 @@ record AdminStage(
             parts);
     Reporting reporting =
         Reporting.open(settings, storage, cluster, history.alerts(), clock, parts);
+    MachineRounds machine =
+        parts.add(new MachineRounds(settings, storage, cluster, distribution, redundancies, clock));
+    machine.start(load.measurements());
     HistoryRounds rounds =
         parts.add(
             new HistoryRounds(
@@ -202,6 +207,7 @@ record AdminStage(
                 status,
                 link,
                 new VolumeFindings(redundancies::all, redundancies::maintenance),
+                machine,
                 clock));
     ZooKeeperUsers users = parts.add(new ZooKeeperUsers(storage.zookeeper()));
     users.start();
@@ -262,6 +268,7 @@ record AdminStage(
             new RecoveryResource(catalog, maps, redundancies, status, link, lineageLookup),
             new CatalogRecoveryResource(new CheckWaiver(volumes.guard(), cluster::servers)),
             new ServerResource(status),
+            new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
             scrub.resource(status, questions),
             access,
             new AttachmentsResource(

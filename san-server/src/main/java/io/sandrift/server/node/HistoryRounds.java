@@ -47,6 +47,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final NodeStatus status;
   private final ZooKeeperStatus zookeeper;
   private final VolumeFindings volumeFindings;
+  private final MachineRounds machine;
   private final Worker thread = new Worker("history");
 
   private volatile boolean isStarted;
@@ -68,6 +69,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       NodeStatus status,
       ZooKeeperStatus zookeeper,
       VolumeFindings volumeFindings,
+      MachineRounds machine,
       Clock clock) {
     this.clock = clock;
     this.startedAt = clock.instant();
@@ -78,6 +80,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     this.status = status;
     this.zookeeper = zookeeper;
     this.volumeFindings = volumeFindings;
+    this.machine = machine;
   }
 
   /** Called once this server is a member. */
@@ -194,6 +197,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
         .map(LoadFindings::of)
         .ifPresent(findings::addAll);
     findings.addAll(catalogFindings());
+    machine.ownFinding().ifPresent(findings::add);
     volumes
         .comparer()
         .report()
@@ -224,6 +228,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private List<Finding> clusterFindings() {
     List<Finding> findings = new ArrayList<>(volumeFindings.next());
     history.capacity().overcommit(0).ifPresent(findings::add);
+    findings.addAll(machine.clusterFindings());
     return findings;
   }
 

@@ -132,6 +132,13 @@ public final class ServerSettings {
 
   private static final Pattern PATH_OR_NONE = Pattern.compile(".*");
 
+  public static final Setting<String> CLUSTER_DIR =
+      declare(
+          "cluster.dir",
+          SettingType.text("path", "a directory on the system disk", Pattern.compile(".+")),
+          "/var/lib/sandrift-cluster",
+          "Keys and ZooKeeper data of a machine that 'cluster init' or 'cluster join' has set up.");
+
   public static final Setting<String> CLUSTER_SECRET_FILE =
       declare(
           "cluster.secret-file",

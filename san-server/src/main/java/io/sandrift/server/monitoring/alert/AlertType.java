@@ -26,6 +26,8 @@ public enum AlertType {
   DISK_RESTORED("DiskRestored", "warning", Duration.ZERO),
   CATALOG_RESTORED("CatalogRestored", "warning", Duration.ZERO),
   CATALOG_OUTDATED("CatalogOutdated", "critical", Duration.ZERO),
+  CERTIFICATE_EXPIRING("CertificateExpiring", "warning", Duration.ZERO),
+  ZOOKEEPER_MEMBER_DOWN("ZooKeeperMemberDown", "warning", Duration.ofSeconds(30)),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ZERO);
 
   private final String title;

@@ -322,6 +322,13 @@ public final class ServerMetrics {
           null,
           "Times that this server has taken a partition over from another one.");
 
+  public static final Metric CERTIFICATE_LEFT =
+      gauge(
+          "sandrift_certificate_left_seconds",
+          "seconds",
+          null,
+          "Time until the first of this server's certificates expires; +Inf without TLS.");
+
   // ---- Limits, and the use of the 500 busiest volumes that have sessions here.
 
   public static final Metric VOLUME_COMMANDS =
