@@ -1,8 +1,10 @@
 package io.sandrift.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,15 @@ class NotifyFaultsIT {
       Sandrift.runHere(admin, 0, "notify add hook --webhook " + receiver.url("/"));
       Sandrift.runHere(admin, 0, "volume create huge --size 64TiB --replicas 2");
       String sender = receiver.awaitMessages(1).get(0).split(" ")[0];
+      // A sender that dies before it has told the others causes a repetition.
+      for (RunningCluster.Server server : cluster.servers()) {
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(
+                () ->
+                    Sandrift.runHere(server.admin(), 0, "notify list -o json")
+                        .contains("lastDelivered"));
+      }
 
       cluster.servers().stream()
           .filter(each -> each.id().equals(sender))

@@ -4,6 +4,7 @@ import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ final class AlertSelection {
   }
 
   /**
-   * @param isAbsent whether a server can't report now; its alerts are not taken for ended
+   * @param isAbsent whether a server is down or in maintenance; its own alerts neither open nor end
    */
   Changes changes(
       Channel channel, Outbox outbox, List<Silence> silences, Predicate<String> isAbsent) {
@@ -52,10 +53,11 @@ final class AlertSelection {
     return new Changes(
         open.values().stream()
             .filter(alert -> channel.wants(alert) && !told.containsKey(alert.key()))
+            .filter(alert -> alert.is(AlertType.SERVER_DOWN) || !isUnknown(alert, isAbsent))
             .filter(alert -> !(explainsCopies && alert.is(AlertType.COPIES_MISSING)))
             .filter(alert -> !Silence.cover(silences, alert, Instant.ofEpochMilli(now)))
             .toList(),
-        told.values().stream().filter(alert -> hasEnded(alert, isAbsent)).toList());
+        ended(told.values(), isAbsent));
   }
 
   private boolean toldOfServerLately(Outbox outbox) {
@@ -64,13 +66,22 @@ final class AlertSelection {
         .anyMatch(each -> each.open() || now - each.atMillis() <= RESYNC_WAIT.toMillis());
   }
 
-  private boolean hasEnded(Alert alert, Predicate<String> isAbsent) {
-    if (open.containsKey(alert.key())
-        || (!alert.server().isEmpty() && isAbsent.test(alert.server()))) {
-      return false;
-    }
+  /** The return of a server waits for other alerts to end, and no longer once one has. */
+  private List<Alert> ended(Collection<Alert> told, Predicate<String> isAbsent) {
+    List<Alert> gone =
+        told.stream()
+            .filter(alert -> !open.containsKey(alert.key()) && !isUnknown(alert, isAbsent))
+            .toList();
+    return gone.stream().allMatch(this::hasJustReturned) ? List.of() : gone;
+  }
+
+  private boolean hasJustReturned(Alert alert) {
     // The server that returns has not seen its own alert.
-    return !alert.is(AlertType.SERVER_DOWN)
-        || now - lastSeenDown.computeIfAbsent(alert.key(), key -> now) >= RETURN_WAIT.toMillis();
+    return alert.is(AlertType.SERVER_DOWN)
+        && now - lastSeenDown.computeIfAbsent(alert.key(), key -> now) < RETURN_WAIT.toMillis();
+  }
+
+  private static boolean isUnknown(Alert alert, Predicate<String> isAbsent) {
+    return !alert.server().isEmpty() && isAbsent.test(alert.server());
   }
 }

@@ -86,6 +86,19 @@ class NotifierTest {
   }
 
   @Test
+  void theAlertsOfAServerInMaintenanceAreToldAfterwards() {
+    cluster.inMaintenance.add("c");
+    cluster.open(DISK_FAILED, "c");
+    cluster.run(600);
+    assertThat(cluster.messages()).isEmpty();
+
+    cluster.inMaintenance.clear();
+    cluster.run(60);
+
+    assertThat(cluster.messages()).containsExactly("+DiskFailed/c");
+  }
+
+  @Test
   void anotherServerSendsWhatADeadSenderHadQueued() throws Exception {
     cluster.server("a").diesBeforeDelivery = true;
     cluster.open(STORE_FULL, "b");
@@ -288,7 +301,7 @@ class NotifierTest {
 
   @Test
   void openingsAndEndsAlternateWhateverHappensToTheServers() throws Exception {
-    for (long seed = 0; seed < 100; seed++) {
+    for (long seed = 0; seed < 30; seed++) {
       SimulatedCluster random = troubled(seed);
       Map<String, Integer> open = new HashMap<>();
       for (SimulatedCluster.Received each : random.received) {

@@ -39,6 +39,7 @@ final class SimulatedCluster {
   final List<Alert> recorded = new ArrayList<>();
   final List<Received> received = new ArrayList<>();
   final Set<String> absent = new HashSet<>();
+  final Set<String> inMaintenance = new HashSet<>();
   final Map<String, Outbox> stored = new HashMap<>();
   Instant now = Instant.parse("2026-11-02T03:00:00Z");
   int heartbeats;
@@ -149,7 +150,7 @@ final class SimulatedCluster {
 
     @Override
     public boolean isAbsent(String server) {
-      return absent.contains(server);
+      return absent.contains(server) || inMaintenance.contains(server);
     }
 
     @Override
