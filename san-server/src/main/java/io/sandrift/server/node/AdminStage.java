@@ -183,15 +183,7 @@ record AdminStage(
         .ifPresent(words -> audit.trail().record(replaced(storage.self(), words, clock)));
     History history =
         History.open(
-            settings,
-            storage,
-            cluster,
-            volumes,
-            link,
-            distribution::isRemoved,
-            audit.trail(),
-            clock,
-            parts);
+            settings, storage, cluster, volumes, link, distribution, audit.trail(), clock, parts);
     Reporting reporting =
         Reporting.open(settings, storage, cluster, history.alerts(), clock, parts);
     MachineRounds machine =

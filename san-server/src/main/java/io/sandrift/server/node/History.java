@@ -5,6 +5,7 @@ import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.monitoring.alert.Alert;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
@@ -20,7 +21,6 @@ import io.sandrift.server.settings.ServerSettings;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Trends, capacity and alerts, wired together. {@link HistoryRounds} drives them. */
@@ -39,7 +39,7 @@ record History(
       ClusterStage cluster,
       VolumeStage volumes,
       ZooKeeperStatus link,
-      Predicate<ServerId> isRemoved,
+      Distribution distribution,
       AuditTrail trail,
       Clock clock,
       OpenParts parts) {
@@ -55,7 +55,8 @@ record History(
                 storage.zookeeper(),
                 link::awaySince,
                 cluster.membership(),
-                isRemoved,
+                distribution::isRemoved,
+                server -> distribution.maintenance().ends().containsKey(server),
                 trail,
                 clock));
     Capacity capacity =

@@ -40,6 +40,7 @@ public final class Alerts implements AutoCloseable {
   private final Membership membership;
   private final Supplier<Optional<Instant>> zookeeperAwaySince;
   private final Predicate<ServerId> isRemoved;
+  private final Predicate<ServerId> isInMaintenance;
   private final AuditTrail trail;
   private final InstantSource clock;
   private final AlertStateZnode znode;
@@ -57,6 +58,7 @@ public final class Alerts implements AutoCloseable {
       Supplier<Optional<Instant>> zookeeperAwaySince,
       Membership membership,
       Predicate<ServerId> isRemoved,
+      Predicate<ServerId> isInMaintenance,
       AuditTrail trail,
       InstantSource clock) {
     this.self = self;
@@ -64,6 +66,7 @@ public final class Alerts implements AutoCloseable {
     this.membership = membership;
     this.zookeeperAwaySince = zookeeperAwaySince;
     this.isRemoved = isRemoved;
+    this.isInMaintenance = isInMaintenance;
     this.trail = trail;
     this.clock = clock;
     this.znode = new AlertStateZnode(zookeeper);
@@ -90,16 +93,21 @@ public final class Alerts implements AutoCloseable {
                 .map(Instant::toEpochMilli)
                 .map(since -> Alert.of(AWAY, "", since, since))
                 .stream(),
-            state.serversDown(clock.millis()).filter(alert -> isAbsent(alert.server())),
+            state.serversDown(clock.millis()).filter(alert -> isMissed(alert.server())),
             state.alerts().stream()
                 .filter(alert -> alert.server().isEmpty() || isRunning(alert.server())))
         .flatMap(alerts -> alerts)
         .toList();
   }
 
-  /** Whether the server doesn't run, and is expected back. On any thread; doesn't block. */
+  /** Whether the server is down, or in maintenance. On any thread; doesn't block. */
   public boolean isAbsent(String server) {
-    return !isRunning(server) && !isRemoved.test(new ServerId(server));
+    return isMissed(server) || isInMaintenance.test(new ServerId(server));
+  }
+
+  private boolean isMissed(String server) {
+    ServerId id = new ServerId(server);
+    return !isRunning(server) && !isRemoved.test(id) && !isInMaintenance.test(id);
   }
 
   /** On any thread. */
