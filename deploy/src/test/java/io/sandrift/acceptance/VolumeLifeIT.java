@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,6 +174,56 @@ class VolumeLifeIT {
     server.run("volume delete db --yes --disconnect");
     server.run("volume restore db");
     assertThat(server.run("attachment list db")).doesNotContain("host1");
+  }
+
+  @Test
+  @Tag("long")
+  void anIndependentCloneHasItsOwnLayoutAndOutlivesItsOrigin() throws Exception {
+    start(new SettingsReader());
+    server.run("volume create db --size 1GiB");
+    fill(urlOf("db"), 9, 1);
+    try (BlockDevice disk = open(urlOf("db"))) {
+      write(disk, 1023, 2);
+    }
+    JsonNode copy =
+        json("volume create copy --from db --independent --partitions 3 --stripe-unit 64KiB");
+    assertThat(copy.path("lineage")).isEqualTo(copy.path("id"));
+    assertThat(copy.path("allocatedBytes").asLong()).isEqualTo(10 << 20);
+    assertThat(server.run("operation show clone-" + copy.path("id").asText())).contains("done");
+    server.run("volume delete db --yes --now");
+    server.run("volume create copy --from db --independent --partitions 3");
+    try (BlockDevice disk = open(urlOf("copy"))) {
+      ByteBuffer last = ByteBuffer.allocate(512);
+      disk.read((1L << 30) - 512, last);
+      assertThat(last.array()).containsOnly(2);
+    }
+    assertThat(firstByte(urlOf("copy"))).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("long")
+  void aCopyWithoutSpaceStaysClosedAndGoesOnAfterARestart() throws Exception {
+    start(new SettingsReader().flag(ServerSettings.STORE_CAPACITY, "32MiB"));
+    server.run("volume create db --size 24MiB");
+    fill(urlOf("db"), 24, 1);
+    String request = "volume create copy --from db --independent";
+    NodeHere first = server;
+    CompletableFuture<?> waiting = CompletableFuture.runAsync(() -> first.run(5, request));
+    server.eventually("operation list", "a server is full");
+    assertThatThrownBy(() -> open(urlOf("db").replace(":db/", ":copy/")))
+        .isInstanceOf(IOException.class);
+    server.run(4, "snapshot create copy:early");
+    server.close();
+    waiting.exceptionally(anyFailure -> null).join();
+
+    start(new SettingsReader());
+    server.run(request);
+    try (BlockDevice disk = open(urlOf("copy"))) {
+      ByteBuffer all = ByteBuffer.allocate(24 << 20);
+      disk.read(0, all);
+      assertThat(all.array()).containsOnly(1);
+    }
+    assertThat(json("snapshot list").path("snapshots")).isEmpty();
   }
 
   private void start(SettingsReader settings) throws Exception {

@@ -339,12 +339,15 @@ final class CatalogFollower implements VolumeListener, AutoCloseable {
     return catalog.findByKey(volume.key()).filter(now -> now.id().equals(volume.id()));
   }
 
-  /** Whether it is a new clone, or has just left the trash. */
+  /** Whether it is a new or newly completed clone, or has just left the trash. */
   private boolean arrivesWithData(Volume volume) {
     int restores = volume.status().restores();
     return online
         .find(volume.id())
-        .map(known -> known.volume().status().restores() < restores)
+        .map(
+            known ->
+                known.volume().status().restores() < restores
+                    || (known.volume().isBeingCopied() && !volume.isBeingCopied()))
         .orElse(volume.isClone() || restores > 0);
   }
 

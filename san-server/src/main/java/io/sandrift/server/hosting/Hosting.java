@@ -123,6 +123,17 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
             });
   }
 
+  /** Opens a volume at this server, whether it has a target or not. */
+  CompletableFuture<OpenLun> openVolume(VolumeId id) {
+    PublishedLun disk =
+        online.find(id).orElseThrow(() -> new CatalogException("the volume isn't online yet"));
+    return follower.call(disk.volume().lineage(), () -> lifecycle.use(disk));
+  }
+
+  CompletableFuture<OpenLineage> openLineage(VolumeId id) {
+    return follower.call(id, () -> lineages.wake(id));
+  }
+
   private CompletableFuture<?> openDisk(PublishedLun disk) {
     return once(disk, disk.volume().lineage(), () -> lifecycle.use(disk).lineage());
   }

@@ -45,9 +45,12 @@ record LunSpec(Volume volume, @Nullable Point snapshot) {
     return snapshot == null ? volume.targetName() : volume.targetName(snapshot.name());
   }
 
-  /** Whether hosts can reach it. A deleted volume has no target, but its kept snapshots may. */
+  /**
+   * Whether hosts can reach it. A deleted or incomplete volume has no target, but kept snapshots
+   * may.
+   */
   boolean hasTarget() {
-    return snapshot == null ? !volume.isDeleted() : !volume.isUnusable();
+    return snapshot == null ? !volume.isDeleted() && !volume.isBeingCopied() : !volume.isUnusable();
   }
 
   long sizeBytes() {

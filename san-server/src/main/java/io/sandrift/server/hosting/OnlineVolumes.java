@@ -14,6 +14,7 @@ import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +64,11 @@ public final class OnlineVolumes implements HostedLineages {
 
   public TrashSpace trash() {
     return trash;
+  }
+
+  @Override
+  public void askForSpace(Collection<ServerId> servers) {
+    trash.askFor(servers);
   }
 
   @Override

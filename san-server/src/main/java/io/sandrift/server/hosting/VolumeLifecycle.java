@@ -74,7 +74,7 @@ final class VolumeLifecycle {
   }
 
   /**
-   * Ends a volume's targets and sessions if it was trashed or restored since they began.
+   * Ends a volume's targets and sessions if it was trashed, restored or completed since they began.
    *
    * @return the newest known state of the volume
    */
@@ -82,6 +82,7 @@ final class VolumeLifecycle {
     Volume volume = lineages.count(told);
     Volume presented = online.find(volume.id()).map(PublishedLun::volume).orElse(volume);
     if (presented.isDeleted() != volume.isDeleted()
+        || presented.isBeingCopied() != volume.isBeingCopied()
         || presented.status().restores() != volume.status().restores()
         || !presented.targetName().equals(volume.targetName())) {
       withdrawAll(volume).ifPresent(online::remove);
@@ -107,14 +108,14 @@ final class VolumeLifecycle {
 
   private PublishedLun bringOnline(Volume volume) throws StoreException {
     PublishedLun disk = present(new LunSpec(volume, null));
-    log.atLevel(lineages.keepsAllOpen() && !volume.isDeleted() ? Level.INFO : Level.DEBUG)
+    log.atLevel(lineages.keepsAllOpen() && disk.disk().hasTarget() ? Level.INFO : Level.DEBUG)
         .log("Volume '{}' ({}) is online", volume.name(), new ByteSize(volume.sizeBytes()));
     tellOnline(volume);
     return disk;
   }
 
   private void tellOnline(Volume volume) {
-    if (!volume.isDeleted()) {
+    if (new LunSpec(volume, null).hasTarget()) {
       onOnline.accept(volume);
     }
   }

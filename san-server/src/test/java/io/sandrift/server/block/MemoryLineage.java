@@ -10,9 +10,12 @@ import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -120,5 +123,13 @@ public final class MemoryLineage implements HostedLineage, AllOpenLineages {
   @Override
   public List<HostedLineage> allHosted() {
     return hosted(volume.id()).stream().toList();
+  }
+
+  /** The servers at which the trash was asked to give way. */
+  public final Set<ServerId> askedForSpace = new HashSet<>();
+
+  @Override
+  public void askForSpace(Collection<ServerId> servers) {
+    askedForSpace.addAll(servers);
   }
 }

@@ -105,10 +105,21 @@ public record Volume(
     }
   }
 
+  /** Whether it is an independent clone that the servers are still filling. */
+  public boolean isBeingCopied() {
+    return status.copy() != null;
+  }
+
   /**
-   * @throws VolumeRefusal if it is deleted
+   * @throws VolumeRefusal if it is deleted, or is still being copied
    */
   public Volume requireLive() {
+    if (isBeingCopied()) {
+      throw new VolumeRefusal(
+          VolumeRefusal.Reason.INCOMPLETE,
+          "volume '%s' is still being copied; 'sandrift volume show %s' tells how far"
+              .formatted(name(), name()));
+    }
     if (isDeleted()) {
       throw new VolumeRefusal(
           VolumeRefusal.Reason.DELETED,

@@ -13,8 +13,9 @@ import java.util.List;
 final class VolumeJson {
 
   /**
-   * The newest format, for volumes that are deleted or protected, or whose name or target is not
-   * their key. An older server must refuse these, or it would serve or delete them wrongly.
+   * The newest format, for volumes that are deleted, protected or being copied, or whose name or
+   * target is not their key. An older server must refuse these, or it would serve or delete them
+   * wrongly.
    */
   static final int FORMAT = 3;
 
@@ -26,7 +27,7 @@ final class VolumeJson {
 
   /** The fields that {@link #addStatus} writes. The field {@code name} holds the key. */
   private static final List<String> OF_STATUS =
-      List.of("shownName", "target", "protected", "deletion", "origin", "restores");
+      List.of("shownName", "target", "protected", "deletion", "copy", "origin", "restores");
 
   /** The format of all other volumes, which all versions read. */
   private static final int PLAIN = 1;
@@ -106,6 +107,9 @@ final class VolumeJson {
           .put("target", status.target().value())
           .put("protected", status.isProtected());
     }
+    if (status.copy() != null) {
+      object.put("format", FORMAT).set("copy", Json.MAPPER.valueToTree(status.copy()));
+    }
     if (volume.isDeleted()) {
       object.put("format", FORMAT).set("deletion", Json.MAPPER.valueToTree(volume.deletion()));
     }
@@ -120,7 +124,8 @@ final class VolumeJson {
         object.path("restores").asInt(),
         object.has("deletion")
             ? Json.MAPPER.treeToValue(object.get("deletion"), VolumeStatus.Deletion.class)
-            : null);
+            : null,
+        object.has("copy") ? Json.MAPPER.treeToValue(object.get("copy"), PendingCopy.class) : null);
   }
 
   private static byte[] bytes(JsonNode object) {

@@ -6,6 +6,7 @@ public final class VolumeRefusal extends RuntimeException {
     /** The volume doesn't exist any more, or isn't in the trash. */
     GONE,
     DELETED,
+    INCOMPLETE,
     PROTECTED,
     NAME_TAKEN
   }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isProtected whether deletion and rollback are refused
  * @param restores how often it came back from the trash
  * @param deletion null unless a user has deleted it
+ * @param copy null unless it is an independent clone that is still being filled
  */
 public record VolumeStatus(
     VolumeName key,
@@ -20,7 +21,8 @@ public record VolumeStatus(
     String origin,
     boolean isProtected,
     int restores,
-    @Nullable Deletion deletion) {
+    @Nullable Deletion deletion,
+    @Nullable PendingCopy copy) {
 
   /**
    * Why and for how long a deleted volume still has a record.
@@ -38,26 +40,30 @@ public record VolumeStatus(
       boolean keepsSnapshots) {}
 
   public static VolumeStatus of(VolumeName name) {
-    return new VolumeStatus(name, name, "", false, 0, null);
+    return new VolumeStatus(name, name, "", false, 0, null, null);
   }
 
   public VolumeStatus withOrigin(String from) {
-    return new VolumeStatus(key, target, from, isProtected, restores, deletion);
+    return new VolumeStatus(key, target, from, isProtected, restores, deletion, copy);
+  }
+
+  VolumeStatus withCopy(@Nullable PendingCopy pending) {
+    return new VolumeStatus(key, target, origin, isProtected, restores, deletion, pending);
   }
 
   VolumeStatus withTarget(VolumeName other) {
-    return new VolumeStatus(key, other, origin, isProtected, restores, deletion);
+    return new VolumeStatus(key, other, origin, isProtected, restores, deletion, copy);
   }
 
   VolumeStatus withProtection(boolean isOn) {
-    return new VolumeStatus(key, target, origin, isOn, restores, deletion);
+    return new VolumeStatus(key, target, origin, isOn, restores, deletion, copy);
   }
 
   VolumeStatus withDeletion(Deletion deleted) {
-    return new VolumeStatus(key, target, origin, isProtected, restores, deleted);
+    return new VolumeStatus(key, target, origin, isProtected, restores, deleted, copy);
   }
 
   VolumeStatus restoredAt(VolumeName newTarget) {
-    return new VolumeStatus(key, newTarget, origin, isProtected, restores + 1, null);
+    return new VolumeStatus(key, newTarget, origin, isProtected, restores + 1, null, copy);
   }
 }

@@ -8,9 +8,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.curator.framework.recipes.cache.ChildData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renames, protects, trashes, restores and purges volumes. Each is one transaction, by
@@ -116,6 +118,26 @@ public final class VolumeTransitions {
                   ? wanted
                   : now.status().target();
           return now.with(name, now.status().restoredAt(target));
+        });
+  }
+
+  /**
+   * Changes the record of an independent clone's copy.
+   *
+   * @param change returns null to declare the volume complete; may be called more than once
+   * @throws VolumeRefusal if the volume is gone or complete
+   */
+  public Volume changeCopy(Volume seen, Function<PendingCopy, @Nullable PendingCopy> change) {
+    return change(
+        "copy",
+        seen,
+        (now, operations) -> {
+          PendingCopy copy = now.status().copy();
+          if (copy == null) {
+            throw new VolumeRefusal(
+                VolumeRefusal.Reason.GONE, "volume '" + now.name() + "' is complete");
+          }
+          return now.with(now.name(), now.status().withCopy(change.apply(copy)));
         });
   }
 

@@ -24,6 +24,7 @@ import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,15 +99,14 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
 
   @Override
   public Creation create(VolumeSpec spec) {
-    return create(spec, newIds.get(), "");
+    return create(spec, newIds.get(), "", null);
   }
 
   /**
-   * The same with a new id that the caller has drawn.
-   *
-   * @param origin see {@link VolumeStatus}
+   * Creates an independent clone, with a new id that the caller has drawn. See {@link
+   * VolumeStatus}.
    */
-  public Creation create(VolumeSpec spec, VolumeId id, String origin) {
+  public Creation create(VolumeSpec spec, VolumeId id, String origin, @Nullable PendingCopy copy) {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
     spec.name().requireUnreserved();
     return retrying(
@@ -118,7 +118,12 @@ public final class ZooKeeperVolumeCatalog implements VolumeCatalog, AutoCloseabl
           }
           Volume volume =
               new Volume(
-                  id, spec, now, 0, id, index.statusOfNew(id, spec.name()).withOrigin(origin));
+                  id,
+                  spec,
+                  now,
+                  0,
+                  id,
+                  index.statusOfNew(id, spec.name()).withOrigin(origin).withCopy(copy));
           Znodes.makeParent(zookeeper, VOLUMES);
           List<CuratorOp> operations = index.changing(null, volume);
           operations.add(

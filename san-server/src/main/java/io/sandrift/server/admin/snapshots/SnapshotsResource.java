@@ -90,6 +90,7 @@ public final class SnapshotsResource implements AdminResource {
             .parameter("volume")
             .map(lineageLookup::snapshotsOf)
             .orElseGet(lineageLookup::snapshots);
+    boolean isOnlyKept = exchange.flag("volumeDeleted");
     LabelSelector selector = LabelRequests.selector(exchange);
     Function<Snapshot, Labels> labels = labelsOf(found);
     Function<Snapshot, SnapshotName> names = lineageLookup.shownNames(found);
@@ -101,6 +102,7 @@ public final class SnapshotsResource implements AdminResource {
                 "snapshots",
                 found.stream()
                     .filter(each -> exchange.caller().sees(each.volume().name()))
+                    .filter(each -> !isOnlyKept || each.volume().isDeleted())
                     .filter(each -> selector.matches(labels.apply(each)))
                     .toList(),
                 Snapshot::key,

@@ -8,6 +8,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.Views;
+import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -27,12 +28,11 @@ public final class VolumeCreation {
 
   /** Enters clones into the catalog. */
   @FunctionalInterface
-  public interface Clones {
+  public interface Cloning {
     /**
-     * @param snapshot null for the volume as it is now
+     * @param isIndependent whether the servers copy the data, so that it shares nothing
      */
-    VolumeCatalog.Creation make(
-        VolumeName from, @Nullable String snapshot, VolumeSpec spec, VolumeId id);
+    VolumeCatalog.Creation make(Source from, VolumeSpec spec, VolumeId id, boolean isIndependent);
   }
 
   /**
@@ -40,7 +40,7 @@ public final class VolumeCreation {
    *
    * @param snapshot null for the volume as it is now
    */
-  record Source(Volume volume, @Nullable Point snapshot) {
+  public record Source(Volume volume, @Nullable Point snapshot) {
     long sizeBytes() {
       return snapshot == null ? volume.sizeBytes() : snapshot.sizeBytes();
     }
@@ -50,7 +50,7 @@ public final class VolumeCreation {
   private final ReplicaAdmission admission;
   private final VolumeAccess access;
   private final LineageLookup lineageLookup;
-  private final Clones clones;
+  private final Cloning clones;
   private final Quotas quotas;
 
   VolumeCreation(
@@ -58,7 +58,7 @@ public final class VolumeCreation {
       ReplicaAdmission admission,
       VolumeAccess access,
       LineageLookup lineageLookup,
-      Clones clones,
+      Cloning clones,
       Quotas quotas) {
     this.quotas = quotas;
     this.catalog = catalog;
@@ -75,6 +75,9 @@ public final class VolumeCreation {
    */
   VolumeCatalog.Creation create(RequestBody body, Caller caller) {
     if (!body.has("from")) {
+      if (body.bool("independent", false)) {
+        throw new Problem(422, "only a clone can be independent; say of what with the field from");
+      }
       return empty(body, caller);
     }
     Optional<Volume> found = catalog.find(VolumesResource.newName(body.text("name")));
@@ -108,17 +111,35 @@ public final class VolumeCreation {
             VolumeProperties.write(parent)
                 .put("sizeBytes", from.sizeBytes())
                 .without(Labels.FIELD));
+    boolean isIndependent = body.bool("independent", false);
+    VolumeSpec admitted = isIndependent ? admitCopy(from, spec) : admitLinked(parent, spec, body);
+    Optional<Boolean> isOpen = openness(from, body, caller);
+    VolumeCatalog.Creation creation =
+        withinQuota(caller, admitted, () -> enter(from, admitted, isOpen, isIndependent));
+    return creation.created() ? creation : repeated(creation.volume(), body);
+  }
+
+  private static VolumeSpec admitLinked(VolumeSpec parent, VolumeSpec spec, RequestBody body) {
     ObjectNode asked = body.object().deepCopy();
-    String foreign = difference(parent, asked.deepCopy().retain(VolumeProperties.OF_LINEAGE));
+    String foreign = difference(parent, asked.retain(VolumeProperties.OF_LINEAGE));
     if (!foreign.isEmpty()) {
       throw new Problem(
           422,
-          "a clone is laid out and replicated as '%s' is, and %s; leave that out"
+          "a clone is laid out and replicated as '%s' is, and %s; leave that out, or make it --independent"
               .formatted(parent.name(), foreign));
     }
-    Optional<Boolean> isOpen = openness(from, body, caller);
-    VolumeCatalog.Creation creation = withinQuota(caller, spec, () -> enter(from, spec, isOpen));
-    return creation.created() ? creation : repeated(creation.volume(), body);
+    return spec;
+  }
+
+  private VolumeSpec admitCopy(Source from, VolumeSpec spec) {
+    int blockBytes = from.volume().fixed().blockBytes();
+    if (spec.live().sizeBytes() < from.sizeBytes() || spec.fixed().blockBytes() != blockBytes) {
+      throw new Problem(
+          422,
+          "a clone of '%s' needs %s or more, in blocks of %d bytes"
+              .formatted(from.volume().name(), new ByteSize(from.sizeBytes()), blockBytes));
+    }
+    return admission.admit(spec, true);
   }
 
   private Source source(String from) {
@@ -132,6 +153,9 @@ public final class VolumeCreation {
   /** Accepts an existing volume if the same request made it, even if its origin is deleted now. */
   private VolumeCatalog.Creation repeated(Volume found, RequestBody body) {
     String from = body.text("from");
+    if (found.isClone() && body.bool("independent", false)) {
+      requireSame(found.name(), "it shares its origin's data");
+    }
     requireSame(
         found.name(),
         isMadeFrom(found, from)
@@ -159,21 +183,17 @@ public final class VolumeCreation {
   }
 
   /** The access list comes first, since a clone has data from its first moment on. */
-  private VolumeCatalog.Creation enter(Source from, VolumeSpec spec, Optional<Boolean> isOpen) {
+  private VolumeCatalog.Creation enter(
+      Source from, VolumeSpec spec, Optional<Boolean> isOpen, boolean isIndependent) {
     VolumeId id = VolumeId.randomOfSecondKind();
     isOpen.ifPresent(open -> access.open(id, open));
     try {
-      VolumeCatalog.Creation creation =
-          clones.make(
-              from.volume().name(),
-              from.snapshot() == null ? null : from.snapshot().name(),
-              spec,
-              id);
+      VolumeCatalog.Creation creation = clones.make(from, spec, id, isIndependent);
       if (!creation.created()) {
         access.forget(id);
       }
       return creation;
-    } catch (LineageException | VolumeRefusal refused) {
+    } catch (LineageException | VolumeRefusal | Problem refused) {
       access.forget(id);
       throw refused;
     }

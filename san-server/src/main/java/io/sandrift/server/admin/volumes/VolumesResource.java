@@ -91,7 +91,7 @@ public final class VolumesResource implements AdminResource {
       ReplicaAdmission admission,
       RedundancyQuery redundancies,
       LineageLookup lineageLookup,
-      VolumeCreation.Clones clones,
+      VolumeCreation.Cloning clones,
       DeletionGuard.SnapshotMounts mounts,
       ServiceClasses classes,
       Quotas quotas,
@@ -195,11 +195,17 @@ public final class VolumesResource implements AdminResource {
     RequestBody body =
         exchange.body(
             Stream.concat(
-                    Stream.of("name", "open", "from", Labels.FIELD), fields(VolumeProperties.ALL))
+                    Stream.of("name", "open", "from", "independent", Labels.FIELD),
+                    fields(VolumeProperties.ALL))
                 .toArray(String[]::new));
     VolumeCatalog.Creation creation = creations.create(body, exchange.caller());
     Volume volume = creation.volume();
     served.awaitOnline(volume, SETTLE_LIMIT);
+    if (volume.isBeingCopied()) {
+      exchange.accepted(
+          Clones.operationOf(volume), warnedOfClass(warned(view(volume)), volume, body));
+      return;
+    }
     if (creation.created()
         && !volume.isClone()
         && volume.live().replicas() > 1
@@ -311,7 +317,8 @@ public final class VolumesResource implements AdminResource {
           "keepSnapshots contradicts withSnapshots and force; to cut hosts off, use disconnect");
     }
     volume.requireUnprotected("deleted");
-    boolean disconnect = exchange.flag("disconnect") || force;
+    // The only session of an incomplete clone is that of its copy.
+    boolean disconnect = exchange.flag("disconnect") || force || volume.isBeingCopied();
     deletionGuard.check(volume, disconnect, withSnapshots || keepSnapshots);
     boolean hasSnapshots = keepSnapshots && !lineageLookup.of(volume).snapshotsOf(volume).isEmpty();
     deletions.delete(volume, exchange.flag("now"), hasSnapshots, disconnect);

@@ -421,6 +421,25 @@ public final class Snapshots implements AutoCloseable {
         });
   }
 
+  /** All that a snapshot holds, from an offset on. It is found by number, as names may change. */
+  public ChangedRanges changes(VolumeId id, long number, long offset) {
+    return RetryableSnapshotException.overcome(
+        PATIENCE,
+        "the snapshot's data can't be listed",
+        () -> {
+          Lineage lineage = lineages.read(id);
+          Point point =
+              lineage
+                  .point(number)
+                  .filter(found -> found.state() == Point.State.READY)
+                  .orElseThrow(
+                      () ->
+                          new LineageException(
+                              LineageException.Reason.NOT_FOUND, "the snapshot was deleted"));
+          return surveys.changes(lineage, null, number, point.sizeBytes(), offset);
+        });
+  }
+
   /** As {@link #changes}, up to a volume as it is now. Writes under way may be missed. */
   public ChangedRanges changesUntilNow(@Nullable SnapshotName since, Volume volume, long offset) {
     return RetryableSnapshotException.overcome(

@@ -67,7 +67,7 @@ public final class Trash {
    * @return the volume, if it still has a record
    */
   public Optional<Volume> delete(Volume volume, boolean isFinal, boolean keepsSnapshots) {
-    boolean bypasses = isFinal || retention.isZero();
+    boolean bypasses = isFinal || retention.isZero() || volume.isBeingCopied();
     if (volume.isDeleted() || (bypasses && !keepsSnapshots)) {
       return end(volume, keepsSnapshots);
     }

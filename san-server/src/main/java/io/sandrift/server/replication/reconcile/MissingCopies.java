@@ -19,9 +19,13 @@ import java.util.Set;
 record MissingCopies(
     VolumeId volume, List<ReplicaBuilder.Wish> wishes, Set<ServerId> candidates, long bytes) {
 
-  /** The volume with the fewest copies first, and then the one that is whole soonest. */
+  /**
+   * The volume with the fewest copies first, and then the one that is whole soonest. The trash
+   * comes last.
+   */
   static final Comparator<MissingCopies> BY_NEED =
-      Comparator.<MissingCopies>comparingInt(
+      Comparator.comparing((MissingCopies each) -> each.wishes.get(0).volume().isInTrash())
+          .thenComparingInt(
               each -> each.wishes.stream().mapToInt(ReplicaBuilder.Wish::copies).min().orElse(0))
           .thenComparingLong(MissingCopies::bytes);
 

@@ -23,7 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Begins new replicas: those of partitions with the fewest copies first. Used by one thread. */
+/**
+ * Begins new replicas: those of partitions with the fewest copies first, and those of the trash
+ * last. Used by one thread.
+ */
 final class ReplicaBuilder {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaBuilder.class);
@@ -121,7 +124,9 @@ final class ReplicaBuilder {
     underWay.forEach(build -> leaving.add(build.wish().transfer()));
     List<Build> chosen = new ArrayList<>();
     Comparator<Wish> byNeed =
-        Comparator.comparingInt(Wish::copies).thenComparing(wish -> wish.step().cause());
+        Comparator.comparing((Wish wish) -> wish.volume().isInTrash())
+            .thenComparingInt(Wish::copies)
+            .thenComparing(wish -> wish.step().cause());
     for (Wish wish : wishes.stream().sorted(byNeed).toList()) {
       Optional<ServerId> to = destination(wish);
       if (to.isPresent()

@@ -419,7 +419,7 @@ class AdminServerTest {
     // Said only of incomplete figures, of deleted volumes, and of clones and their relatives.
     names.removeAll(List.of("missing", "deleted", "from", "origin", "relatives", "countedAt"));
     // Added by features that only a whole server has.
-    names.removeAll(List.of("limits", "use", "warnings", "import"));
+    names.removeAll(List.of("limits", "use", "warnings", "import", "copy"));
     assertThat(names).containsExactlyInAnyOrderElementsOf(fields);
   }
 
@@ -512,7 +512,7 @@ class AdminServerTest {
                 new PeerQuestions(peers),
                 Duration.ofMinutes(15)),
             new LineageLookup(volumes, Lineage::plain, List::of),
-            (from, snapshot, spec, id) -> {
+            (from, spec, id, isIndependent) -> {
               throw new AssertionError("there is no snapshot to clone");
             },
             (snapshot, override) -> {},

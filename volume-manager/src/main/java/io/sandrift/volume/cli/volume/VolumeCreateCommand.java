@@ -12,12 +12,16 @@ import io.sandrift.volume.cli.CommandFailure;
 import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.LabelArguments;
 import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.OutputFormat;
 import io.sandrift.volume.cli.OutputOption;
 import io.sandrift.volume.cli.Warnings;
 import io.sandrift.volume.cli.snapshot.SnapshotArgument;
 import io.sandrift.volume.cli.snapshot.SnapshotCommand;
+import io.sandrift.volume.text.Visible;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -56,6 +60,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  sandrift volume create scratch --size 10GiB --open",
       "  sandrift volume create test --from db:monday",
+      "  sandrift volume create archive --from db --independent --replicas 3",
       "  sandrift volume create ledger --size 100GiB --replicas 3 --min-in-sync 2",
       "  sandrift volume create db.prod --size 2TiB --block-size 4096 --service-class gold"
     })
@@ -76,6 +81,12 @@ final class VolumeCreateCommand implements Runnable {
           "Make it a clone of this snapshot, or of this volume as it is now. Without, --size is needed.")
   private @Nullable String from;
 
+  @Option(
+      names = "--independent",
+      description =
+          "With --from: the servers copy the data, so the clone shares nothing, and may have other replicas and partitions. Waits for the copy, which goes on if you stop waiting.")
+  private boolean isIndependent;
+
   @Option(names = "--open", description = "Let every initiator mount it.")
   private boolean open;
 
@@ -92,9 +103,30 @@ final class VolumeCreateCommand implements Runnable {
   @Override
   public void run() {
     AdminClient server = admin.connect();
-    JsonNode created = server.post(ApiPaths.VOLUMES, request(server));
+    JsonNode begun = server.post(ApiPaths.VOLUMES, request(server));
+    JsonNode created = awaitCopy(server, begun);
     output.format().print(spec.commandLine().getOut(), created, () -> VolumeViews.one(created));
-    Warnings.tell(created, output.format(), spec.commandLine().getErr());
+    Warnings.tell(begun, output.format(), spec.commandLine().getErr());
+  }
+
+  /** Watches the volume and not its operation, which a platform's token may not see. */
+  private JsonNode awaitCopy(AdminClient server, JsonNode begun) {
+    JsonNode volume = begun;
+    String told = "";
+    while (volume.has("copy")) {
+      String detail = Visible.line(volume.at("/copy/detail").asText());
+      if (volume.at("/copy/state").asText().equals("failed")) {
+        throw new CommandFailure(ExitCode.FAILURE, detail);
+      }
+      if (!detail.equals(told) && output.format() == OutputFormat.table) {
+        spec.commandLine().getErr().println(detail);
+        spec.commandLine().getErr().flush();
+        told = detail;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+      volume = server.get(ApiPaths.VOLUMES + "/" + name);
+    }
+    return volume;
   }
 
   private ObjectNode request(AdminClient server) {
@@ -110,6 +142,9 @@ final class VolumeCreateCommand implements Runnable {
       check(name, request, request.path("blockBytes").asInt(usualBlockBytes(server)));
     }
     request.put("name", name.value());
+    if (isIndependent) {
+      request.put("independent", true);
+    }
     if (from != null) {
       request.put("from", from);
     }

@@ -32,7 +32,9 @@ final class VolumeViews {
         volume.path("online").asBoolean() ? "yes" : "no",
         volume.path("sessions").asText(),
         copies(volume.path("redundancy")),
-        volume.has("import") ? "incomplete" : volume.at("/redundancy/state").asText("-"),
+        volume.has("import") || volume.has("copy")
+            ? "incomplete"
+            : volume.at("/redundancy/state").asText("-"),
         volume.path("urls").path(0).asText("-"),
         LabelArguments.shown(volume)
       };
@@ -55,6 +57,10 @@ final class VolumeViews {
     }
     if (!volume.path(Labels.FIELD).isEmpty()) {
       table.row("Labels", LabelArguments.shown(volume));
+    }
+    if (volume.has("copy")) {
+      table.row(
+          "Content", "incomplete, and closed to hosts: " + volume.at("/copy/detail").asText());
     }
     if (volume.has("deleted")) {
       table.row("Deleted", volume.path("deleted").asText());
@@ -103,6 +109,9 @@ final class VolumeViews {
     }
     if (volume.has("origin")) {
       pairs.row("Clone of", volume.at("/origin/name").asText(formerOrigin(volume)));
+    }
+    if (volume.has("from") && !volume.has("origin")) {
+      pairs.row("Copy of", volume.path("from").asText());
     }
     if (volume.has("relatives")) {
       pairs.row("Relatives", relatives(volume) + "; they share their space and their servers");

@@ -112,22 +112,23 @@ export const rollBack = {
     const { sessions, snapshots } = await getVolume(volume);
     return {
       title: `Roll ${volume} back to ${name}`,
-      fields: [forceField()],
-      plan: ({ force }) => ({
+      fields: [checkField("drop", "Don't keep the present state"), forceField()],
+      plan: ({ force, drop }) => ({
         numbers: [
           ["Data as of", "now", `${time(taken)}, ${ago(taken)}`],
           ["Sessions", sessions, 0],
-          ["Snapshots", snapshots, snapshots + 1],
+          ["Snapshots", snapshots, drop ? snapshots : snapshots + 1],
         ],
-        notes: ["The present state is kept as a snapshot. Newer snapshots stay."],
+        notes: [!drop && "The present state is kept as a snapshot.", "Newer snapshots stay."],
         warnings: [
+          drop && "What was written since the last snapshot is lost.",
           sessions > 0 &&
             "Log its hosts out first. One that comes back with its file system still mounted will damage it.",
         ],
-        command: ["snapshot", "rollback", name, { force }],
+        command: ["snapshot", "rollback", name, { force, "no-keep": drop }],
         async run() {
-          const { before } = await send("POST", withQuery(`${pathOf(name)}/rollback`, { force }));
-          return { text: `${volume} is rolled back. ${before.name} holds the state before.` };
+          const { before } = await send("POST", withQuery(`${pathOf(name)}/rollback`, { force, keep: drop && "false" }));
+          return { text: `${volume} is rolled back.${before ? ` ${before.name} holds the state before.` : ""}` };
         },
       }),
     };

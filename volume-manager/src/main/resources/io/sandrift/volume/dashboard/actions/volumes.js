@@ -1,4 +1,4 @@
-// Create, clone, grow, replicate and delete volumes.
+// Create, clone, grow and replicate volumes.
 import { get, send, withQuery } from "../data/api.js";
 import { classNames, usedBytesOf } from "../data/cluster.js";
 import { hasRole } from "../data/connection.js";
@@ -15,7 +15,7 @@ const SIZE_RANGE = [2 ** 20, 2 ** 46];
 export const getVolume = (name) => get(`/v1/volumes/${name}`);
 
 /** What promising so many more bytes, or fewer, means for the cluster's space. */
-async function promising(bytes) {
+export async function promising(bytes) {
   const addBytes = Math.max(0, bytes);
   const { promisedBytes, capacityBytes, warnings } = await get(withQuery("/v1/capacity", { addBytes }));
   const before = promisedBytes - addBytes;
@@ -94,29 +94,53 @@ export const createVolume = {
   }),
 };
 
+/** `source` is a snapshot or a volume. */
+async function cloneForm(source, parent, suggested) {
+  const { promised, warnings } = await promising(source.sizeBytes * parent.replicas);
+  return {
+    title: `Clone ${source.name}`,
+    fields: [
+      nameField(suggested),
+      await classField(parent.serviceClass),
+      checkField("independent", "Copy the data, so that it shares nothing"),
+    ],
+    plan: ({ name, serviceClass, independent }) => ({
+      numbers: [source.clones && !independent && ["Clones", source.clones.length, source.clones.length + 1], promised],
+      warnings,
+      notes: [
+        independent
+          ? "The servers copy the data in the background. It can be mounted when they are done."
+          : "The clone is writable at once, and shares its origin's space.",
+        "It has its own access list.",
+      ],
+      command: [
+        "volume",
+        "create",
+        name,
+        { from: source.name, "service-class": serviceClass !== parent.serviceClass && serviceClass, independent },
+      ],
+      run: () => create({ name, from: source.name, serviceClass, ...(independent && { independent }) }),
+    }),
+  };
+}
+
 export const cloneSnapshot = {
   id: "clone",
   label: "Clone",
   role: "operator",
   async open(snapshot) {
-    const parent = await getVolume(snapshot.volume);
-    const { promised, warnings } = await promising(snapshot.sizeBytes * parent.replicas);
-    return {
-      title: `Clone ${snapshot.name}`,
-      fields: [nameField(snapshot.name.replace(":", "-")), await classField(parent.serviceClass)],
-      plan: ({ name, serviceClass }) => ({
-        numbers: [["Clones", snapshot.clones.length, snapshot.clones.length + 1], promised],
-        warnings,
-        notes: ["The clone is writable at once, and shares the snapshot's space. It has its own access list."],
-        command: [
-          "volume",
-          "create",
-          name,
-          { from: snapshot.name, "service-class": serviceClass !== parent.serviceClass && serviceClass },
-        ],
-        run: () => create({ name, from: snapshot.name, serviceClass }),
-      }),
-    };
+    const [volume] = (snapshot.reservedName ?? snapshot.name).split(":");
+    return cloneForm(snapshot, await getVolume(volume), snapshot.name.replace(/(~\w+)?:/, "-"));
+  },
+};
+
+export const cloneVolume = {
+  id: "clone-volume",
+  label: "Clone",
+  role: "operator",
+  async open(name) {
+    const volume = await getVolume(name);
+    return cloneForm(volume, volume, `${name}-clone`);
   },
 };
 
@@ -238,46 +262,6 @@ export const setReplicas = {
           },
         };
       },
-    };
-  },
-};
-
-export const deleteVolume = {
-  id: "delete-volume",
-  label: "Delete",
-  role: "admin",
-  isDangerous: true,
-  async open(name) {
-    const volume = await getVolume(name);
-    const { promised } = await promising(-volume.sizeBytes * volume.replicas);
-    const mayBeMounted = Boolean(volume.sessions || volume.missing);
-    return {
-      title: `Delete ${name}`,
-      fields: [
-        textField("typed", `Type “${name}” to confirm`, { isOptional: true }),
-        volume.snapshots > 0 && checkField("withSnapshots", `Delete its ${many(volume.snapshots, "snapshot")} too`),
-        (mayBeMounted || volume.snapshots > 0) && checkField("disconnect", "Cut off hosts that have it mounted"),
-      ],
-      plan: ({ typed, withSnapshots, disconnect }) => ({
-        numbers: [
-          !volume.relatives && ["Used by all copies", size(volume.allocatedBytes), size(0)],
-          ["Sessions", volume.sessions, 0],
-          ["Snapshots", volume.snapshots, 0],
-          promised,
-        ],
-        warnings: ["All its data are deleted. This can't be undone.", volume.missing],
-        notes: [volume.relatives && "Related volumes stay, and keep the data that they share with it."],
-        obstacle:
-          (typed !== name && "Type the volume's name to confirm.") ||
-          (volume.snapshots > 0 && !withSnapshots && "It has snapshots. Tick the box to delete them too.") ||
-          (mayBeMounted && !disconnect && "It may be in use. Unmount it, or tick the box to cut its hosts off."),
-        command: ["volume", "delete", name, { yes: true, "with-snapshots": withSnapshots, disconnect }],
-        async run() {
-          await send("DELETE", withQuery(`/v1/volumes/${name}`, { withSnapshots, disconnect }));
-          const freed = !volume.relatives && `${size(volume.allocatedBytes)} is freed in the background.`;
-          return { text: `Volume ${name} is deleted.`, notes: [freed], leaveTo: "#/volumes" };
-        },
-      }),
     };
   },
 };

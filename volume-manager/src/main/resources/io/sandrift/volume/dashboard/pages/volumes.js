@@ -5,7 +5,7 @@ import { withQuery } from "../data/api.js";
 import { classNames, readCluster, readPolicies, serverIds, usedBytesOf } from "../data/cluster.js";
 import { isNotFound, read } from "../data/queries.js";
 import { route } from "../data/route.js";
-import { limitMeter, volumeBadges } from "../parts/volumes.js";
+import { labelLinks, limitMeter, volumeBadges } from "../parts/volumes.js";
 import { colourOf } from "../ui/colours.js";
 import { box, make } from "../ui/dom.js";
 import { count, rate, setRate, size } from "../ui/format.js";
@@ -54,9 +54,11 @@ const COLUMNS = [
   column("Map", spread, { kind: "wide" }),
 ];
 
+const LABELS = column("Labels", labelLinks, { kind: "wide" });
+
 export function volumesPage() {
-  const { search, state, server, class: serviceClass, sort = "name" } = route().query;
-  const filters = { search, state, server, class: serviceClass };
+  const { search, state, server, label, class: serviceClass, sort = "name" } = route().query;
+  const filters = { search, state, server, label, class: serviceClass };
   const list = read(withQuery("/v1/volumes", { ...filters, sort, ...pageWindow() }), ["volumes", "maps", "sessions"], {
     slot: "volumes",
   });
@@ -75,10 +77,11 @@ export function volumesPage() {
         filter("state", "State", { "": "Any state", ...asChoices(states) }),
         filter("class", "Service class", { "": "Any class", ...asChoices(classNames(readPolicies())) }),
         filter("server", "Server", { "": "Any server", ...asChoices(serverIds()) }),
+        label && filter("label", "Label", { "": "Any label", ...asChoices([label]) }),
       ),
       isNotFound("volumes")
         ? none
-        : table(COLUMNS, list?.volumes, { key: (volume) => volume.name, sorted: sort, none }),
+        : table([...COLUMNS, list?.volumes.some(labelLinks) && LABELS], list?.volumes, { key: (volume) => volume.name, sorted: sort, none }),
       pager(list?.total),
     ),
   ];

@@ -1,8 +1,9 @@
 // One volume: its head, and the tab that the address names.
 import { actionButton } from "../../actions/dialog.js";
 import { giveUpImport } from "../../actions/imports.js";
+import { deleteVolume, protectVolume, renameVolume, unprotectVolume } from "../../actions/life.js";
 import { takeSnapshot } from "../../actions/snapshots.js";
-import { deleteVolume, growVolume } from "../../actions/volumes.js";
+import { cloneVolume, growVolume } from "../../actions/volumes.js";
 import { hasRole } from "../../data/connection.js";
 import { isNotFound, read } from "../../data/queries.js";
 import { eventLog } from "../../parts/events.js";
@@ -31,6 +32,11 @@ function importNotice({ name, import: { source, began } }) {
   );
 }
 
+const actionsOf = (volume) =>
+  volume.copy
+    ? [deleteVolume]
+    : [growVolume, takeSnapshot, cloneVolume, renameVolume, volume.protected ? [unprotectVolume] : [protectVolume, deleteVolume]].flat();
+
 export function volumePage(name, tab = "") {
   const path = `/v1/volumes/${name.toLowerCase()}`;
   const volume = read(path, ["volumes", "maps", "snapshots", "sessions"], { seconds: tab ? 10 : 2 });
@@ -47,10 +53,11 @@ export function volumePage(name, tab = "") {
       badges: volumeBadges(volume),
       actions: [
         whyButton(),
-        [growVolume, takeSnapshot, deleteVolume].map((action) => actionButton(action, volume.name)),
+        actionsOf(volume).map((action) => actionButton(action, volume.name)),
       ],
     }),
     volume.import && importNotice(volume),
+    volume.copy && notice("warn", "This volume is closed to hosts until its copy is complete.", soft(volume.copy.detail)),
     tabs(`#/volumes/${volume.name}`, titles, tab),
     whyPanel(volume.name),
     drawTab(volume),

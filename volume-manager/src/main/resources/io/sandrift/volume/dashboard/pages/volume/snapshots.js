@@ -1,5 +1,6 @@
 // A volume's snapshots on a time line and in a table, the chosen one with its actions, and the schedules.
 import { actionButton } from "../../actions/dialog.js";
+import { labelSnapshot } from "../../actions/life.js";
 import {
   addSchedule,
   deleteSnapshot,
@@ -96,7 +97,9 @@ function listPanel(snapshots, current) {
 }
 
 function detailsPanel(snapshot, earlier) {
-  const actions = [cloneSnapshot, snapshot.published ? unpublishSnapshot : publishSnapshot, rollBack, deleteSnapshot];
+  const publishing = snapshot.published ? unpublishSnapshot : publishSnapshot;
+  const actions = [cloneSnapshot, publishing, labelSnapshot, rollBack, deleteSnapshot];
+  const labels = Object.entries(snapshot.labels).map(([key, value]) => badge(`${key}=${value}`));
   return panel(
     snapshot.name,
     actions.map((action) => actionButton(action, snapshot)),
@@ -106,6 +109,7 @@ function detailsPanel(snapshot, earlier) {
       "Deleting it frees": size(snapshot.ownBytes),
       Shared: size(snapshot.sharedBytes),
       "Sizes are missing": snapshot.missing,
+      Labels: labels.length > 0 && row(labels),
       Schedule: snapshot.schedule && `every ${snapshot.schedule}`,
       Clones: snapshot.clones.length > 0 && row(snapshot.clones.map(volumeLink)),
     }),

@@ -1,9 +1,10 @@
 // A volume's use beside its limits, its properties, and how to mount it.
 import { actionButton } from "../../actions/dialog.js";
+import { labelVolume } from "../../actions/life.js";
 import { describeLimits, limitVolume } from "../../actions/limits.js";
 import { setClass } from "../../actions/volumes.js";
 import { usedBytesOf } from "../../data/cluster.js";
-import { limitMeter } from "../../parts/volumes.js";
+import { labelLinks, limitMeter } from "../../parts/volumes.js";
 import { box } from "../../ui/dom.js";
 import { count, many, micros, percent, rate, setRate, size } from "../../ui/format.js";
 import {
@@ -56,13 +57,15 @@ function propertiesPanel(volume) {
   const { origin, relatives } = volume;
   return panel(
     "Properties",
-    actionButton(setClass, volume.name),
+    [labelVolume, setClass].map((action) => actionButton(action, volume.name)),
     facts({
       Size: `${size(volume.sizeBytes)}, in blocks of ${size(volume.blockBytes)}`,
       Replicas: volume.redundancy?.summary ?? volume.replicas,
       "Service class": link("#/classes", volume.serviceClass),
+      Labels: labelLinks(volume),
       Snapshots: volume.snapshots,
-      "Clone of": origin && (origin.name ? volumeLink(origin.name) : "a deleted snapshot"),
+      "Clone of": origin && (origin.name ? volumeLink(origin.name) : (volume.from ?? "a deleted snapshot")),
+      "Copy of": !origin && volume.from,
       "Shares data with":
         relatives &&
         row(

@@ -1,0 +1,163 @@
+package io.sandrift.server.admin.volumes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.Operation;
+import io.sandrift.server.admin.http.OperationSource;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.hosting.VolumeCopies;
+import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.volume.catalog.PendingCopy;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.LineageException;
+import io.sandrift.volume.lineage.Point;
+import io.sandrift.volume.lineage.SnapshotName;
+import io.sandrift.volume.mirror.CatalogMirror;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Makes clones of both kinds, and reports the copies of independent ones as operations. Blocks. */
+public final class Clones implements VolumeCreation.Cloning, OperationSource {
+  private static final String KIND = "clone";
+
+  /** How long a completed copy stays among the operations, counted from its start. */
+  private static final Duration LISTED = Duration.ofDays(7);
+
+  private final Snapshots snapshots;
+  private final ZooKeeperVolumeCatalog catalog;
+  private final CatalogMirror mirror;
+  private final OlderServers older;
+  private final Consumer<Volume> roomCheck;
+  private final InstantSource clock;
+
+  /**
+   * @param roomCheck throws if the volume's servers have no room for a snapshot
+   */
+  public Clones(
+      Snapshots snapshots,
+      ZooKeeperVolumeCatalog catalog,
+      CatalogMirror mirror,
+      OlderServers older,
+      Consumer<Volume> roomCheck,
+      InstantSource clock) {
+    this.snapshots = snapshots;
+    this.catalog = catalog;
+    this.mirror = mirror;
+    this.older = older;
+    this.roomCheck = roomCheck;
+    this.clock = clock;
+  }
+
+  @Override
+  public VolumeCatalog.Creation make(
+      VolumeCreation.Source from, VolumeSpec spec, VolumeId id, boolean isIndependent) {
+    Point snapshot = from.snapshot();
+    VolumeName parent = from.volume().name();
+    if (!isIndependent) {
+      return snapshots.clone(parent, snapshot == null ? null : snapshot.name(), spec, id);
+    }
+    older.requireNone("clones can't be independent");
+    if (snapshot != null) {
+      return catalog.create(
+          spec, id, new SnapshotName(parent, snapshot.name()).toString(), copyOf(from, snapshot));
+    }
+    SnapshotName own = new SnapshotName(parent, "clone-" + id);
+    Point taken = snapshots.take(List.of(own), "", roomCheck).get(0);
+    VolumeCatalog.Creation creation = null;
+    try {
+      if (taken.sizeBytes() > spec.live().sizeBytes()) {
+        throw new LineageException(
+            LineageException.Reason.BUSY, "volume '" + parent + "' has just grown; repeat");
+      }
+      creation = catalog.create(spec, id, parent.value(), copyOf(from, taken));
+      return creation;
+    } finally {
+      if (creation == null || !creation.created()) {
+        snapshots.delete(own);
+      }
+    }
+  }
+
+  private static PendingCopy copyOf(VolumeCreation.Source from, Point snapshot) {
+    return PendingCopy.of(
+        from.volume().lineage(), snapshot.number(), snapshot.sizeBytes(), from.snapshot() == null);
+  }
+
+  static String operationOf(Volume clone) {
+    return KIND + "-" + clone.id();
+  }
+
+  /** Adds the field {@code copy} to other fields of the volumes that are being copied. */
+  public Function<Volume, ObjectNode> addedTo(Function<Volume, ObjectNode> others) {
+    return volume ->
+        volume.isBeingCopied()
+            ? others.apply(volume).set("copy", operation(volume).view())
+            : others.apply(volume);
+  }
+
+  @Override
+  public String kind() {
+    return KIND;
+  }
+
+  @Override
+  public Known list() {
+    mirror.catchUp();
+    Instant since = clock.instant().minus(LISTED);
+    return Known.all(
+        mirror.volumes().stream()
+            .filter(
+                volume ->
+                    !volume.isClone() && !volume.isDeleted() && !volume.status().origin().isEmpty())
+            .filter(volume -> volume.isBeingCopied() || volume.created().isAfter(since))
+            .map(this::operation)
+            .toList());
+  }
+
+  private Operation operation(Volume clone) {
+    PendingCopy copy = clone.status().copy();
+    String from = Views.origin(clone);
+    if (copy == null) {
+      return operation(clone, Operation.State.DONE, 1, "copied from " + from);
+    }
+    double progress = (double) copy.copiedBytes() / copy.sizeBytes();
+    if (!copy.hasCopiedAll() && VolumeCopies.sourceOf(copy, mirror).isEmpty()) {
+      return operation(
+          clone,
+          Operation.State.FAILED,
+          progress,
+          "%s was deleted before it was copied; delete volume '%s'".formatted(from, clone.name()));
+    }
+    String words = "%.0f %% of %s copied".formatted(Math.floor(100 * progress), from);
+    return copy.trouble().isEmpty()
+        ? operation(clone, Operation.State.RUNNING, progress, words)
+        : operation(
+            clone,
+            Operation.State.PAUSED,
+            progress,
+            words + "; it will be tried again: " + copy.trouble());
+  }
+
+  private static Operation operation(
+      Volume clone, Operation.State state, double progress, String detail) {
+    return new Operation(
+        operationOf(clone),
+        clone.name().value(),
+        state,
+        progress,
+        detail,
+        "",
+        clone.created(),
+        null,
+        Map.of("volume", "/v1/volumes/" + clone.name()));
+  }
+}

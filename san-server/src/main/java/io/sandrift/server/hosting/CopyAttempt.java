@@ -1,0 +1,171 @@
+package io.sandrift.server.hosting;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.sandrift.server.block.IoCompletion;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.StripedDevice;
+import io.sandrift.server.block.WriteLease;
+import io.sandrift.server.hosting.snapshot.ChangedRanges;
+import io.sandrift.server.net.Trace;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.PendingCopy;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeTransitions;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * Copies a part of a snapshot into an independent clone, for a few seconds. Used once; blocks.
+ *
+ * <p>A server that hangs and wakes must never write into a clone that another has completed. So an
+ * attempt first enters its number in the clone's record, then logs in under the one name that all
+ * attempts share, and writes only if the record still has its number. The attempt that completes
+ * the clone therefore has the newest login of all that write, and has fenced the others.
+ */
+final class CopyAttempt {
+  private static final String NEXUS = "independent-clone";
+  private static final Duration TURN = Duration.ofSeconds(5);
+  private static final int CHUNK_BYTES = 4 << 20;
+  private static final Duration OPEN_LIMIT = Duration.ofSeconds(20);
+
+  private final Hosting hosting;
+  private final VolumeTransitions transitions;
+  private final EventLoop loop;
+  private final Volume clone;
+  private final long number = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+  CopyAttempt(Hosting hosting, VolumeTransitions transitions, EventLoop loop, Volume clone) {
+    this.hosting = hosting;
+    this.transitions = transitions;
+    this.loop = loop;
+    this.clone = clone;
+  }
+
+  /**
+   * Returns the copy as far as it has come.
+   *
+   * @param ranges gives the snapshot's data from an offset on
+   * @throws CatalogException if a server or ZooKeeper fails, or another attempt has taken over
+   */
+  PendingCopy run(LongFunction<ChangedRanges> ranges, BooleanSupplier isStopping) {
+    transitions.changeCopy(clone, copy -> copy.claimedBy(number));
+    OpenLun.NexusDevice to =
+        await(
+            hosting
+                .openVolume(clone.id())
+                .thenCompose(lun -> lun.open(NEXUS, WriteLease.NONE, Trace.NONE, loop, () -> {})),
+            OpenLun.NexusDevice::release);
+    try {
+      // A write, since a read may come from a member of the ensemble that lags behind.
+      PendingCopy copy = update(number, each -> each.claimedBy(-number));
+      long end = System.nanoTime() + TURN.toNanos();
+      long reached =
+          copyFrom(
+              copy,
+              to.device(),
+              ranges,
+              () -> isStopping.getAsBoolean() || System.nanoTime() - end > 0);
+      perform("flushed", to.device()::flush);
+      return update(-number, each -> each.at(reached));
+    } finally {
+      loop.execute(to.release());
+    }
+  }
+
+  /** An answer that was lost makes the change run again on its own result, which is no takeover. */
+  private PendingCopy update(long expected, UnaryOperator<PendingCopy> change) {
+    Volume updated =
+        transitions.changeCopy(
+            clone,
+            copy -> {
+              if (copy.attempt() != expected && copy.attempt() != -number) {
+                throw new CatalogException("another server has taken the copy over");
+              }
+              return change.apply(copy);
+            });
+    return Objects.requireNonNull(updated.status().copy());
+  }
+
+  private long copyFrom(
+      PendingCopy copy,
+      StripedDevice to,
+      LongFunction<ChangedRanges> ranges,
+      BooleanSupplier isOver) {
+    OpenLineage source = await(hosting.openLineage(copy.lineage()), lineage -> () -> {});
+    source.catchUp();
+    OpenLineage.Way way =
+        await(
+            source.openFirst(NEXUS + "/" + number, copy.point(), WriteLease.NONE, loop),
+            OpenLineage.Way::release);
+    ByteBuf chunk = PooledByteBufAllocator.DEFAULT.directBuffer(CHUNK_BYTES, CHUNK_BYTES);
+    try {
+      StripedDevice from =
+          StripedDevice.unrouted(source.layout(), copy.sizeBytes()).readOnly().by(way.route());
+      for (long offset = copy.copiedBytes(); offset >= 0; ) {
+        ChangedRanges page = ranges.apply(offset);
+        for (ChangedRanges.Range range : page.ranges()) {
+          long end = range.offset() + range.length();
+          for (long at = range.offset(); at < end && !range.isZero(); at += CHUNK_BYTES) {
+            int size = (int) Math.min(CHUNK_BYTES, end - at);
+            transfer(from, to, at, chunk, size);
+            if (isOver.getAsBoolean()) {
+              return at + size;
+            }
+          }
+        }
+        offset = page.next();
+      }
+      return copy.sizeBytes();
+    } finally {
+      chunk.release();
+      loop.execute(way.release());
+    }
+  }
+
+  private void transfer(
+      StripedDevice from, StripedDevice to, long offset, ByteBuf chunk, int size) {
+    perform("read", done -> from.read(offset, chunk, 0, size, done));
+    perform("written", done -> to.write(offset, chunk, 0, size, done));
+  }
+
+  /**
+   * Has no time limit of its own: a route ends every request, and the buffer is in use until then.
+   */
+  private void perform(String verb, Consumer<IoCompletion> request) {
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    request.accept(ended::complete);
+    IoStatus status = ended.join();
+    if (status != IoStatus.OK) {
+      throw new CatalogException(
+          switch (status) {
+            case NO_SPACE -> "a server is full; delete something, or add space";
+            case MEDIUM_ERROR ->
+                "data can't be " + verb + ", since a disk is damaged; see 'sandrift store scrub'";
+            default -> "data can't be " + verb + " now; see 'sandrift cluster status'";
+          });
+    }
+  }
+
+  /**
+   * @param release ends what opens after the time limit
+   */
+  private <T> T await(CompletableFuture<T> opening, Function<T, Runnable> release) {
+    try {
+      return opening.copy().orTimeout(OPEN_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      opening.thenAccept(late -> loop.execute(release.apply(late)));
+      throw new CatalogException("the volumes can't be opened now (" + e.getCause() + ")", e);
+    }
+  }
+}
