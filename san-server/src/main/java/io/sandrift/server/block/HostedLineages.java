@@ -1,7 +1,9 @@
 package io.sandrift.server.block;
 
+import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,4 +44,7 @@ public interface HostedLineages {
   default long trashBytes() {
     return 0;
   }
+
+  /** Has the trash give way at servers that lack room for copies. Doesn't block. */
+  default void askForSpace(Collection<ServerId> servers) {}
 }

@@ -47,6 +47,7 @@ import io.sandrift.server.admin.snapshots.SnapshotSizes;
 import io.sandrift.server.admin.snapshots.SnapshotsResource;
 import io.sandrift.server.admin.volumes.AccessResource;
 import io.sandrift.server.admin.volumes.AttachmentsResource;
+import io.sandrift.server.admin.volumes.Clones;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LimitsResource;
 import io.sandrift.server.admin.volumes.LineageLookup;
@@ -67,6 +68,7 @@ import io.sandrift.server.admin.volumes.VolumesResource;
 import io.sandrift.server.admin.volumes.WhyResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.hosting.VolumeCopies;
 import io.sandrift.server.hosting.catalog.ClusterIdentity;
 import io.sandrift.server.hosting.catalog.recovery.CheckWaiver;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -87,6 +89,7 @@ import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeTransitions;
+import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
 import io.sandrift.volume.partition.PartitionMaps;
@@ -229,6 +232,24 @@ record AdminStage(
             storage.zookeeper(),
             status::members,
             id -> distribution.isDraining(id) && volumes.online().areAllAwayFrom(id));
+    Clones clones =
+        new Clones(
+            snapshots,
+            new ZooKeeperVolumeCatalog(storage.zookeeper(), clock),
+            mirror,
+            older,
+            room::require,
+            clock);
+    parts
+        .add(
+            new VolumeCopies(
+                volumes.hosting(),
+                mirror,
+                snapshots,
+                transitions,
+                cluster.portals().server().eventLoops().next(),
+                () -> cluster.membership().isFirst(storage.self())))
+        .start();
     VolumesResource volumesResource =
         new VolumesResource(
                 catalog,
@@ -239,7 +260,7 @@ record AdminStage(
                 admission,
                 redundancies,
                 lineageLookup,
-                snapshots::clone,
+                clones,
                 mounts::requireNone,
                 new ServiceClasses(
                     mirror::volumes,
@@ -252,7 +273,7 @@ record AdminStage(
                                 .toList())),
                 quotas,
                 new VolumeDeletions(volumes.trash(), older, volumes.hosting(), volumes.access()))
-            .showing(all -> imports.addedTo(use.fieldsOf(all)))
+            .showing(all -> clones.addedTo(imports.addedTo(use.fieldsOf(all))))
             .warningOf(history::warnings);
     List<AdminResource> resources =
         List.of(
@@ -307,7 +328,7 @@ record AdminStage(
                 () -> Space.total(history.capacity().servers().values(), 0).freeBytes(),
                 clusterId,
                 link),
-            new OperationsResource(repartitioner, distribution, removal, moves),
+            new OperationsResource(repartitioner, distribution, removal, moves, clones),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(
                 history.trends(), storage.self(), history::keepers, questions, clock),

@@ -14,6 +14,7 @@ import { repartitionPage } from "./pages/repartition.js";
 import { serverPage, serversPage } from "./pages/servers.js";
 import { sessionPage, sessionsPage } from "./pages/sessions.js";
 import { signInPage } from "./pages/sign-in.js";
+import { trashPage } from "./pages/trash.js";
 import { trendsPage } from "./pages/trends.js";
 import { usersPage } from "./pages/users.js";
 import { volumePage } from "./pages/volume/page.js";
@@ -26,6 +27,7 @@ import { link, loading, notAllowed, notFound } from "./ui/widgets.js";
 const SECTIONS = new Map([
   ["", { title: "Overview", page: overviewPage }],
   ["volumes", { title: "Volumes", page: volumesPage, one: volumePage }],
+  ["trash", { title: "Trash", page: trashPage }],
   ["sessions", { title: "Sessions", page: sessionsPage, one: sessionPage }],
   ["servers", { title: "Servers", page: serversPage, one: serverPage }],
   ["load", { title: "Load", page: loadPage }],

@@ -27,10 +27,15 @@ public final class OperationsResource implements AdminResource {
       Repartitioner repartitioner,
       Distribution distribution,
       ServerRemoval removal,
-      MoveOperations moves) {
+      MoveOperations moves,
+      OperationSource clones) {
     this.sources =
         List.of(
-            new PlanOperations(repartitioner), new DrainOperations(distribution), removal, moves);
+            new PlanOperations(repartitioner),
+            new DrainOperations(distribution),
+            removal,
+            moves,
+            clones);
   }
 
   @Override

@@ -59,6 +59,7 @@ public final class Problem extends RuntimeException {
     return switch (refusal.reason()) {
       case GONE -> new Problem(404, detail);
       case DELETED -> new Problem(409, "volume-deleted", detail);
+      case INCOMPLETE -> new Problem(409, "volume-incomplete", detail);
       case PROTECTED -> new Problem(409, "volume-protected", detail);
       case NAME_TAKEN -> new Problem(409, "volume-exists", detail);
     };

@@ -128,6 +128,12 @@ final class Reconciliation {
     orders.tell(round.statuses);
     dropWhatCannotFit(round);
     control.noteWithoutRoom(round.withoutRoom);
+    round.withoutRoom.forEach(
+        (id, full) -> {
+          if (!Objects.requireNonNull(known.get(id)).spec().isInTrash()) {
+            volumes.askForSpace(full);
+          }
+        });
     warnOfRoom(round);
     isAtRest =
         round.watched.isEmpty()

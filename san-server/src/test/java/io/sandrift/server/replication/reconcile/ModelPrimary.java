@@ -82,6 +82,10 @@ final class ModelPrimary implements ReplicaControl, ClusterView, PeerCalls {
     reconciliation = new Reconciliation(id('a'), hosted, this, this, orders, builds, REBUILD_AFTER);
   }
 
+  Set<ServerId> askedForSpace() {
+    return hosted.askedForSpace;
+  }
+
   static ServerId id(int letter) {
     return new ServerId(Character.toString(letter));
   }

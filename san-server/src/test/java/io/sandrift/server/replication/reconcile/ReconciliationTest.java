@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.repartition.Move;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,14 @@ class ReconciliationTest {
     assertThat(primary.after(3)).extracting(String::length).containsExactly(2, 2, 2, 1);
     primary.change(1, "abc/abc");
     assertThat(primary.after(3)).extracting(String::length).containsExactly(2, 3, 2, 2);
+  }
+
+  @Test
+  void theTrashGivesWayIfACopyFitsNowhere() {
+    ModelPrimary primary = new ModelPrimary(2, 5, "a/a");
+    primary.full.addAll(List.of(id('b'), id('c')));
+    primary.after(3);
+    assertThat(primary.askedForSpace()).containsExactlyInAnyOrder(id('b'), id('c'));
   }
 
   @Test

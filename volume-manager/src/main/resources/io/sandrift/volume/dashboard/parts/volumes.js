@@ -1,11 +1,12 @@
 // How a volume's state and use are shown, in lists and on its page.
 import { readCluster } from "../data/cluster.js";
-import { badge, meter, stateBadge } from "../ui/widgets.js";
+import { badge, link, meter, row, stateBadge } from "../ui/widgets.js";
 
 /** A volume is at its limit if its commands spend this share of their time waiting for it. */
 const LIMITED_SHARE = 0.2;
 
-export function volumeBadges({ name, redundancy, use, import: unfinished }) {
+export function volumeBadges({ name, redundancy, use, import: importing, copy, protected: isProtected }) {
+  const unfinished = importing ?? copy;
   // Without ZooKeeper the volume's own record may be old; the cluster's status is not.
   const unserved = ["unreachable", "failing-over"].find((state) => readCluster()?.volumes?.[state]?.includes(name));
   const state = unserved ?? redundancy?.state ?? "opening";
@@ -13,7 +14,14 @@ export function volumeBadges({ name, redundancy, use, import: unfinished }) {
     unfinished && badge("incomplete", "warn"),
     !(unfinished && state === "whole") && stateBadge(state),
     use?.limitedShare > LIMITED_SHARE && stateBadge("at-limit"),
+    isProtected && badge("protected", "info"),
   ];
+}
+
+/** Each leads to the volumes that have it. Nothing if there are none. */
+export function labelLinks({ labels = {} }) {
+  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  return pairs.length > 0 && row(pairs.map((pair) => link(`#/volumes?label=${encodeURIComponent(pair)}`, badge(pair))));
 }
 
 export const limitMeter = (used, limit) =>
