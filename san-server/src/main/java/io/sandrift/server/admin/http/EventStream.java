@@ -60,8 +60,18 @@ public final class EventStream {
           EventStream stream = new EventStream(out);
           onOpen.accept(stream);
           out.setWriteListener(stream.new Writer());
-          return stream.end;
+          stream.onEnd(() -> complete(async));
+          // Never completed: Javalin would then loop for ever if Jetty had stopped meanwhile.
+          return new CompletableFuture<Void>();
         });
+  }
+
+  private static void complete(AsyncContext async) {
+    try {
+      async.complete();
+    } catch (IllegalStateException e) {
+      // Jetty has ended the request already.
+    }
   }
 
   /** Sends an event, unless a newer one of that name overtakes it. */
@@ -101,8 +111,8 @@ public final class EventStream {
         }
       }
       isBlocked = true;
-    } catch (IOException e) {
-      // The viewer has gone.
+    } catch (IOException | IllegalStateException e) {
+      // The viewer has gone, or the server has stopped.
       close();
     }
   }
