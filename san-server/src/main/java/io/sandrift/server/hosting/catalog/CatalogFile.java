@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.catalog;
 
 import io.sandrift.server.store.file.DurableFiles;
+import io.sandrift.server.store.file.SpareFile;
 import java.io.ByteArrayInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -33,7 +34,11 @@ public final class CatalogFile {
 
   public CatalogFile(Path path) {
     this.path = path;
-    this.spare = new SpareFile(path);
+    this.spare = spareBeside(path);
+  }
+
+  static SpareFile spareBeside(Path file) {
+    return new SpareFile(file.resolveSibling("spare"));
   }
 
   /** The copy; {@link SavedCatalog#NONE} if it is missing or damaged. */
@@ -76,7 +81,7 @@ public final class CatalogFile {
 
   /** Replaces the file. Durable when it returns. */
   public void write(SavedCatalog whole) throws IOException {
-    spare.backUp(() -> replace(whole));
+    spare.writeOrRelease(() -> replace(whole));
     holdSpare();
   }
 
@@ -84,7 +89,7 @@ public final class CatalogFile {
    * Enough for a rewrite, and for the changes until the next one. In steps, to be written seldom.
    */
   private void holdSpare() {
-    spare.hold(Math.toIntExact(4 * Long.highestOneBit(wholeBytes + LEAST_CHANGES_BYTES)));
+    spare.hold(4 * Long.highestOneBit(wholeBytes + LEAST_CHANGES_BYTES));
   }
 
   private void replace(SavedCatalog whole) throws IOException {

@@ -58,7 +58,7 @@ final class CounterFile {
             .putLong(next.confirmed())
             .putLong(next.sent());
     slot.putInt(CatalogFile.checksum(slot.array(), 0, CHECKED_BYTES));
-    new SpareFile(path).backUp(() -> put(slot.array(), isDurable));
+    CatalogFile.spareBeside(path).writeOrRelease(() -> put(slot.array(), isDurable));
     if (writes == 0) {
       DurableFiles.syncName(path);
     }

@@ -151,6 +151,11 @@ public final class ExtentIndex implements AutoCloseable {
     return database.isStalled();
   }
 
+  /** See {@link IndexDatabase#holdSpare}. */
+  public void holdSpare() {
+    database.holdSpare();
+  }
+
   public LayerIndex layersOf(VolumeSummary volume) {
     return new LayerIndex(database, writer, volume);
   }

@@ -2,6 +2,7 @@ package io.sandrift.server.store.index;
 
 import io.sandrift.server.store.file.FileLayer;
 import io.sandrift.server.store.file.NativeLibraries;
+import io.sandrift.server.store.file.SpareFile;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.server.store.file.Threads;
 import java.io.IOException;
@@ -381,6 +382,25 @@ public final class IndexDatabase implements AutoCloseable {
     }
   }
 
+  /** Holds the space that reopening would need now, with a margin. May write megabytes. */
+  void holdSpare() {
+    try {
+      if (outage == null) {
+        spare().hold(2 * Long.highestOneBit(reopeningBytes()));
+      }
+    } catch (IOException e) {
+      LOG.debug("The logs in {} are measured later: {}", directory, e.toString());
+    }
+  }
+
+  private SpareFile spare() {
+    return new SpareFile(directory.resolveSibling("index-spare"));
+  }
+
+  private long reopeningBytes() throws IOException {
+    return logs().stream().mapToLong(log -> log.toFile().length()).sum() + OPENING_BYTES;
+  }
+
   private void recover() {
     long rest = RETRY_NANOS;
     boolean isSettled = false;
@@ -397,8 +417,8 @@ public final class IndexDatabase implements AutoCloseable {
   /** Whether the log's entries would find room in a table, as opening puts them there. */
   private boolean hasRoom() {
     try {
-      long logBytes = logs().stream().mapToLong(log -> log.toFile().length()).sum();
-      return layer.usableBytes(directory) >= logBytes + OPENING_BYTES;
+      return layer.usableBytes(directory) >= reopeningBytes()
+          || (spare().release() && layer.usableBytes(directory) >= reopeningBytes());
     } catch (IOException e) {
       LOG.warn("the free space of {} is not known", directory, e);
       return false;
