@@ -36,7 +36,7 @@ final class RestartableNode implements AutoCloseable {
   final Path data;
   private final String id;
   private final String zookeeper;
-  private final String admin = freeAddress();
+  final String admin = freeAddress();
   private final String portal = freeAddress();
   private final SettingsReader settings = new SettingsReader();
   private Node node;

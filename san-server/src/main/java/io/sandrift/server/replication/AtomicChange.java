@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The data that a COMPARE AND WRITE or an OR writes over the existing data. */
-record AtomicChange(BlockRequest request) implements PrimaryRole.Change {
+record AtomicChange(BlockRequest request, int minInSync) implements PrimaryRole.Change {
 
   @Override
   public View view() {
@@ -20,6 +20,13 @@ record AtomicChange(BlockRequest request) implements PrimaryRole.Change {
   public @Nullable Content of(Content there) {
     byte[] bytes = ((Payload) there).toArray();
     return request.operation() == BlockRequest.Operation.OR ? or(bytes) : compare(bytes);
+  }
+
+  @Override
+  public @Nullable Content expected() {
+    return request.operation() == BlockRequest.Operation.OR
+        ? null
+        : new Payload(view(), request.buffer(), request.index(), request.length());
   }
 
   private @Nullable Payload compare(byte[] there) {

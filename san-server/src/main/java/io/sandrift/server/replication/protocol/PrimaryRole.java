@@ -26,6 +26,16 @@ public final class PrimaryRole {
     /** Returns null if what is there isn't what was expected. */
     @Nullable Content of(Content there);
 
+    /** The data that {@link #of} has accepted, valid until the change ends; null if unknown. */
+    default @Nullable Content expected() {
+      return null;
+    }
+
+    /** The write ends with NO_SPACE if a full copy would leave fewer in the set. */
+    default int minInSync() {
+      return 1;
+    }
+
     /** The view in which the existing data are read. */
     default View view() {
       return View.PLAIN;
@@ -239,6 +249,7 @@ public final class PrimaryRole {
     if (request == null) {
       return;
     }
+    request.minInSync = change.minInSync();
     ranges.take(
         range,
         hold -> {
@@ -292,7 +303,14 @@ public final class PrimaryRole {
       @Nullable RequestId id) {
     Content content = there == null || isOver ? null : change.of(there);
     if (content != null) {
-      write(request, hold, content, id);
+      Content expected = change.expected();
+      if (id != null && expected != null && new Refusal(request, hold).refuses(false)) {
+        // A write with an id can't be refused for lack of space. Writing the present data again
+        // can, and takes the space for it.
+        write(request, hold, expected, null, () -> write(request, hold, content, id));
+      } else {
+        write(request, hold, content, id);
+      }
       return;
     }
     ranges.release(hold);
@@ -305,6 +323,31 @@ public final class PrimaryRole {
 
   private void write(
       Request request, RangeLocks.Hold hold, Content content, @Nullable RequestId id) {
+    write(
+        request,
+        hold,
+        content,
+        id,
+        () -> {
+          if (id != null) {
+            replica.ids().add(id);
+          }
+          ranges.release(hold);
+          if (replica.rules().has(SafetyRule.ACKNOWLEDGEMENTS_NEED_THE_LEASE)) {
+            acknowledge(request);
+          } else {
+            request.end(RequestOutcome.DONE);
+          }
+        });
+  }
+
+  /** If the write fails, releases the range and ends the request. */
+  private void write(
+      Request request,
+      RangeLocks.Hold hold,
+      Content content,
+      @Nullable RequestId id,
+      Runnable onWritten) {
     if (isOver) {
       return;
     }
@@ -318,20 +361,13 @@ public final class PrimaryRole {
         written -> {
           if (refusal.isTakenBack) {
             request.end(RequestOutcome.NO_SPACE);
-            return;
-          }
-          if (written == LocalCopy.Written.DONE && id != null) {
-            replica.ids().add(id);
-          }
-          ranges.release(hold);
-          if (written != LocalCopy.Written.DONE) {
+          } else if (written == LocalCopy.Written.DONE) {
+            onWritten.run();
+          } else {
+            ranges.release(hold);
             boolean canTakeBack = written == LocalCopy.Written.FULL && id == null;
             membership.closeJoining(member -> canTakeBack && joining.takeBack(member, hold.range));
             fail(request, outcome(written));
-          } else if (!replica.rules().has(SafetyRule.ACKNOWLEDGEMENTS_NEED_THE_LEASE)) {
-            request.end(RequestOutcome.DONE);
-          } else {
-            acknowledge(request);
           }
         });
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.volume.partition.PartitionEntry;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,53 @@ class FullCopyTest {
     assertThat(copies.write(0, 0, 2)).as("a trim").isEqualTo(RequestOutcome.DONE);
     assertThat(copies.write(5, 2, 2)).as("a write after it").isEqualTo(RequestOutcome.DONE);
     assertThat(copies.entry()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aCompareAndWriteFindsNoSpaceRatherThanGoBelowMinInSync(int full) {
+    copies.fill(0, 1, 1);
+    copies.disk(copies.world.servers().get(full)).capacity = 1;
+    PartitionEntry before = copies.entry();
+
+    assertThat(compareAndWrite(5, 1)).isEqualTo(RequestOutcome.NO_SPACE);
+    assertThat(copies.values(b)).isEqualTo(copies.values(a));
+    assertThat(compareAndWrite(0, 2)).as("an overwrite").isEqualTo(RequestOutcome.DONE);
+    assertThat(copies.entry()).isEqualTo(before);
+  }
+
+  /** The simulated disk stores no zeros, so the data that are expected stand in for them. */
+  private RequestOutcome compareAndWrite(int piece, int number) {
+    PrimaryRole.Change change =
+        new PrimaryRole.Change() {
+          @Override
+          public Content of(Content there) {
+            return new SimulatedCopy.Values(new int[] {8});
+          }
+
+          @Override
+          public Content expected() {
+            return new SimulatedCopy.Values(new int[] {1});
+          }
+
+          @Override
+          public int minInSync() {
+            return 2;
+          }
+        };
+    CompletableFuture<RequestOutcome> outcome = new CompletableFuture<>();
+    long epoch = copies.entry().epoch();
+    copies
+        .primary()
+        .change(
+            epoch,
+            epoch,
+            SimulatedCopy.range(piece, 1),
+            change,
+            new RequestId("client", 1, number),
+            outcome::complete);
+    copies.pass(2);
+    return outcome.getNow(null);
   }
 
   @Test
