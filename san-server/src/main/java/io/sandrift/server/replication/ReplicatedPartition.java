@@ -164,13 +164,16 @@ final class ReplicatedPartition implements Stage {
       case ZERO ->
           primaryRole.write(
               epoch, range, Payload.zeros(request.view()), minInSync.getAsInt(), reply);
-      case OR -> primaryRole.change(epoch, epoch, range, new AtomicChange(request), null, reply);
+      case OR ->
+          primaryRole.change(
+              epoch, epoch, range, new AtomicChange(request, minInSync.getAsInt()), null, reply);
       case COMPARE_AND_WRITE -> {
         RetryToken ticket = request.ticket();
         long first = ticket != null && ticket.isInDoubt() ? ticket.inDoubtSince() : epoch;
         RequestId id =
             ticket == null ? null : new RequestId(nexus.nexus(), nexus.epoch(), ticket.number());
-        primaryRole.change(epoch, first, range, new AtomicChange(request), id, reply);
+        primaryRole.change(
+            epoch, first, range, new AtomicChange(request, minInSync.getAsInt()), id, reply);
       }
       default -> primaryRole.write(epoch, range, data(request), minInSync.getAsInt(), reply);
     }

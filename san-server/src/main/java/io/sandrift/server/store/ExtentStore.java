@@ -423,6 +423,7 @@ public final class ExtentStore implements AutoCloseable {
    * Flushes pending layers and drops unused maps. Returns whether there may be more to do later.
    */
   private boolean tendVolumes() {
+    index.holdSpare();
     List<LineageStore> all;
     synchronized (this) {
       all = List.copyOf(volumes.values());
