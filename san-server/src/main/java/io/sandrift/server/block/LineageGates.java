@@ -6,6 +6,7 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,6 +42,7 @@ public final class LineageGates {
   private int givenBack;
   private int lentLeftovers;
   private boolean isRetired;
+  private boolean hasSuspended;
 
   /**
    * @param store holds the bytes; asked only for units of partitions that are owned
@@ -146,7 +148,7 @@ public final class LineageGates {
 
   /** Shuts it for good, so that the volume can be closed; false if it is in use. */
   public synchronized boolean retire() {
-    isRetired = lentLeftovers == 0 && nexuses.retire();
+    isRetired = lentLeftovers == 0 && !hasSuspended && nexuses.retire();
     return isRetired;
   }
 
@@ -188,6 +190,19 @@ public final class LineageGates {
       @Nullable Runnable onFenced,
       Consumer<@Nullable NexusGate> answer) {
     nexuses.open(nexus, epoch, opening, onFenced, answer);
+  }
+
+  /**
+   * Has requests for single copies repeated later, and keeps the lineage open, while disks change.
+   */
+  public synchronized void setSuspended(Collection<Integer> some, boolean isSuspended) {
+    some.forEach(partition -> partitions.get(partition).setSuspended(isSuspended));
+    hasSuspended = isSuspended;
+  }
+
+  /** Whether no request of a single copy is under way. */
+  public boolean isQuiet(int partition) {
+    return partitions.get(partition).underWay() == 0;
   }
 
   /** Whether requests to the partition are carried out here. */

@@ -14,6 +14,8 @@ final class PartitionGate {
 
   private static final long NOT_OPEN = 1L << 62;
 
+  private static final long SUSPENDED = 1L << 61;
+
   private final AtomicLong state = new AtomicLong(NOT_OPEN);
   private volatile long epoch;
 
@@ -41,7 +43,7 @@ final class PartitionGate {
 
   /** Tries to admit a request. An admitted request must call {@link #leave}. */
   boolean enter(long requestEpoch) {
-    if ((state.incrementAndGet() & NOT_OPEN) == 0 && epoch == requestEpoch) {
+    if ((state.incrementAndGet() & (NOT_OPEN | SUSPENDED)) == 0 && epoch == requestEpoch) {
       return true;
     }
     leave();
@@ -92,7 +94,12 @@ final class PartitionGate {
 
   /** Requests under way now. */
   int underWay() {
-    return (int) (state.get() & ~NOT_OPEN);
+    return (int) (state.get() & ~(NOT_OPEN | SUSPENDED));
+  }
+
+  /** While it is suspended, the gate admits nothing and can't be lent, whatever the map says. */
+  void setSuspended(boolean isSuspended) {
+    state.getAndUpdate(value -> isSuspended ? value | SUSPENDED : value & ~SUSPENDED);
   }
 
   /** Leaves the extents to the caller; false while anything else uses them. */

@@ -5,6 +5,8 @@ import io.sandrift.server.block.LineageGates;
 import io.sandrift.server.block.MapSource;
 import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.block.OwedNotices;
+import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.replication.protocol.Replica;
@@ -17,12 +19,15 @@ import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -43,10 +48,18 @@ public final class LineageReplicas {
   private static final Duration FENCE_LIMIT = Duration.ofSeconds(5);
 
   private final ReplicationContext context;
-  private final LineageStorage store;
+  private final SpreadLineage extents;
   private final LineageGates owned;
   private final BatchedTask fences;
-  private final IdleSync idleSync;
+
+  /** What the replicas on one disk share. */
+  record OnDisk(LineageStorage storage, IdleSync idleSync) {}
+
+  private final Map<Home, OnDisk> disks = new ConcurrentHashMap<>();
+
+  /** The map by which the losses of single copies were last counted, if it counts any. */
+  private volatile @Nullable PartitionMap withLosses;
+
   private final BatchedTask saves;
   private final OwedNotices notices;
   private final BatchedTask noticeListings;
@@ -68,15 +81,15 @@ public final class LineageReplicas {
       ReplicationContext context,
       LineageSpec volume,
       PartitionMap map,
-      LineageStorage store,
+      SpreadLineage extents,
       LineageGates owned,
       NexusEpochs epochs) {
     this.context = context;
     this.volume = volume;
     this.map = map;
-    this.store = store;
+    this.extents = extents;
     this.owned = owned;
-    this.idleSync = new IdleSync(store);
+    this.withLosses = map.losses() > 0 ? map : null;
     this.saves =
         new BatchedTask(
             context.loop(),
@@ -102,10 +115,55 @@ public final class LineageReplicas {
                     .orTimeout(FENCE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                     .thenAccept(owned::admitOnly)
                     .whenComplete((done, failure) -> then.accept(failure == null)));
-    if (map.isReplicated()
-        || IntStream.range(0, map.size()).anyMatch(p -> !store.ledger().record(p).isNone())) {
+    if (map.isReplicated() || hasRecords()) {
       takeCustody(map);
     }
+    extents.onChange(() -> context.loop().soon(this::followHomes));
+  }
+
+  private boolean hasRecords() {
+    return IntStream.range(0, map.size())
+        .anyMatch(
+            partition -> {
+              Home home = extents.home(partition);
+              return home != null && !home.ledger().record(partition).isNone();
+            });
+  }
+
+  private void followHomes() {
+    if (lifecycles.isEmpty() && hasRecords()) {
+      takeCustody(map);
+    }
+    lifecycles.forEach(custody -> custody.follow(map));
+  }
+
+  /** A disk has returned, and this map counts the losses of its single copies. */
+  public void noteLosses(PartitionMap counted) {
+    withLosses = counted.losses() > 0 ? counted : null;
+  }
+
+  @Nullable PartitionMap withLosses() {
+    return withLosses;
+  }
+
+  /** Whether no replica of these partitions runs or writes. */
+  public CompletableFuture<Boolean> areStopped(Collection<Integer> partitions) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            lifecycles.isEmpty()
+                || partitions.stream().map(lifecycles::get).allMatch(ReplicaLifecycle::isStopped),
+        context.loop()::soon);
+  }
+
+  OnDisk onDisk(Home home) {
+    return disks.computeIfAbsent(
+        home,
+        first -> {
+          // The ledger drops the records of a volume that the store has forgotten in a power cut.
+          home.extents().recordWithNextFlush();
+          LineageStorage storage = LineageStorage.of(extents.stripes(), home, context.loop());
+          return new OnDisk(storage, new IdleSync(storage));
+        });
   }
 
   /** Reads and changes the map through this follower, which tells {@link #follow}. */
@@ -136,6 +194,7 @@ public final class LineageReplicas {
 
   /** Has the gates and the replicas take up a newer map. */
   public void follow(PartitionMap newer) {
+    extents.follow(newer);
     if (newer.isReplicated()) {
       takeCustody(newer);
     }
@@ -145,8 +204,7 @@ public final class LineageReplicas {
 
   private synchronized void takeCustody(PartitionMap by) {
     if (lifecycles.isEmpty() && !isClosed) {
-      // The ledger drops the records of a volume that the store has forgotten in a power cut.
-      store.extents().recordWithNextFlush();
+
       lifecycles =
           IntStream.range(0, by.size())
               .mapToObj(p -> new ReplicaLifecycle(this, context, p, by))
@@ -183,7 +241,7 @@ public final class LineageReplicas {
 
   /** A rebuild may go through thousands of volumes that have neither data here nor hosts. */
   private Level unlessEmpty(Level level) {
-    return store.extents().unitLimit() > 0 || owned.hasNexuses() ? level : Level.DEBUG;
+    return extents.unitLimit() > 0 || owned.hasNexuses() ? level : Level.DEBUG;
   }
 
   /** The servers that have a replica which isn't in sync. */
@@ -337,14 +395,16 @@ public final class LineageReplicas {
             lifecycles.stream()
                 .map(ReplicaLifecycle::readiness)
                 .reduce(
-                    idleSync.isDirty() ? CloseReadiness.MARKED : CloseReadiness.READY,
+                    disks.values().stream().anyMatch(disk -> disk.idleSync().isDirty())
+                        ? CloseReadiness.MARKED
+                        : CloseReadiness.READY,
                     CloseReadiness::worse),
         context.loop()::soon);
   }
 
   /** Has the marks cleared and the volume synced now, so that it can be closed. */
   public CompletableFuture<Void> prepareToClose() {
-    context.loop().soon(idleSync::hasten);
+    context.loop().soon(() -> disks.values().forEach(disk -> disk.idleSync().hasten()));
     return forEachReplica(Replica::clearMarks);
   }
 
@@ -393,12 +453,8 @@ public final class LineageReplicas {
     return map;
   }
 
-  LineageStorage store() {
-    return store;
-  }
-
-  IdleSync idleSync() {
-    return idleSync;
+  SpreadLineage extents() {
+    return extents;
   }
 
   LineageGates owned() {

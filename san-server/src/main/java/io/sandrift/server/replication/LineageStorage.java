@@ -4,65 +4,61 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.BlockRequest.Operation;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.replication.disks.Home;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.IdleSync;
 import io.sandrift.server.store.DiskWatch;
 import io.sandrift.server.store.LineageStore;
-import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.stripe.StripeLayout;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * One lineage's data and ledger on this server's disk, as its replicas share them.
+ * One lineage's data and ledger on one disk, as its replicas share them.
  *
  * @param syncs one flush of the lineage serves all its partitions
  */
-record LineageStorage(
-    StripeLayout layout,
-    LineageStore extents,
-    LineageLedger ledger,
-    DiskWatch watch,
-    BooleanSupplier hasRoom,
-    BatchedTask syncs)
-    implements IdleSync.Disk {
+record LineageStorage(StripeLayout layout, Home home, BatchedTask syncs) implements IdleSync.Disk {
 
-  static LineageStorage of(
-      LineageSpec volume,
-      LineageStore extents,
-      LineageLedger ledger,
-      DiskWatch watch,
-      BooleanSupplier hasRoom,
-      ReplicaLoop loop) {
-    BatchedTask syncs = new BatchedTask(loop, then -> flush(extents, then));
+  static LineageStorage of(StripeLayout layout, Home home, ReplicaLoop loop) {
     return new LineageStorage(
-        new StripeLayout(volume.stripeUnitBytes(), volume.partitions()),
-        extents,
-        ledger,
-        watch,
-        hasRoom,
-        syncs);
+        layout, home, new BatchedTask(loop, then -> flush(home.extents(), then)));
+  }
+
+  LineageStore extents() {
+    return home.extents();
+  }
+
+  LineageLedger ledger() {
+    return home.ledger();
+  }
+
+  DiskWatch watch() {
+    return home.disk().store().health().watch();
+  }
+
+  boolean hasRoom() {
+    return home.disk().store().hasRoom();
   }
 
   /** Watched from here on, since the thread that is to begin it may hang at the disk. */
   @Override
   public void sync(Consumer<Boolean> then) {
-    watch.syncs.begin();
+    watch().syncs.begin();
     syncs.ask(
         isDone -> {
-          watch.syncs.end();
+          watch().syncs.end();
           then.accept(isDone);
         });
   }
 
   @Override
   public boolean isClean() {
-    return ledger.isClean();
+    return ledger().isClean();
   }
 
   @Override
   public void setClean() {
-    ledger.setClean();
+    ledger().setClean();
   }
 
   private static void flush(LineageStore extents, Consumer<Boolean> then) {

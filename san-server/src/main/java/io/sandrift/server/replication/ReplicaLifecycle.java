@@ -2,6 +2,8 @@ package io.sandrift.server.replication;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.LentPartition;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Home;
 import io.sandrift.server.replication.ledger.PartitionLedger;
 import io.sandrift.server.replication.protocol.CloseReadiness;
 import io.sandrift.server.replication.protocol.PartitionId;
@@ -12,8 +14,10 @@ import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +33,30 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The record goes before the extents may be freed: else a later join would copy too little.
+ *
+ * <p>While the partition's home can't be used, there is no replica, as if this server were down for
+ * that one partition. A replica that is made afterwards is like one after a restart.
  */
 final class ReplicaLifecycle {
   private static final Duration WAIT_FOR_QUIET = Duration.ofMillis(5);
 
+  private static final Duration RELEASE_AGAIN = Duration.ofMillis(400);
+
   private final LineageReplicas volume;
   private final ReplicationContext context;
   private final int number;
-  private final PartitionLedger ledger;
+
+  /** The home in use; null while it can't be used. */
+  private LineageReplicas.@Nullable OnDisk home;
+
+  /** The homes at which a stopped replica still has writes under way. */
+  private final Set<Home> stillWriting = new HashSet<>();
+
+  /** Whether a replica was stopped, and the gate may open without having its logins. */
+  private boolean needsFence;
+
+  private boolean isReleasing;
+
   private PartitionEntry entry;
   private int changedBy;
   private @Nullable LentPartition lent;
@@ -50,10 +70,14 @@ final class ReplicaLifecycle {
     this.volume = volume;
     this.context = context;
     this.number = number;
-    this.ledger = volume.store().ledger().partition(number);
+
     this.entry = map.entry(number);
     this.changedBy = map.version();
-    this.lent = ledger.record().isNone() ? null : volume.owned().lend(number);
+    Home usable = usableHome();
+    if (usable != null) {
+      this.home = volume.onDisk(usable);
+      this.lent = usable.ledger().record(number).isNone() ? null : volume.owned().lend(number);
+    }
   }
 
   /** Null if there is no replica here. On any thread. */
@@ -97,26 +121,106 @@ final class ReplicaLifecycle {
     if (isBusy || volume.isClosed()) {
       return;
     }
+    followHome();
+    LineageReplicas.OnDisk at = home;
     ReplicatedPartition kept = partition;
-    if (entry.isReplicated() && entry.replicas().contains(context.self())) {
-      if (kept == null) {
-        keep();
+    if (at == null) {
+      if (!isReleasing) {
+        releaseLead(0);
       }
+    } else if (entry.isReplicated() && entry.replicas().contains(context.self())) {
+      if (kept == null) {
+        keep(at);
+      }
+    } else if (kept == null && needsFence) {
+      isBusy = true;
+      retired();
     } else if (kept == null) {
-      giveBack();
+      giveBack(at.storage().ledger().partition(number));
     } else if (entry.epoch() >= kept.replica().entry().epoch()) {
       isBusy = true;
       kept.drain(() -> close(this::retired));
     }
   }
 
-  private void keep() {
+  /** The only copy in sync goes on as long as its disk allows, since no other can take over. */
+  private @Nullable Home usableHome() {
+    Home found = volume.extents().home(number);
+    if (found == null || volume.extents().isSuspended(number) || stillWriting.contains(found)) {
+      return null;
+    }
+    Disk disk = found.disk();
+    boolean isInUse = home != null && home.storage().home().equals(found);
+    boolean mayGoOn =
+        isInUse ? disk.state() != Disk.State.GONE : disk.answers() && disk.store().isHealthy();
+    return disk.isWorking() || (mayGoOn && entry.inSync().equals(List.of(context.self())))
+        ? found
+        : null;
+  }
+
+  private void followHome() {
+    Home before = home == null ? null : home.storage().home();
+    Home usable = usableHome();
+    if (Objects.equals(before, usable)) {
+      return;
+    }
+    if (before != null && partition != null) {
+      stop(before);
+    }
+    home = usable == null ? null : volume.onDisk(usable);
+    if (usable != null
+        && lent == null
+        && !entry.replicas().contains(context.self())
+        && !usable.ledger().record(number).isNone()) {
+      lent = volume.owned().lend(number);
+    }
+  }
+
+  private void stop(Home at) {
+    stillWriting.add(at);
+    close(
+        () ->
+            context
+                .loop()
+                .soon(
+                    () -> {
+                      stillWriting.remove(at);
+                      step();
+                    }));
+    partition = null;
+    needsFence = true;
+    setLed(false);
+    volume.replicasChanged();
+  }
+
+  /**
+   * Tells the other members in turn to take over, while the entry names this server. They can't
+   * notice by themselves, because its leases go on for the other disks.
+   */
+  private void releaseLead(int attempt) {
+    List<ServerId> others = entry.inSync().stream().skip(1).toList();
+    isReleasing = home == null && isPrimary() && !others.isEmpty() && !volume.isClosed();
+    if (isReleasing) {
+      context
+          .replicas()
+          .release(
+              new PartitionId(volume.id(), number), entry, others.get(attempt % others.size()));
+      context.loop().after(RELEASE_AGAIN, () -> releaseLead(attempt + 1));
+    }
+  }
+
+  /** Whether there is no replica, and nothing of an earlier one is under way. */
+  boolean isStopped() {
+    return home == null && !isBusy && stillWriting.isEmpty();
+  }
+
+  private void keep(LineageReplicas.OnDisk at) {
     FaultPoint.reach(context.self(), "placed");
     if (lent == null) {
       lent = volume.owned().lend(number);
       if (isPrimary()) {
         // As a single copy it was written past the ledger.
-        volume.store().ledger().setDirty();
+        at.storage().ledger().setDirty();
       }
     }
     if (lent == null) {
@@ -125,14 +229,12 @@ final class ReplicaLifecycle {
       return;
     }
     StoredCopy copy =
-        new StoredCopy(volume.store(), volume.owned().lineageGate(), number, context.loop());
+        new StoredCopy(at.storage(), volume.owned().lineageGate(), number, context.loop());
     Replica replica =
-        context
-            .replicas()
-            .add(new PartitionId(volume.id(), number), copy, entry, volume.idleSync());
+        context.replicas().add(new PartitionId(volume.id(), number), copy, entry, at.idleSync());
     partition =
         new ReplicatedPartition(
-            replica, copy, lent, volume.store(), context.loop(), volume::minInSync);
+            replica, copy, lent, at.storage(), context.loop(), volume::minInSync);
     volume.replicasChanged();
     context.replicas().meet(entry);
     replica.tick();
@@ -140,6 +242,7 @@ final class ReplicaLifecycle {
 
   private void retired() {
     FaultPoint.reach(context.self(), "retired");
+    needsFence = false;
     partition = null;
     volume.replicasChanged();
     if (isPrimary()) {
@@ -149,7 +252,7 @@ final class ReplicaLifecycle {
     }
   }
 
-  private void giveBack() {
+  private void giveBack(PartitionLedger ledger) {
     ReplicaRecord record = ledger.record();
     // A record that is ahead of the entry belongs to a growth that may still be made.
     boolean isOutdated = !record.isNone() && record.member() <= entry.epoch();
@@ -172,13 +275,14 @@ final class ReplicaLifecycle {
     PrimaryRole leading = leading();
     if (leading != null) {
       leading.place(epoch, servers);
-    } else if (!entry.isReplicated() && lent == null) {
-      grow(entry.placedAt(servers));
+    } else if (!entry.isReplicated() && lent == null && home != null) {
+      grow(entry.placedAt(servers), home.storage());
     }
   }
 
   /** A single copy has no marks: its record says so before anybody can join it. */
-  private void grow(PartitionEntry grown) {
+  private void grow(PartitionEntry grown, LineageStorage store) {
+    PartitionLedger ledger = store.ledger().partition(number);
     isBusy = true;
     ReplicaRecord record = new ReplicaRecord(grown.epoch(), grown.epoch(), false);
     Runnable change =
@@ -186,7 +290,7 @@ final class ReplicaLifecycle {
           FaultPoint.reach(context.self(), "growing");
           volume.change(number, grown, found -> resume());
         };
-    volume.store().syncs().ask(isDone -> ledger.save(record, () -> context.loop().soon(change)));
+    store.syncs().ask(isDone -> ledger.save(record, () -> context.loop().soon(change)));
   }
 
   void handOver(ServerId to) {
@@ -227,7 +331,7 @@ final class ReplicaLifecycle {
 
   CloseReadiness readiness() {
     ReplicatedPartition kept = partition;
-    if (isBusy) {
+    if (isBusy || !stillWriting.isEmpty() || isReleasing) {
       return CloseReadiness.BUSY;
     }
     return kept == null ? CloseReadiness.READY : kept.replica().readiness();
@@ -242,7 +346,7 @@ final class ReplicaLifecycle {
           .forEach(
               (server, pieces) -> bytes.put(server, (long) pieces * PartitionLedger.PIECE_BYTES));
     }
-    ReplicaRecord record = ledger.record();
+    ReplicaRecord record = Objects.requireNonNull(partition).copy().record();
     return new ReplicaStatus(
         number,
         leading != null,

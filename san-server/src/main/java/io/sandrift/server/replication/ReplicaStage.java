@@ -12,7 +12,6 @@ import io.sandrift.volume.stripe.StripeLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The stage that takes the requests of replicated partitions, and hands all others on. Safe for all
@@ -24,17 +23,11 @@ final class ReplicaStage implements Stage {
   private final ReplicationContext context;
   private final Stage next;
 
-  /**
-   * The map at the opening, if it counts losses. Those of single copies are counted before that.
-   */
-  private final @Nullable PartitionMap withLosses;
-
   ReplicaStage(LineageReplicas volume, ReplicationContext context, Stage next) {
     this.volume = volume;
-    this.layout = volume.store().layout();
+    this.layout = volume.extents().stripes();
     this.context = context;
     this.next = next;
-    this.withLosses = volume.map().losses() > 0 ? volume.map() : null;
   }
 
   @Override
@@ -66,6 +59,7 @@ final class ReplicaStage implements Stage {
 
   /** Whether the sender must read a newer map, to learn that writes were lost. */
   private boolean missesALoss(BlockRequest request) {
+    PartitionMap withLosses = volume.withLosses();
     if (withLosses == null) {
       return false;
     }

@@ -109,7 +109,7 @@ final class ReplicatedPartition implements Stage {
             answerRead(primaryRole, same, status);
           }
         });
-    store.watch().read(store.extents(), request);
+    store.home().disk().read(store.extents(), request);
   }
 
   private void mendAndRead(PrimaryRole primaryRole, BlockRequest request) {

@@ -8,7 +8,10 @@ import io.sandrift.server.block.NexusEpochs;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerMessages;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Home;
+import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Message;
 import io.sandrift.server.replication.protocol.Range;
@@ -16,12 +19,10 @@ import io.sandrift.server.replication.protocol.Replica;
 import io.sandrift.server.replication.protocol.Replicas;
 import io.sandrift.server.store.DamagedRange;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.EntryChanges;
 import io.sandrift.volume.partition.PartitionMap;
-import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +59,11 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    */
   private static final Duration HAND_OVER_LIMIT = Duration.ofMillis(1300);
 
+  private final Disks disks;
+
+  /** The first disk, whose health is the server's. */
   private final ExtentStore store;
-  private final Ledger ledger;
+
   private final PeerMessages messages;
   private final ReplicaLoop loop;
   private final JoinScheduler turns;
@@ -85,8 +89,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
    */
   public Replication(
       ServerId self,
-      ExtentStore store,
-      Ledger ledger,
+      Disks disks,
       EntryChanges entries,
       CatalogChecks checks,
       PeerMessages messages,
@@ -96,8 +99,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       boolean hasLeases,
       Duration unsureWait,
       Splits splits) {
-    this.store = store;
-    this.ledger = ledger;
+    this.disks = disks;
+    this.store = disks.first().store();
     this.messages = messages;
     this.splits = splits;
     this.loop = new ReplicaLoop(messages.loop(), messages::sessionLoop);
@@ -144,22 +147,15 @@ public final class Replication implements ReplicaControl, AutoCloseable {
   public LineageReplicas open(
       LineageSpec volume,
       PartitionMap map,
-      LineageStore extents,
+      SpreadLineage extents,
       LineageGates owned,
       NexusEpochs epochs) {
     LineageReplicas opened =
         volumes.computeIfAbsent(
             volume.id(),
             id -> {
-              LineageStorage its =
-                  LineageStorage.of(
-                      volume,
-                      extents,
-                      ledger.volume(id, map.size()),
-                      store.health().watch(),
-                      store::hasRoom,
-                      loop);
-              LineageReplicas made = new LineageReplicas(context, volume, map, its, owned, epochs);
+              LineageReplicas made =
+                  new LineageReplicas(context, volume, map, extents, owned, epochs);
               owned.interpose(next -> new ReplicaStage(made, context, next));
               return made;
             });
@@ -169,6 +165,7 @@ public final class Replication implements ReplicaControl, AutoCloseable {
 
   /** The volume isn't served any more. */
   public void forget(VolumeId id) {
+    disks.forget(id);
     LineageReplicas volume = volumes.remove(id);
     if (volume != null) {
       loop.soon(volume::close);
@@ -181,17 +178,8 @@ public final class Replication implements ReplicaControl, AutoCloseable {
     CountDownLatch quiet = new CountDownLatch(1);
     if (volume != null && loop.soon(() -> volume.close().thenRun(quiet::countDown))) {
       quiet.await();
-      ledger.pack(id);
     }
-  }
-
-  /** Deletes the records and marks of a volume whose extents are freed. Blocks on the disk. */
-  public void delete(VolumeId id) {
-    try {
-      ledger.delete(id);
-    } catch (UncheckedIOException e) {
-      LOG.warn("The marks of volume {} are freed at the next start: {}", id, e.getMessage());
-    }
+    disks.close(id);
   }
 
   /** The timers run only while there are replicas. */
@@ -287,11 +275,15 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       return;
     }
     if (message instanceof Message.Open open) {
-      if (!wasWell || !store.isHealthy() || !ledger.isHealthy()) {
+      if (!wasWell || !store.isHealthy() || !disks.first().ledger().isHealthy()) {
         reply.accept(Answer.Plain.FAILED);
         return;
       }
       LineageReplicas volume = volumes.get(open.partition().volume());
+      if (volume != null && hasFailed(volume.extents(), open.partition().number())) {
+        reply.accept(Answer.Plain.FAILED);
+        return;
+      }
       if (volume != null && context.replicas().replica(open.partition()) == null) {
         // The primary knows a newer map. Refused, it would rest before it asks again.
         volume.refreshThen(() -> context.replicas().handle(from, open, reply));
@@ -299,6 +291,14 @@ public final class Replication implements ReplicaControl, AutoCloseable {
       }
     }
     context.replicas().handle(from, message, reply);
+  }
+
+  /** A disk that only hangs may be back soon, and FAILED would make the primary rest for long. */
+  private static boolean hasFailed(SpreadLineage extents, int partition) {
+    Home home = extents.home(partition);
+    return home == null
+        ? extents.isLost(partition)
+        : home.disk().state() == Disk.State.FAILED || !home.disk().ledger().isHealthy();
   }
 
   private void at(VolumeId id, Consumer<LineageReplicas> work) {

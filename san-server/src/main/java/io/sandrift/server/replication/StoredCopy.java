@@ -280,8 +280,7 @@ final class StoredCopy implements LocalCopy {
           store.watch().syncs.end();
           if (!isDurable || !loop.soon(() -> submit(progress.around(work), data, ended))) {
             data.release();
-            loop.soon(
-                () -> then.accept(store.hasRoom().getAsBoolean() ? Written.FAILED : Written.FULL));
+            loop.soon(() -> then.accept(store.hasRoom() ? Written.FAILED : Written.FULL));
           }
         });
   }
@@ -355,7 +354,8 @@ final class StoredCopy implements LocalCopy {
 
   @Override
   public void sync(Consumer<Boolean> then) {
-    store.sync(then);
+    // A disk that is out of service doesn't raise its counter, so no marks may be cleared by it.
+    store.sync(isDone -> then.accept(isDone && !(isClosed && !store.home().disk().isWorking())));
   }
 
   @Override

@@ -40,6 +40,11 @@ public final class DiskWatch {
       ended.increment();
     }
 
+    /** Whether some of this work is under way. */
+    public boolean isBusy() {
+      return ended.sum() != begun.sum();
+    }
+
     /** The same work, counted until it completes. */
     public Consumer<IoCompletion> around(Consumer<IoCompletion> work) {
       return completion -> {

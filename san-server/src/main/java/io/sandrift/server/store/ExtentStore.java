@@ -70,7 +70,7 @@ public final class ExtentStore implements AutoCloseable {
   private final Writeback writeback;
   private final Thread writebackThread;
   private final ExecutorService ioThreads;
-  private final IoDispatcher gate = new IoDispatcher();
+  private final IoDispatcher gate;
   private final DiskTimes times = new DiskTimes();
   private final DiskFailureDetector failures = new DiskFailureDetector();
   private final StoreSpace space;
@@ -112,6 +112,7 @@ public final class ExtentStore implements AutoCloseable {
       boolean hasLostPower) {
     this.directory = directory;
     this.options = options;
+    this.gate = new IoDispatcher(!options.isIsolated());
     this.layer = layer;
     this.lock = lock;
     this.index = index;

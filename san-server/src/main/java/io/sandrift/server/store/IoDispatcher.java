@@ -55,13 +55,22 @@ final class IoDispatcher {
 
   private final Kind reads = new Kind();
   private final Kind writes = new Kind();
+  private final boolean mayBeInline;
+
+  IoDispatcher() {
+    this(true);
+  }
+
+  IoDispatcher(boolean mayBeInline) {
+    this.mayBeInline = mayBeInline;
+  }
 
   /**
    * Whether the next I/O runs on the calling thread. Reads and writes switch together, as both wait
    * for the same disk.
    */
   boolean isInline() {
-    return !reads.areSlow && !writes.areSlow;
+    return mayBeInline && !reads.areSlow && !writes.areSlow;
   }
 
   /** Whether a read should ask the page cache first, which costs a tenth of a short one. */

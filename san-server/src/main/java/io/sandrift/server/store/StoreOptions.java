@@ -11,14 +11,27 @@ import java.time.Duration;
  *     written
  * @param ioThreads how many threads do the I/O that the page cache doesn't answer, 1 or more
  * @param flushTarget writes are slowed down when a flush would take longer than this
+ * @param isIsolated whether callers never do I/O themselves, so that a hang stops only this store
  */
 public record StoreOptions(
-    long capacityBytes, long reserveBytes, int ioThreads, Duration flushTarget) {
+    long capacityBytes,
+    long reserveBytes,
+    int ioThreads,
+    Duration flushTarget,
+    boolean isIsolated) {
 
   public static final StoreOptions DEFAULT = new StoreOptions(0, 256L * 1024 * 1024, 8);
 
   public StoreOptions(long capacityBytes, long reserveBytes, int ioThreads) {
     this(capacityBytes, reserveBytes, ioThreads, Duration.ofSeconds(15));
+  }
+
+  public StoreOptions(long capacityBytes, long reserveBytes, int ioThreads, Duration flushTarget) {
+    this(capacityBytes, reserveBytes, ioThreads, flushTarget, false);
+  }
+
+  public StoreOptions isolated() {
+    return new StoreOptions(capacityBytes, reserveBytes, ioThreads, flushTarget, true);
   }
 
   public StoreOptions {

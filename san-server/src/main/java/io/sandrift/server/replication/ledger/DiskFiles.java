@@ -19,10 +19,16 @@ import java.util.List;
 final class DiskFiles implements LedgerFiles {
 
   private final Path directory;
+  private final boolean mayMap;
   private final List<FileChannel> channels = new ArrayList<>();
 
   DiskFiles(Path directory) {
+    this(directory, true);
+  }
+
+  DiskFiles(Path directory, boolean mayMap) {
     this.directory = directory;
+    this.mayMap = mayMap;
   }
 
   @Override
@@ -54,7 +60,7 @@ final class DiskFiles implements LedgerFiles {
     return directory.toString();
   }
 
-  private static final class DiskFile implements File {
+  private final class DiskFile implements File {
 
     private final Path path;
     private final FileChannel channel;
@@ -96,7 +102,7 @@ final class DiskFiles implements LedgerFiles {
 
     @Override
     public boolean isWrittenInPlace() throws IOException {
-      return !CopyOnWrite.isUsedBy(Files.getFileStore(path).type());
+      return mayMap && !CopyOnWrite.isUsedBy(Files.getFileStore(path).type());
     }
 
     @Override

@@ -74,6 +74,15 @@ public final class Ledger implements AutoCloseable {
     return open(new DiskFiles(directory), store, cacheId);
   }
 
+  /**
+   * Opens a ledger that keeps its piece marks on the heap, since a mapped page of a hung disk would
+   * stop the thread that marks it. After a kill, marked regions count whole.
+   */
+  public static Ledger openIsolated(Path directory, Store store, String cacheId)
+      throws IOException {
+    return open(new DiskFiles(directory, false), store, cacheId);
+  }
+
   static Ledger open(LedgerFiles files, Store store, String cacheId) throws IOException {
     try {
       LedgerTables tables = LedgerTables.open(files, store.id());

@@ -126,6 +126,16 @@ public final class Replicas {
     }
   }
 
+  /**
+   * Tells a member to take over a partition that has no replica here any more.
+   *
+   * @param entry names this server as the primary
+   */
+  public void release(PartitionId partition, PartitionEntry entry, ServerId member) {
+    host.around()
+        .send(member, new Message.Release(partition, LinkId.NONE, entry, false), answer -> {});
+  }
+
   /** See {@link LeaseRenewals#meet}. */
   public void meet(PartitionEntry entry) {
     host.renewals().meet(entry);

@@ -1,0 +1,159 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.cli.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Servers whose disks are real file systems on loop devices. It prints pauses, and asserts none.
+ */
+@Tag("S12")
+@Tag("long")
+class LoopDisksIT {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  @TempDir private Path directory;
+  private final List<Path> mounts = new ArrayList<>();
+  private final List<RestartableNode> servers = new ArrayList<>();
+  private TestingServer zookeeper;
+
+  @BeforeEach
+  void startZooKeeper() throws Exception {
+    Assumptions.assumeTrue(
+        Files.isWritable(Path.of("/dev/loop-control")), "needs root and loop devices");
+    zookeeper = new TestingServer();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (Path mount : mounts) {
+      Tool.run(LIMIT, "fsfreeze", "-u", mount.toString());
+    }
+    servers.forEach(RestartableNode::close);
+    for (Path mount : mounts) {
+      Tool.run(LIMIT, "umount", "-l", mount.toString());
+    }
+    if (zookeeper != null) {
+      zookeeper.close();
+    }
+  }
+
+  @Test
+  void aFrozenDiskCostsOnlyItsOwnCopies() throws Exception {
+    RestartableNode a = start("a", 96, 96);
+    start("b");
+    a.eventually("server list", "(?sm)^a .*^b ");
+    a.run("disk drain a:d2");
+    a.run("volume create other --size 4MiB --partitions 4 --replicas 2");
+    a.eventually("volume show other", "2 copies in sync");
+    a.run("disk undrain a:d2");
+    a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
+    a.eventually("volume show db", "2 copies in sync");
+    try (Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+        BlockDevice db = initiator.open(DeviceUrl.parse(a.url("db")));
+        BlockDevice other = initiator.open(DeviceUrl.parse(a.url("other")));
+        VerifiedLoad onBoth = VerifiedLoad.start(db, 1);
+        VerifiedLoad onFirst = VerifiedLoad.start(other, 2)) {
+      awaitMore(onBoth);
+      String sessions = a.run("session list -o json");
+      run("fsfreeze", "-f", a.disks().resolve("d2"));
+      a.eventually("volume show db", "degraded");
+      awaitMore(onBoth);
+      System.out.printf(
+          "longest pause: %.0f ms on the frozen disk, %.0f ms on the other%n",
+          onBoth.longestMillis(), onFirst.longestMillis());
+      assertThat(a.run("disk list")).containsPattern("d2 .*hung");
+      assertThat(sessionIds(a.run("session list -o json")))
+          .hasSize(2)
+          .isEqualTo(sessionIds(sessions));
+
+      run("fsfreeze", "-u", a.disks().resolve("d2"));
+      a.eventually("volume show db", "every partition has 2 copies in sync");
+    }
+  }
+
+  @Test
+  void unequalDisksAreFilledBeforeTheFirstWriteFails() throws Exception {
+    RestartableNode a = start("a", 64, 128, 256);
+    long capacity =
+        Json.MAPPER
+            .readTree(a.run("disk list -o json"))
+            .path("disks")
+            .findValues("capacityBytes")
+            .stream()
+            .skip(1)
+            .mapToLong(JsonNode::asLong)
+            .sum();
+    long written = 0;
+    for (int number = 0; ; number++) {
+      a.run("volume create v" + number + " --size 16MiB --partitions 16");
+      if (!a.qemu("v" + number, "write -P 5 0 16M")) {
+        break;
+      }
+      written += 16 << 20;
+    }
+
+    System.out.printf("%d of %d bytes were written%n%s", written, capacity, a.run("disk list"));
+    assertThat(written).isGreaterThan(capacity * 9 / 10);
+    a.awaitData("v0", 5);
+  }
+
+  private static Set<String> sessionIds(String json) throws IOException {
+    return Set.copyOf(Json.MAPPER.readTree(json).findValuesAsText("id"));
+  }
+
+  private static void awaitMore(VerifiedLoad load) {
+    long until = load.operations() + 500;
+    await().atMost(LIMIT).until(() -> load.failure() != null || load.operations() > until);
+  }
+
+  private RestartableNode start(String id, int... mebibytes) throws Exception {
+    RestartableNode server =
+        new RestartableNode(directory.resolve(id), id, zookeeper.getConnectString());
+    servers.add(server);
+    server.with(ServerSettings.STORE_RESERVE, "8MiB");
+    server.start();
+    for (int i = 0; i < mebibytes.length; i++) {
+      Path image = directory.resolve(id + i + ".img");
+      Path mount = Files.createDirectories(server.disks().resolve("d" + (i + 1)));
+      assertThat(server.run(ExitCode.CONFLICT, "disk add " + mount))
+          .contains("is not a mount point");
+      run("mkfs.ext4", "-qF", "-m0", "-b4096", image, mebibytes[i] + "M");
+      run("mount", "-o", "loop", image, mount);
+      mounts.add(mount);
+      server.run("disk add " + mount);
+    }
+    if (mebibytes.length > 0) {
+      server.run("disk drain " + id + ":data-dir");
+    }
+    return server;
+  }
+
+  private static void run(Object... command) throws Exception {
+    Tool.run(LIMIT, Stream.of(command).map(Object::toString).toArray(String[]::new))
+        .expectSuccess();
+  }
+}

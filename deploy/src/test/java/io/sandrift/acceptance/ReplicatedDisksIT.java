@@ -1,0 +1,141 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two servers with two disks each, and a volume with two copies. */
+@Tag("S12")
+@Tag("long")
+class ReplicatedDisksIT {
+  @TempDir private Path directory;
+  private TestingServer zookeeper;
+  private RestartableNode a;
+  private RestartableNode b;
+
+  @BeforeEach
+  void startWithData() throws Exception {
+    zookeeper = new TestingServer();
+    a = new RestartableNode(directory.resolve("a"), "a", zookeeper.getConnectString());
+    b = new RestartableNode(directory.resolve("b"), "b", zookeeper.getConnectString());
+    a.launch();
+    b.start();
+    a.awaitStarted();
+    a.eventually("server list", "(?sm)^a .*^b ");
+    TestDisks.add(a, "a", "d1", "d2");
+    TestDisks.add(b, "b", "d1", "d2");
+    a.run("volume create db --size 8MiB --partitions 8 --replicas 2");
+    awaitTwoCopies();
+    write(1);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    a.close();
+    b.close();
+    zookeeper.close();
+  }
+
+  @Test
+  void aDiskIsDrainedAndAnotherIsLostUnderLoad() throws Exception {
+    try (CheckedLoad load = TestDisks.load(a, "db", 8 << 20)) {
+      load.awaitRounds(1);
+      a.run("disk drain a:d1");
+      awaitTwoCopies();
+      TestDisks.unmount(b, "d2");
+      a.eventually("disk list", "b +d2 .*missing");
+      load.awaitRounds(20);
+      a.eventually("disk remove b:d2", "d1");
+      awaitTwoCopies();
+      load.verify();
+    }
+
+    assertThat(b.disks().resolve("d2")).isEmptyDirectory();
+    assertCopiesAreEqual();
+  }
+
+  @Test
+  void aDiskFromABackupIsCaughtUpAndNeverLeads() throws Exception {
+    a.close();
+    b.close();
+    TestDisks.copy(b.disks().resolve("d2"), directory.resolve("backup"));
+    startBoth();
+    write(2);
+    b.close();
+    Files.move(b.disks().resolve("d2"), directory.resolve("lost"));
+    Files.move(directory.resolve("backup"), b.disks().resolve("d2"));
+    b.start();
+
+    a.eventually("cluster alerts", "DiskRestored.*b:d2");
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 2);
+  }
+
+  @Test
+  void theDisksOutliveTheSystemDisk() throws Exception {
+    a.run("volume create single --size 4MiB --partitions 4 --replicas 1");
+    assertThat(a.qemu("single", "write -P 7 0 4M")).isTrue();
+    b.close();
+    Files.move(b.data, directory.resolve("lost"));
+    b.start();
+
+    a.awaitData("single", 7);
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 1);
+  }
+
+  @Test
+  void aRecoveryOfTheCatalogBringsTheHomesBack() throws Exception {
+    a.run("disk drain b:d1");
+    awaitTwoCopies();
+    write(2);
+    int port = zookeeper.getPort();
+    zookeeper.close();
+    zookeeper = new TestingServer(port);
+    a.eventually("cluster status", "Health: failing(?s).*ZooKeeper is empty");
+    a.eventually("cluster recover", "server +answers +2");
+    a.run("cluster recover --yes");
+
+    a.awaitData("db", 2);
+    a.eventually("disk list", "b +d1 .*drained");
+    awaitTwoCopies();
+    a.close();
+    b.awaitData("db", 2);
+  }
+
+  private void assertCopiesAreEqual() throws IOException {
+    a.run("store scrub");
+    assertThat(
+            Json.MAPPER
+                .readTree(a.run("store scrub --status -o json"))
+                .findValuesAsText("differingBytes"))
+        .containsExactly("0", "0");
+  }
+
+  private void startBoth() throws Exception {
+    a.launch();
+    b.start();
+    a.awaitStarted();
+    a.awaitData("db", 1);
+    awaitTwoCopies();
+  }
+
+  private void awaitTwoCopies() {
+    a.eventually("volume show db", "every partition has 2 copies in sync");
+  }
+
+  private void write(int pattern) throws Exception {
+    assertThat(a.qemu("db", "write -P " + pattern + " 0 4M")).isTrue();
+  }
+}

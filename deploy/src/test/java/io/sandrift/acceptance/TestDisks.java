@@ -1,0 +1,58 @@
+package io.sandrift.acceptance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Directories that stand for the disks of a server in a test. */
+final class TestDisks {
+  private TestDisks() {}
+
+  /** Adds disks, and empties the data directory. */
+  static void add(RestartableNode server, String id, String... names) throws IOException {
+    for (String name : names) {
+      server.run("disk add --directory " + Files.createDirectories(server.disks().resolve(name)));
+    }
+    server.run("disk drain " + id + ":data-dir");
+  }
+
+  /** Takes a disk away, and leaves its empty mount point. */
+  static void unmount(RestartableNode server, String name) throws IOException {
+    Files.move(server.disks().resolve(name), away(server, name));
+    Files.createDirectory(server.disks().resolve(name));
+  }
+
+  /** Brings a disk back. Fails if anything was written below its mount point. */
+  static void mount(RestartableNode server, String name) throws IOException {
+    Files.delete(server.disks().resolve(name));
+    Files.move(away(server, name), server.disks().resolve(name));
+  }
+
+  static Path away(RestartableNode server, String name) {
+    return server.data.resolveSibling(server.data.getFileName() + "-" + name + "-away");
+  }
+
+  static void copy(Path from, Path to) throws Exception {
+    Tool.run(Duration.ofMinutes(1), "cp", "-a", from.toString(), to.toString()).expectSuccess();
+  }
+
+  static long usedBytes(RestartableNode server, String id, String name) throws IOException {
+    for (JsonNode disk : Json.MAPPER.readTree(server.run("disk list -o json")).path("disks")) {
+      if (disk.path("server").asText().equals(id) && disk.path("name").asText().equals(name)) {
+        return disk.path("usedBytes").asLong();
+      }
+    }
+    throw new AssertionError("no disk " + id + ":" + name);
+  }
+
+  static CheckedLoad load(RestartableNode server, String volume, long bytes) throws IOException {
+    Initiator initiator = new Initiator(InitiatorOptions.DEFAULT);
+    return new CheckedLoad(initiator, initiator.open(DeviceUrl.parse(server.url(volume))), bytes);
+  }
+}

@@ -1,0 +1,232 @@
+package io.sandrift.server.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.json.Json;
+import io.sandrift.load.membership.Member;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.query.Gathered;
+import io.sandrift.server.admin.query.PeerQuestions;
+import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.query.Views;
+import io.sandrift.server.hosting.disks.DiskList;
+import io.sandrift.server.hosting.disks.DiskRefusal;
+import io.sandrift.server.hosting.disks.DiskService;
+import io.sandrift.server.hosting.disks.DiskStatus;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** {@code /v1/disks}: the disks of all servers. Each server changes only its own. */
+public final class DisksResource implements AdminResource {
+  private static final String PATH = "/v1/disks";
+  private static final String ONE = PATH + "/{server}/{name}";
+  private static final String TOPIC = "admin.disks";
+  private static final Duration CHANGE_LIMIT = Duration.ofSeconds(25);
+
+  private final ServerStatus status;
+  private final PeerQuestions peers;
+  private final DiskService disks;
+  private final Predicate<ServerId> isRemoved;
+
+  /** Answers the other servers from now on. */
+  public DisksResource(
+      ServerStatus status, PeerQuestions peers, DiskService disks, Predicate<ServerId> isRemoved) {
+    this.isRemoved = isRemoved;
+    this.status = status;
+    this.peers = peers;
+    this.disks = disks;
+    peers.serve(TOPIC, (from, question) -> answer(question));
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("disks", PATH)
+        .get(PATH, Role.VIEWER, this::list)
+        .post(PATH, Role.ADMIN, this::add)
+        .post(ONE + "/drain", Role.OPERATOR, exchange -> change(exchange, order("drain")))
+        .post(ONE + "/undrain", Role.OPERATOR, exchange -> change(exchange, order("undrain")))
+        .post(ONE + "/remove", Role.ADMIN, this::remove);
+  }
+
+  private static ObjectNode order(String action) {
+    return JsonNodeFactory.instance.objectNode().put("action", action);
+  }
+
+  private void list(Exchange exchange) {
+    exchange.answer(all());
+  }
+
+  /**
+   * The disks of these servers that are missing, hung or failed, in words. Waits for the servers.
+   */
+  public List<String> troubles(Collection<ServerId> servers) {
+    List<String> troubles = new ArrayList<>();
+    for (JsonNode view :
+        disks.ofAllServers().isEmpty() ? List.<JsonNode>of() : all().path("disks")) {
+      DiskStatus disk = Json.MAPPER.convertValue(view, DiskStatus.class);
+      if (disk.lacksCopies() && servers.contains(new ServerId(disk.server()))) {
+        troubles.add(disk.trouble());
+      }
+    }
+    return troubles;
+  }
+
+  private JsonNode all() {
+    List<ServerId> able =
+        status.members().stream().filter(DisksResource::isAble).map(Member::id).toList();
+    Map<String, JsonNode> byServer = new TreeMap<>();
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    ArrayNode all = answer.putArray("disks");
+    Map<ServerId, PeerQuestions.Reply> replies =
+        new LinkedHashMap<>(peers.askAll(able, TOPIC, order("list"), UsageQuery.PATIENCE));
+    status
+        .members()
+        .forEach(
+            member ->
+                replies.putIfAbsent(
+                    member.id(),
+                    new PeerQuestions.Reply(
+                        null, "server " + member.id() + " runs an earlier version; upgrade it")));
+    disks.ofAllServers().forEach((server, list) -> byServer.put(server, unknown(server, list)));
+    byServer.keySet().removeIf(server -> isRemoved.test(new ServerId(server)));
+    replies.forEach(
+        (server, reply) -> {
+          if (reply.view() != null) {
+            byServer.put(server.value(), reply.view().path("disks"));
+          }
+        });
+    byServer.values().forEach(its -> its.forEach(all::add));
+    return answer.set("missing", Gathered.from(replies).missing());
+  }
+
+  private static JsonNode unknown(String server, DiskList list) {
+    return Json.MAPPER.valueToTree(
+        list.disks().stream()
+            .map(
+                disk ->
+                    new DiskStatus(
+                        server,
+                        disk.name(),
+                        disk.path(),
+                        "unknown",
+                        "its server doesn't answer",
+                        0,
+                        0,
+                        0))
+            .toList());
+  }
+
+  private void add(Exchange exchange) {
+    RequestBody body = exchange.body("server", "paths", "directory");
+    List<String> paths = body.texts("paths");
+    if (paths.isEmpty()
+        || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
+      throw new Problem(422, "paths must name at least one mount point, and begin with '/'");
+    }
+    List<ServerId> earlier =
+        status.members().stream().filter(member -> !isAble(member)).map(Member::id).toList();
+    if (!earlier.isEmpty()) {
+      throw refused("all servers must know added disks; first upgrade " + Words.listed(earlier));
+    }
+    ObjectNode order =
+        order("add")
+            .put("directory", body.bool("directory", false))
+            .set("paths", Views.names(paths));
+    exchange.answer(
+        peers.ask(
+            running(body.text("server", status.self().id().value())), TOPIC, order, CHANGE_LIMIT));
+  }
+
+  private void remove(Exchange exchange) {
+    change(
+        exchange,
+        order("remove").put("acceptLoss", exchange.body("acceptLoss").bool("acceptLoss", false)));
+  }
+
+  private void change(Exchange exchange, ObjectNode order) {
+    exchange.answer(
+        peers.ask(
+            running(exchange.path("server")),
+            TOPIC,
+            order.put("name", exchange.path("name")),
+            CHANGE_LIMIT));
+  }
+
+  private ServerId running(String server) {
+    return status.members().stream()
+        .map(Member::id)
+        .filter(id -> id.value().equals(server))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new Problem(
+                    404,
+                    "no server '"
+                        + Exchange.shortened(server)
+                        + "' is running; 'sandrift server list' shows them"));
+  }
+
+  private static boolean isAble(Member member) {
+    return member.abilities().contains(DiskService.ABILITY);
+  }
+
+  private JsonNode answer(JsonNode order) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    String name = order.path("name").asText();
+    if (order.has("name") && !disks.has(name)) {
+      throw new Problem(
+          404,
+          "there is no disk '%s:%s'; 'sandrift disk list' shows them"
+              .formatted(status.self().id(), Exchange.shortened(name)));
+    }
+    try {
+      switch (order.path("action").asText()) {
+        case "add" -> {
+          List<Path> paths = new ArrayList<>();
+          order.path("paths").forEach(path -> paths.add(Path.of(path.asText())));
+          disks.add(paths, order.path("directory").asBoolean());
+        }
+        case "drain" -> disks.drain(name);
+        case "undrain" -> disks.undrain(name);
+        case "remove" ->
+            answer.set(
+                "lostVolumes",
+                Views.names(disks.remove(name, order.path("acceptLoss").asBoolean())));
+        default -> {}
+      }
+    } catch (DiskRefusal | StoreException e) {
+      throw refused(String.valueOf(e.getMessage()));
+    } catch (IOException | UncheckedIOException e) {
+      throw refused("a disk can't be used (" + e + "); check it and its owner, then repeat");
+    } catch (CatalogException e) {
+      throw new Problem(503, String.valueOf(e.getMessage()));
+    }
+    return answer.set("disks", Json.MAPPER.valueToTree(disks.statuses()));
+  }
+
+  private static Problem refused(String why) {
+    return new Problem(409, "disk-refused", why);
+  }
+}

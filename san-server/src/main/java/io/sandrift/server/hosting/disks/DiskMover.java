@@ -1,0 +1,386 @@
+package io.sandrift.server.hosting.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.HostedLineage;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.hosting.ClosableLineage;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.Homes;
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves copies off the disks that are drained or filling, gives up those on dead disks, and frees
+ * what moves leave behind. One lineage at a time, on one thread; {@link #problem} on any.
+ */
+final class DiskMover {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);
+  private static final Duration KEEP_OPEN = Duration.ofSeconds(30);
+  private static final Duration REST = Duration.ofSeconds(10);
+  private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
+  private static final Duration LOOK = Duration.ofMillis(20);
+
+  private final DiskSetup setup;
+  private final Disks disks;
+  private final DiskRegistry registry;
+  private final Hosting hosting;
+  private final OnlineVolumes volumes;
+  private final Supplier<Set<ServerId>> servers;
+  private final BooleanSupplier isStopping;
+  private final RandomGenerator random = new SplittableRandom();
+  private final Map<Integer, String> problems = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> restUntil = new HashMap<>();
+  private final Map<Integer, Long> outSince = new HashMap<>();
+
+  /** The disks that may have leftovers are those not in here. */
+  private final Set<Disk> swept = new HashSet<>();
+
+  DiskMover(
+      DiskSetup setup,
+      Disks disks,
+      DiskRegistry registry,
+      Hosting hosting,
+      OnlineVolumes volumes,
+      Supplier<Set<ServerId>> servers,
+      BooleanSupplier isStopping) {
+    this.setup = setup;
+    this.disks = disks;
+    this.registry = registry;
+    this.hosting = hosting;
+    this.volumes = volumes;
+    this.servers = servers;
+    this.isStopping = isStopping;
+  }
+
+  /** Why copies can't leave a disk. */
+  Optional<String> problem(int disk) {
+    return Optional.ofNullable(problems.get(disk));
+  }
+
+  List<VolumeId> lineagesOn(int disk) {
+    return disks.volumes().stream().filter(id -> disks.homesOf(id).uses(disk)).sorted().toList();
+  }
+
+  /** Has the next round try again what has failed. */
+  void hasten() {
+    restUntil.clear();
+  }
+
+  void round() {
+    swept.retainAll(disks.working());
+    for (DiskList.Entry entry : registry.list().disks()) {
+      int number = entry.number();
+      Disk disk = disks.find(number).filter(Disk::isWorking).orElse(null);
+      long now = System.nanoTime();
+      if (disk == null) {
+        outSince.putIfAbsent(number, now);
+      } else {
+        outSince.remove(number);
+      }
+      if (now - restUntil.getOrDefault(number, now) < 0) {
+        continue;
+      }
+      if (entry.use() == DiskList.Use.ABANDONED) {
+        forEach(number, id -> release(id, number, this::isOutOfSet));
+      } else if (disk == null
+          && now - outSince.getOrDefault(number, now) >= setup.rebuildAfter().toNanos()) {
+        forEach(number, id -> release(id, number, this::canBeRebuilt));
+        rest(number);
+      } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
+        forEach(number, id -> drain(id, disk));
+      } else if (disk != null) {
+        problems.remove(number);
+        shed(disk);
+      }
+      if (disk != null && !swept.contains(disk)) {
+        sweep(disk);
+      }
+    }
+  }
+
+  private boolean isOutOfSet(PartitionEntry entry) {
+    return !entry.inSync().contains(setup.server());
+  }
+
+  private boolean isElsewhere(PartitionEntry entry) {
+    return !entry.replicas().contains(setup.server());
+  }
+
+  /** While the primary is away, a stale copy may be the last one. */
+  private boolean canBeRebuilt(PartitionEntry entry) {
+    return isOutOfSet(entry)
+        && servers.get().contains(entry.primary())
+        && !disks.takingCopies().isEmpty();
+  }
+
+  private interface Work {
+    void on(VolumeId lineage) throws StoreException;
+  }
+
+  private void forEach(int disk, Work work) {
+    boolean isDone = true;
+    for (VolumeId id : lineagesOn(disk)) {
+      isDone &= isStopping.getAsBoolean() || attempt(disk, id, work);
+    }
+    if (isDone) {
+      problems.remove(disk);
+    }
+  }
+
+  private boolean attempt(int disk, VolumeId id, Work work) {
+    try {
+      work.on(id);
+      return true;
+    } catch (StoreException | RuntimeException e) {
+      String name =
+          volumes
+              .known()
+              .find(id)
+              .map(known -> known.spec().name().toString())
+              .orElse(id.toString());
+      String problem = "volume '%s' can't move: %s".formatted(name, e.getMessage());
+      if (problems.put(disk, problem) == null && !isStopping.getAsBoolean()) {
+        LOG.warn("{}", problem);
+      }
+      LOG.debug("A move has failed", e);
+      rest(disk);
+      return false;
+    }
+  }
+
+  private void rest(int disk) {
+    restUntil.put(disk, System.nanoTime() + REST.toNanos());
+  }
+
+  private List<Integer> partitionsOn(VolumeId id, int disk, Predicate<PartitionEntry> test)
+      throws StoreException {
+    PartitionMap map =
+        volumes.mapOf(id).orElseThrow(() -> new StoreException("the catalog doesn't list it"));
+    Homes homes = disks.homesOf(id);
+    return IntStream.range(0, map.size())
+        .filter(p -> homes.diskOf(p) == disk && test.test(map.entry(p)))
+        .boxed()
+        .toList();
+  }
+
+  private void release(VolumeId id, int disk, Predicate<PartitionEntry> isDispensable)
+      throws StoreException {
+    List<Integer> partitions = partitionsOn(id, disk, isDispensable);
+    if (!partitions.isEmpty()) {
+      disks.find(disk).ifPresent(swept::remove);
+      open(id).release(partitions, isDispensable);
+    }
+  }
+
+  private void drain(VolumeId id, Disk disk) throws StoreException {
+    BooleanSupplier isWanted = () -> !registry.takesCopies(disk.number());
+    if (isWanted.getAsBoolean()) {
+      release(id, disk.number(), this::isElsewhere);
+    }
+    while (isWanted.getAsBoolean()) {
+      Map<Integer, Long> sizes = sizes(id, disk);
+      if (sizes.isEmpty()) {
+        return;
+      }
+      Map<Integer, Integer> targets = DiskBalance.toDrain(sizes, usages(), random);
+      if (targets.isEmpty()) {
+        throw new StoreException("no other disk of this server has room; add one, or free space");
+      }
+      move(id, disk, targets, isWanted);
+    }
+  }
+
+  private void shed(Disk disk) {
+    DiskBalance.Shedding shedding =
+        DiskBalance.shedding(usages()).filter(its -> its.from() == disk.number()).orElse(null);
+    if (shedding == null) {
+      return;
+    }
+    List<VolumeId> ids = new ArrayList<>(lineagesOn(disk.number()));
+    Collections.shuffle(ids);
+    for (VolumeId candidate : ids) {
+      Map<Integer, Integer> targets = new TreeMap<>();
+      attempt(
+          disk.number(),
+          candidate,
+          id -> {
+            DiskBalance.toShed(sizes(id, disk), shedding.bytes())
+                .forEach(partition -> targets.put(partition, shedding.to()));
+            if (!targets.isEmpty()) {
+              move(id, disk, targets, () -> true);
+            }
+          });
+      if (!targets.isEmpty()) {
+        return;
+      }
+    }
+    rest(disk.number());
+  }
+
+  private Map<Integer, StoreUsage> usages() {
+    return disks.takingCopies().stream().collect(Collectors.toMap(Disk::number, Disk::usage));
+  }
+
+  /** The bytes of the partitions that are placed here and have their home on a disk. */
+  private Map<Integer, Long> sizes(VolumeId id, Disk disk) throws StoreException {
+    List<Integer> partitions = partitionsOn(id, disk.number(), entry -> !isElsewhere(entry));
+    StripeLayout layout =
+        volumes.known().find(id).orElseThrow(() -> new StoreException("it was deleted")).layout();
+    long[] bytes =
+        disk.call(
+            () ->
+                disk.store()
+                    .find(id)
+                    .map(its -> its.bytesByPartition(layout))
+                    .orElse(new long[layout.partitions()]));
+    Map<Integer, Long> sizes = new TreeMap<>();
+    partitions.forEach(partition -> sizes.put(partition, bytes[partition]));
+    return sizes;
+  }
+
+  private void move(VolumeId id, Disk from, Map<Integer, Integer> targets, BooleanSupplier isWanted)
+      throws StoreException {
+    Map<Integer, Disk> destinations = new TreeMap<>();
+    for (Map.Entry<Integer, Integer> target : targets.entrySet()) {
+      destinations.put(
+          target.getKey(),
+          disks.find(target.getValue()).orElseThrow(() -> new StoreException("a disk is gone")));
+    }
+    HomeMove move = open(id);
+    PartitionMap before = volumes.mapOf(id).orElseThrow(() -> new StoreException("it was deleted"));
+    try {
+      move.move(
+          destinations,
+          () -> {
+            if (isStopping.getAsBoolean() || !isWanted.getAsBoolean()) {
+              throw new StoreException("the move was stopped");
+            }
+            hosting.open(id, KEEP_OPEN);
+          });
+    } catch (StoreException | RuntimeException e) {
+      destinations.values().forEach(swept::remove);
+      throw e;
+    }
+    awaitRejoined(id, before, targets.keySet());
+    if (!sweep(from, id)) {
+      swept.remove(from);
+    }
+    for (Disk disk :
+        Stream.concat(Stream.of(from), destinations.values().stream()).distinct().toList()) {
+      disk.call(
+          () -> {
+            disk.measure();
+            return true;
+          });
+    }
+  }
+
+  /** So that only a few partitions lack a copy at any time. */
+  private void awaitRejoined(VolumeId id, PartitionMap before, Set<Integer> partitions) {
+    long end = System.nanoTime() + REJOIN_LIMIT.toNanos();
+    Predicate<PartitionMap> isBack =
+        now ->
+            partitions.stream()
+                .allMatch(
+                    p -> {
+                      PartitionEntry was = before.entry(p);
+                      return was.inSync().size() == 1
+                          || isOutOfSet(was)
+                          || isElsewhere(now.entry(p))
+                          || (now.entry(p).epoch() > was.epoch() && !isOutOfSet(now.entry(p)));
+                    });
+    while (volumes.mapOf(id).filter(isBack.negate()).isPresent()
+        && System.nanoTime() - end < 0
+        && !isStopping.getAsBoolean()) {
+      LockSupport.parkNanos(LOOK.toNanos());
+    }
+  }
+
+  private HomeMove open(VolumeId id) throws StoreException {
+    volumes.open(id).join();
+    ClosableLineage volume = hosting.open(id, KEEP_OPEN).join();
+    return new HomeMove(
+        disks,
+        volume,
+        disks.opened(id).orElseThrow(() -> new StoreException("it was deleted")),
+        isStopping);
+  }
+
+  private void sweep(Disk disk) {
+    boolean isDone = true;
+    for (VolumeId id : disk.store().volumes()) {
+      isDone &= !isStopping.getAsBoolean() && sweep(disk, id);
+    }
+    if (isDone) {
+      swept.add(disk);
+    }
+  }
+
+  /**
+   * A leftover is kept while the copy that replaces it is not in sync. Returns whether none is
+   * left.
+   */
+  private boolean sweep(Disk disk, VolumeId id) {
+    LineageSpec spec = volumes.known().find(id).map(KnownLineage::spec).orElse(null);
+    Homes homes = registry.find(id).orElse(null);
+    if (spec == null || homes == null || homes.uses(Homes.UNKNOWN)) {
+      return true;
+    }
+    List<Integer> strays =
+        IntStream.range(0, spec.partitions())
+            .filter(p -> homes.diskOf(p) != disk.number() && Disks.hasAnything(disk, spec, p))
+            .boxed()
+            .toList();
+    if (strays.isEmpty()) {
+      return true;
+    }
+    try {
+      HostedLineage volume = volumes.open(id).join();
+      volume.refreshBeforeFreeing().orTimeout(REST.toMillis(), TimeUnit.MILLISECONDS).join();
+      boolean isDone = true;
+      for (int partition : strays) {
+        PartitionEntry entry = volume.map().entry(partition);
+        if (isElsewhere(entry) || (!isOutOfSet(entry) && !disks.isLost(id, partition))) {
+          disks.eraseStray(spec, disk, partition);
+        } else {
+          isDone = false;
+        }
+      }
+      return isDone;
+    } catch (StoreException | RuntimeException e) {
+      LOG.debug("Leftovers of volume '{}' are freed later: {}", spec.name(), e.toString());
+      return false;
+    }
+  }
+}

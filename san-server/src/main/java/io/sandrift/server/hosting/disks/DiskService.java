@@ -1,0 +1,418 @@
+package io.sandrift.server.hosting.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.replication.disks.Disk;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This server's disks, from start to stop, and the commands that change them. A command is recorded
+ * first and carried out in the background, so it goes on after a restart. Safe for all threads.
+ */
+public final class DiskService implements AutoCloseable {
+  /** Announced by the servers that understand a primary which has lost one disk. */
+  public static final String ABILITY = "disks";
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskService.class);
+  private static final Duration OPEN_LIMIT = Duration.ofSeconds(15);
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
+
+  private final DiskSetup setup;
+  private final Disks disks;
+  private final DiskRegistry registry;
+  private final DiskCounters counters;
+  private final DiskArrivals arrivals;
+  private final OnlineVolumes volumes;
+  private final Supplier<Set<ServerId>> servers;
+  private final Runnable beforeFirstDisk;
+  private final NewDisks newDisks;
+  private final DiskWatcher watcher;
+  private final DiskMover mover;
+  private final Worker moves = new Worker("disk-moves");
+  private final Worker placing = new Worker("disk-homes");
+  private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isMoving = new AtomicBoolean();
+  private volatile boolean isMember;
+
+  /**
+   * @param servers that are registered now
+   * @param beforeFirstDisk shuts out the versions that would take the data directory for all there
+   *     is
+   */
+  public DiskService(
+      DiskSetup setup,
+      Disks disks,
+      DiskRegistry registry,
+      DiskCounters counters,
+      DiskArrivals arrivals,
+      Hosting hosting,
+      OnlineVolumes volumes,
+      Supplier<Set<ServerId>> servers,
+      Runnable beforeFirstDisk) {
+    this.setup = setup;
+    this.disks = disks;
+    this.registry = registry;
+    this.counters = counters;
+    this.arrivals = arrivals;
+    this.volumes = volumes;
+    this.servers = servers;
+    this.beforeFirstDisk = beforeFirstDisk;
+    this.newDisks = new NewDisks(setup);
+    this.watcher =
+        new DiskWatcher(
+            setup.root(), setup.options(), disks, registry, counters, arrivals::prepare);
+    this.mover = new DiskMover(setup, disks, registry, hosting, volumes, servers, moves::isClosed);
+  }
+
+  /** Opens the disks that are there. Called before any volume is opened. */
+  public void openDisks() {
+    disks.onHomeless(this::placeSoon);
+    if (disks.hasAdded()) {
+      beforeFirstDisk.run();
+      watcher.lookNow(OPEN_LIMIT);
+    }
+  }
+
+  /** Begins the background work. Called once this server is a member. */
+  public void start() {
+    isMember = true;
+    if (disks.hasAdded() && !isMoving.getAndSet(true)) {
+      volumes.known().watch(this::placeSoon);
+      disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
+      moves.every(PAUSE, this::round);
+    }
+  }
+
+  /** Closes the added disks, after all that writes them has stopped. */
+  public void closeDisks() {
+    counters.close();
+    watcher.close();
+  }
+
+  /** Stops the background work. */
+  @Override
+  public void close() {
+    moves.close();
+    placing.close();
+    moves.awaitEnd(STOP_LIMIT);
+  }
+
+  // ---- Commands.
+
+  /**
+   * Adds all of the paths, or refuses them all. Those that are disks already are skipped.
+   *
+   * @param mayShare whether plain directories are accepted
+   * @throws DiskRefusal if one can't become a disk
+   */
+  public synchronized void add(List<Path> paths, boolean mayShare)
+      throws IOException, StoreException {
+    List<Path> mounts = paths.stream().map(Path::normalize).distinct().toList();
+    List<Path> others = new ArrayList<>(mounts);
+    disks.working().forEach(disk -> watcher.mountOf(disk.number()).ifPresent(others::add));
+    List<Path> wanted = new ArrayList<>();
+    for (Path mount : mounts) {
+      if (newDisks.check(mount, registry.list(), others, mayShare)) {
+        wanted.add(mount);
+      }
+    }
+    boolean sparesSystemDisk =
+        !disks.hasAdded()
+            && disks.first().usage().allocated() == 0
+            && newDisks.isDataDirectoryOnSystemDisk();
+    for (Path mount : wanted) {
+      DiskLabel label = newDisks.label(mount);
+      beforeFirstDisk.run();
+      counters.begin(registry.list().nextNumber());
+      registry.change(
+          list ->
+              (sparesSystemDisk ? list.with(Disk.FIRST, DiskList.Use.DRAINING) : list)
+                  .with(label.id(), NewDisks.nameOf(mount), mount));
+      LOG.info("{} is added as a disk", mount);
+    }
+    watcher.lookNow(OPEN_LIMIT);
+    if (isMember) {
+      start();
+    }
+  }
+
+  public boolean has(String name) {
+    return registry.list().find(entry -> entry.name().equals(name)).isPresent();
+  }
+
+  /** Moves a disk's copies to the server's other disks. */
+  public synchronized void drain(String name) {
+    DiskList.Entry entry = entry(name);
+    if (entry.use() == DiskList.Use.ACTIVE) {
+      requireOtherDisk(entry);
+      use(entry, DiskList.Use.DRAINING);
+    }
+  }
+
+  /** Lets a disk take copies again. */
+  public synchronized void undrain(String name) {
+    DiskList.Entry entry = entry(name);
+    if (entry.use() == DiskList.Use.ABANDONED) {
+      throw new DiskRefusal("disk " + name + " was given up, and can't be used again");
+    }
+    if (entry.use() != DiskList.Use.ACTIVE) {
+      use(entry, DiskList.Use.ACTIVE);
+    }
+  }
+
+  /**
+   * Drains and erases a working disk, or gives up one that doesn't work.
+   *
+   * @return the volumes that lose their only copy in sync
+   */
+  public synchronized List<VolumeName> remove(String name, boolean acceptsLoss) {
+    DiskList.Entry entry = entry(name);
+    if (entry.number() == Disk.FIRST) {
+      throw new DiskRefusal(
+          "the data directory can't be removed; 'sandrift disk drain' empties it");
+    }
+    if (entry.use() == DiskList.Use.ABANDONED) {
+      return List.of();
+    }
+    if (disks.isWorking(entry.number())) {
+      if (!mover.lineagesOn(entry.number()).isEmpty()) {
+        requireOtherDisk(entry);
+      }
+      use(entry, DiskList.Use.REMOVING);
+      return List.of();
+    }
+    List<VolumeName> lost = onlyOn(entry.number());
+    if (!lost.isEmpty() && !acceptsLoss) {
+      throw new DiskRefusal(
+          "disk %s doesn't work, and no other copy has taken over for parts of %s; bring it back, or repeat with --accept-loss"
+              .formatted(name, Words.listed(lost)));
+    }
+    use(entry, DiskList.Use.ABANDONED);
+    watcher.close(entry.number());
+    return lost;
+  }
+
+  private List<VolumeName> onlyOn(int disk) {
+    volumes.known().catchUp();
+    Set<ServerId> others = new HashSet<>(servers.get());
+    others.remove(setup.server());
+    return mover.lineagesOn(disk).stream()
+        .flatMap(id -> volumes.known().find(id).stream())
+        .filter(
+            known -> {
+              PartitionMap map = known.map().unpack();
+              return IntStream.range(0, map.size())
+                  .filter(p -> disks.homesOf(known.id()).diskOf(p) == disk)
+                  .mapToObj(map::entry)
+                  .anyMatch(entry -> mayBeLastCopy(setup.server(), entry, others));
+            })
+        .map(known -> known.spec().name())
+        .sorted()
+        .toList();
+  }
+
+  /** A member with a working disk takes this copy out of the set within seconds. */
+  static boolean mayBeLastCopy(ServerId self, PartitionEntry entry, Set<ServerId> otherServers) {
+    return entry.inSync().contains(self)
+        || (entry.replicas().contains(self) && Collections.disjoint(entry.inSync(), otherServers));
+  }
+
+  private void requireOtherDisk(DiskList.Entry entry) {
+    if (disks.takingCopies().stream().allMatch(disk -> disk.number() == entry.number())) {
+      throw new DiskRefusal(
+          "no other disk of %s takes copies; add or undrain one, or use 'sandrift server remove'"
+              .formatted(setup.server()));
+    }
+  }
+
+  private DiskList.Entry entry(String name) {
+    return registry
+        .list()
+        .find(entry -> entry.name().equals(name))
+        .orElseThrow(() -> new DiskRefusal(setup.server() + " has no disk " + name));
+  }
+
+  private void use(DiskList.Entry entry, DiskList.Use use) {
+    registry.change(list -> list.with(entry.number(), use));
+    moves.execute(mover::hasten);
+  }
+
+  // ---- Background work.
+
+  private void round() {
+    try {
+      for (DiskList.Entry entry : registry.list().disks()) {
+        if (entry.use() == DiskList.Use.ABANDONED && !countedOn(entry.number()).isEmpty()) {
+          arrivals.withdraw(entry.number());
+        }
+      }
+      mover.round();
+      forgetEmptied();
+      List.copyOf(unplaced).forEach(id -> placing.execute(() -> place(id)));
+    } catch (CatalogException e) {
+      LOG.debug("The disks wait for ZooKeeper: {}", e.getMessage());
+    }
+  }
+
+  /** The lineages whose sets count on a disk. */
+  private List<VolumeId> countedOn(int disk) {
+    return mover.lineagesOn(disk).stream()
+        .filter(
+            id ->
+                volumes
+                    .mapOf(id)
+                    .filter(
+                        map ->
+                            IntStream.range(0, map.size())
+                                .anyMatch(
+                                    p ->
+                                        disks.homesOf(id).diskOf(p) == disk
+                                            && map.entry(p).inSync().contains(setup.server())))
+                    .isPresent())
+        .toList();
+  }
+
+  private synchronized void forgetEmptied() {
+    for (DiskList.Entry entry : registry.list().disks()) {
+      boolean isLeaving =
+          entry.use() == DiskList.Use.REMOVING || entry.use() == DiskList.Use.ABANDONED;
+      if (isLeaving && disks.isUnused(entry.number())) {
+        forget(entry);
+      }
+    }
+  }
+
+  /** The disk is given up first, so that it is not opened again while it is erased. */
+  private void forget(DiskList.Entry entry) {
+    Optional<Path> mount =
+        watcher.mountOf(entry.number()).filter(path -> disks.isWorking(entry.number()));
+    registry.change(list -> list.with(entry.number(), DiskList.Use.ABANDONED));
+    CompletableFuture<?> closed = watcher.close(entry.number());
+    mount.ifPresent(
+        path ->
+            DiskWatcher.awaitAll(
+                List.of(
+                    DiskWatcher.onOwnThread(
+                        () -> {
+                          closed.join();
+                          NewDisks.erase(path);
+                          return true;
+                        })),
+                CLOSE_LIMIT));
+    registry.change(list -> list.without(entry.number()));
+    LOG.info("Disk {} is removed", entry.name());
+  }
+
+  private void placeSoon(VolumeId id) {
+    if (unplaced.add(id)) {
+      placing.execute(() -> place(id));
+    }
+  }
+
+  private void place(VolumeId id) {
+    if (!unplaced.remove(id)) {
+      return;
+    }
+    try {
+      KnownLineage known = volumes.known().find(id).orElse(null);
+      if (known != null) {
+        disks.place(known.spec(), known.map().unpack());
+      } else if (disks.opened(id).isPresent()) {
+        unplaced.add(id);
+      }
+    } catch (StoreException | RuntimeException e) {
+      LOG.debug("Volume {} gets its disks later: {}", id, e.toString());
+      unplaced.add(id);
+    }
+  }
+
+  // ---- Reports.
+
+  /** Doesn't wait for added disks. */
+  public List<DiskStatus> statuses() {
+    return registry.list().disks().stream().map(this::status).toList();
+  }
+
+  /** The lists of the servers that have added disks, whether they run or not. */
+  public Map<String, DiskList> ofAllServers() {
+    return registry.ofAllServers();
+  }
+
+  /** The disks that were found old since that time, in words. */
+  public List<String> restoredSince(Instant time) {
+    return arrivals.restoredSince(time);
+  }
+
+  private DiskStatus status(DiskList.Entry entry) {
+    int number = entry.number();
+    Disk disk = disks.find(number).orElse(null);
+    String path =
+        number == Disk.FIRST
+            ? setup.dataDirectory().toString()
+            : watcher.mountOf(number).map(Path::toString).orElse(entry.path());
+    int lineages = mover.lineagesOn(number).size();
+    String state;
+    String advice = mover.problem(number).orElse("");
+    if (entry.use() == DiskList.Use.ABANDONED) {
+      state = "removing";
+    } else if (disk == null || disk.state() == Disk.State.GONE) {
+      state = "missing";
+      advice = watcher.refusal(number).orElse("is " + path + " mounted?");
+    } else if (disk.state() == Disk.State.HUNG
+        || (disk.isFirst() && disk.store().health().isHung())) {
+      state = "hung";
+      advice = "it doesn't answer; check it";
+    } else if (disk.store().health().hasFailed()) {
+      state = "failed";
+      advice = "see dmesg; mend it and restart the server, or remove it";
+    } else {
+      state =
+          switch (entry.use()) {
+            case ACTIVE -> "ok";
+            case DRAINING -> lineages == 0 ? "drained" : "draining";
+            default -> "removing";
+          };
+    }
+    StoreUsage usage = disk == null ? new StoreUsage(0, 0, 0) : disk.usage();
+    return new DiskStatus(
+        setup.server().value(),
+        entry.name(),
+        path,
+        state,
+        advice,
+        usage.capacity(),
+        usage.allocated(),
+        lineages);
+  }
+}

@@ -1,0 +1,173 @@
+package io.sandrift.server.node;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.Hosting;
+import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.disks.DiskArrivals;
+import io.sandrift.server.hosting.disks.DiskCounters;
+import io.sandrift.server.hosting.disks.DiskList;
+import io.sandrift.server.hosting.disks.DiskRegistry;
+import io.sandrift.server.hosting.disks.DiskService;
+import io.sandrift.server.hosting.disks.DiskSetup;
+import io.sandrift.server.hosting.disks.DiskStatus;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.catalog.CatalogException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Wires this server's disks: their records and counters come first, their service with the volumes.
+ */
+final class NodeDisks {
+  private static final double FULL = 0.97;
+
+  private final DiskSetup setup;
+  private final StorageStage storage;
+  private final DiskRegistry registry;
+  private final DiskCounters counters;
+  private final Disks open;
+  private final CompletableFuture<DiskService> service = new CompletableFuture<>();
+
+  /** Called before replication starts, so that the disks are closed after it. */
+  NodeDisks(NodeSettings settings, StorageStage storage, Runnable saveCatalog, OpenParts parts)
+      throws SetupException {
+    this.storage = storage;
+    this.setup =
+        new DiskSetup(
+            storage.catalog().check().identity().id(),
+            storage.self(),
+            storage.directory().dataId(),
+            storage.directory().path(),
+            Path.of(settings.get(ServerSettings.STORE_DISKS)).toAbsolutePath().normalize(),
+            StorageStage.storeOptions(settings),
+            settings.get(ServerSettings.REPLICATION_REBUILD_AFTER));
+    try {
+      this.registry = parts.add(new DiskRegistry(storage.zookeeper(), storage.self(), saveCatalog));
+    } catch (CatalogException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+    this.counters =
+        new DiskCounters(
+            storage.zookeeper(), storage.self(), CatalogStart.files(storage.directory()));
+    this.open = new Disks(storage.self(), storage.store(), storage.ledger(), registry);
+    parts.<AutoCloseable>add(
+        () -> {
+          if (service.isDone()) {
+            service().closeDisks();
+          }
+          open.first().stop();
+        });
+  }
+
+  /**
+   * Opens the added disks, and counts what the data directory has lost. Called before any volume is
+   * opened.
+   */
+  void start(ClusterStage cluster, Hosting hosting, OnlineVolumes online, OpenParts parts)
+      throws SetupException {
+    registry.start();
+    storage.reportLoss(registry::mayBeOnFirstDisk);
+    DiskArrivals arrivals =
+        new DiskArrivals(
+            storage.self(), storage.zookeeper(), storage.mirror(), open, counters, hosting, online);
+    service.complete(
+        parts.add(
+            new DiskService(
+                setup,
+                open,
+                registry,
+                counters,
+                arrivals,
+                hosting,
+                online,
+                cluster::servers,
+                storage.directory()::noteAddedDisks)));
+    service().openDisks();
+  }
+
+  Disks open() {
+    return open;
+  }
+
+  DiskCounters counters() {
+    return counters;
+  }
+
+  /** There is one since {@link #start}. */
+  DiskService service() {
+    return service.join();
+  }
+
+  /**
+   * Once a server has added disks, servers differ much in size, and so they are weighed by their
+   * free space. Weights that an administrator has set are kept.
+   */
+  Map<ServerId, Double> bySpace(Map<ServerId, Double> weights, NodeLoad load) {
+    boolean areUnset = weights.values().stream().allMatch(weight -> weight == 1);
+    OptionalDouble mean =
+        weights.keySet().stream()
+            .flatMapToLong(server -> load.freeBytes(server).stream())
+            .average();
+    if (registry.ofAllServers().isEmpty() || !areUnset || mean.isEmpty()) {
+      return weights;
+    }
+    return weights.keySet().stream()
+        .collect(
+            Collectors.toMap(
+                server -> server,
+                server ->
+                    Math.max(
+                        1.0, (double) load.freeBytes(server).orElse((long) mean.getAsDouble()))));
+  }
+
+  /** The troubles of added disks. Those of the data directory are the server's own. */
+  List<Finding> findings(Instant restoredSince) {
+    List<Finding> findings = new ArrayList<>();
+    service()
+        .restoredSince(restoredSince)
+        .forEach(words -> findings.add(new Finding(AlertType.DISK_RESTORED, words)));
+    Map<AlertType, List<String>> troubles = new EnumMap<>(AlertType.class);
+    for (DiskStatus disk : open.hasAdded() ? service().statuses() : List.<DiskStatus>of()) {
+      String name = "disk " + disk.server() + ":" + disk.name();
+      if (disk.lacksCopies() && !disk.name().equals(DiskList.DATA_DIRECTORY)) {
+        AlertType type =
+            switch (disk.state()) {
+              case "missing" -> AlertType.DISK_MISSING;
+              case "hung" -> AlertType.DISK_HUNG;
+              default -> AlertType.DISK_FAILED;
+            };
+        troubles.computeIfAbsent(type, first -> new ArrayList<>()).add(disk.trouble());
+      } else if (disk.state().equals("ok") && disk.usedBytes() > FULL * disk.capacityBytes()) {
+        troubles
+            .computeIfAbsent(AlertType.DISK_FULL, first -> new ArrayList<>())
+            .add(name + " is full; add a disk, or free space");
+      }
+    }
+    troubles.forEach((type, words) -> findings.add(new Finding(type, String.join(". ", words))));
+    return findings;
+  }
+
+  /** Adds the gauges of each disk. */
+  Measurements addTo(Measurements page) {
+    for (DiskStatus disk : service().statuses()) {
+      page.tell(ServerMetrics.DISK_WORKING, disk.name(), () -> disk.lacksCopies() ? 0 : 1);
+      page.tell(ServerMetrics.DISK_USED, disk.name(), disk::usedBytes);
+      page.tell(ServerMetrics.DISK_CAPACITY, disk.name(), disk::capacityBytes);
+    }
+    return page;
+  }
+}

@@ -1,0 +1,67 @@
+package io.sandrift.server.node.setup;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.disks.DiskLabel;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The server that the disks below {@code store.disks} belong to. It outlives the system disk. */
+public record DiskOwner(ServerId server, UUID dataId, UUID cluster) {
+  /**
+   * Reads the labels, and changes nothing.
+   *
+   * @throws SetupException if they name several servers
+   */
+  public static Optional<DiskOwner> find(NodeSettings settings) throws SetupException {
+    List<DiskOwner> owners = all(settings);
+    if (owners.stream().map(owner -> List.of(owner.server, owner.cluster)).distinct().count() > 1) {
+      throw new SetupException(
+          "the disks below %s belong to several servers or clusters (%s); unmount those of the others"
+              .formatted(
+                  settings.get(ServerSettings.STORE_DISKS),
+                  Words.listed(owners.stream().map(DiskOwner::server).toList())));
+    }
+    return owners.stream().findFirst();
+  }
+
+  /**
+   * Present if the data directory is new, and disks bear the id that the settings give this server.
+   */
+  public static Optional<DiskOwner> ofNewDataDirectory(NodeSettings settings) {
+    String id = settings.get(ServerSettings.SERVER_ID);
+    boolean mayBeLost =
+        !id.isEmpty()
+            && settings.get(ServerSettings.STORE_REPLACES).isEmpty()
+            && !settings.get(ServerSettings.ZOOKEEPER_CONNECT).isEmpty()
+            && DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)));
+    return mayBeLost
+        ? all(settings).stream().filter(owner -> owner.server.value().equals(id)).findFirst()
+        : Optional.empty();
+  }
+
+  private static List<DiskOwner> all(NodeSettings settings) {
+    try {
+      return DiskLabel.mountsBelow(Path.of(settings.get(ServerSettings.STORE_DISKS))).stream()
+          .flatMap(mount -> of(mount).stream())
+          .distinct()
+          .toList();
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
+  private static Optional<DiskOwner> of(Path mount) {
+    try {
+      return DiskLabel.read(mount)
+          .map(label -> new DiskOwner(label.server(), label.dataId(), label.cluster()));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

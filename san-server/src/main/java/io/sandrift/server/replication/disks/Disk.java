@@ -1,0 +1,222 @@
+package io.sandrift.server.replication.disks;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.EndListener;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.file.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * An open disk of this server. Safe for all threads.
+ *
+ * <p>The first disk is the data directory. It also holds the copy of the catalog, so its health is
+ * the server's, and here it always counts as working. An added disk is judged on its own, and only
+ * its own threads wait for it.
+ */
+public final class Disk {
+  /** The number of the data directory. */
+  public static final int FIRST = 0;
+
+  private static final long LOOK_MILLIS = 100;
+  private static final long CALL_LIMIT_NANOS = Duration.ofMinutes(3).toNanos();
+
+  /** Whether a disk can be used. */
+  public enum State {
+    WORKING,
+    /** I/O is under way, and none of it ends. */
+    HUNG,
+    /** Syncs fail, all recent I/O has failed, or the file system has shut down. */
+    FAILED,
+    /** The disk isn't at its path any more, or is being closed. */
+    GONE
+  }
+
+  private final int number;
+  private final ExtentStore store;
+  private final Ledger ledger;
+  private final Worker thread;
+  private final Set<OwnRead> reads = ConcurrentHashMap.newKeySet();
+  private volatile State state = State.WORKING;
+  private volatile StoreUsage usage = new StoreUsage(0, 0, 0);
+
+  public Disk(int number, ExtentStore store, Ledger ledger) {
+    this.number = number;
+    this.store = store;
+    this.ledger = ledger;
+    this.thread = new Worker("disk-" + number);
+  }
+
+  public int number() {
+    return number;
+  }
+
+  public boolean isFirst() {
+    return number == FIRST;
+  }
+
+  public ExtentStore store() {
+    return store;
+  }
+
+  public Ledger ledger() {
+    return ledger;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  public boolean isWorking() {
+    return state == State.WORKING;
+  }
+
+  /** Whether requests end, if only with errors. */
+  public boolean answers() {
+    State now = state;
+    return now == State.WORKING || now == State.FAILED;
+  }
+
+  void setState(State now) {
+    state = now;
+    if (!answers()) {
+      reads.forEach(OwnRead::abandon);
+    }
+  }
+
+  /** The space of the disk. Of an added disk, as of the last {@link #measure}. */
+  public StoreUsage usage() {
+    if (isFirst()) {
+      measure();
+    }
+    return usage;
+  }
+
+  /** Asks the file system for its space. Blocks. */
+  public void measure() {
+    try {
+      usage = store.usageOnDisk();
+    } catch (IOException e) {
+      // The last answer is nearer the truth than none.
+      return;
+    }
+  }
+
+  /**
+   * Does work on this disk's own thread, and waits unless the disk hangs. Work that is given up may
+   * still be done, but before any later work.
+   */
+  public <T> T call(Callable<T> work) throws StoreException {
+    CompletableFuture<T> result = thread.submit(work);
+    long deadline = System.nanoTime() + CALL_LIMIT_NANOS;
+    try {
+      while (true) {
+        try {
+          return result.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          if (!answers() || System.nanoTime() - deadline > 0) {
+            result.cancel(false);
+            throw new StoreException("a disk doesn't answer", e);
+          }
+        }
+      }
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw new StoreException(String.valueOf(cause.getMessage()), cause);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException("interrupted while waiting for a disk", e);
+    }
+  }
+
+  /** As {@link #call}, but the first disk is used on the calling thread. */
+  <T> T use(Work<T> work) throws StoreException {
+    return isFirst() ? work.run() : call(work::run);
+  }
+
+  interface Work<T> {
+    T run() throws StoreException;
+  }
+
+  /** Reads for a primary. If an added disk hangs, the read ends with MOVED. */
+  public void read(LineageStore extents, BlockRequest request) {
+    if (isFirst()) {
+      store.health().watch().read(extents, request);
+    } else if (answers()) {
+      new OwnRead(request).begin(extents);
+    } else {
+      request.end(IoStatus.MOVED);
+    }
+  }
+
+  /** Takes no more work. The owner of the store and the ledger closes those. */
+  public void stop() {
+    thread.close();
+  }
+
+  /** A read into a buffer of its own, since the request's buffer may be reused before it ends. */
+  private final class OwnRead implements EndListener {
+    private final BlockRequest request;
+
+    OwnRead(BlockRequest request) {
+      this.request = request;
+    }
+
+    void begin(LineageStore extents) {
+      int length = request.length();
+      ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(length, length);
+      BlockRequest own =
+          new BlockRequest(
+              BlockRequest.Operation.READ,
+              request.unit(),
+              request.offset(),
+              buffer,
+              0,
+              length,
+              this);
+      own.setView(request.view());
+      own.setViewNumber(request.viewNumber());
+      reads.add(this);
+      store.health().watch().read(extents, own);
+      if (!answers()) {
+        abandon();
+      }
+    }
+
+    void abandon() {
+      if (reads.remove(this)) {
+        request.end(IoStatus.MOVED);
+      }
+    }
+
+    @Override
+    public void ended(BlockRequest own, IoStatus status) {
+      boolean isAwaited = reads.remove(this);
+      if (isAwaited && status == IoStatus.OK) {
+        request
+            .buffer()
+            .nioBuffer(request.index(), own.length())
+            .put(own.buffer().nioBuffer(0, own.length()));
+      }
+      own.buffer().release();
+      if (isAwaited) {
+        request.end(status);
+      }
+    }
+  }
+}

@@ -1,0 +1,509 @@
+package io.sandrift.server.replication.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.ledger.LineageLedger;
+import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.StoreActivity;
+import io.sandrift.server.store.StoreUsage;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The open disks of this server, and the homes of its lineages on them. Safe for all threads.
+ *
+ * <p>Methods that open lineages or change homes block, and exclude each other. The others take no
+ * lock.
+ */
+public final class Disks {
+  private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
+
+  private final ServerId self;
+  private final Disk first;
+  private final HomeRecords records;
+  private final Map<Integer, Disk> open = new ConcurrentSkipListMap<>();
+  private final Map<VolumeId, SpreadLineage> lineages = new ConcurrentHashMap<>();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final RandomGenerator random = new SplittableRandom();
+  private volatile Consumer<VolumeId> onHomeless = id -> {};
+
+  public Disks(ServerId self, ExtentStore store, Ledger ledger, HomeRecords records) {
+    this.self = self;
+    this.first = new Disk(Disk.FIRST, store, ledger);
+    this.records = records;
+    open.put(Disk.FIRST, first);
+  }
+
+  /** The disks of a server that has only its data directory. */
+  public static Disks one(ServerId self, ExtentStore store, Ledger ledger) {
+    return new Disks(self, store, ledger, HomeRecords.ONE_DISK);
+  }
+
+  public Disk first() {
+    return first;
+  }
+
+  public Collection<Disk> all() {
+    return Collections.unmodifiableCollection(open.values());
+  }
+
+  public List<Disk> working() {
+    return open.values().stream().filter(Disk::isWorking).toList();
+  }
+
+  /** Empty if the disk is missing. */
+  public Optional<Disk> find(int number) {
+    return Optional.ofNullable(open.get(number));
+  }
+
+  public boolean hasAdded() {
+    return records.hasAddedDisks();
+  }
+
+  /** Whether no disk is missing, hung or failed. */
+  public boolean areAllWorking() {
+    return records.disks().stream().allMatch(this::isWorking);
+  }
+
+  public boolean isWorking(int number) {
+    return find(number).filter(Disk::isWorking).isPresent();
+  }
+
+  /** The disks that may get new copies. */
+  public List<Disk> takingCopies() {
+    return working().stream().filter(disk -> records.takesCopies(disk.number())).toList();
+  }
+
+  /** Tells a listener when a disk comes, goes or changes its state. It must not block. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Tells one listener of open lineages that may need {@link #place}. It must not block. */
+  public void onHomeless(Consumer<VolumeId> listener) {
+    onHomeless = listener;
+  }
+
+  // ---- Disks that come and go.
+
+  /**
+   * Adds a disk whose copies are current, or have left their sets. Call {@link #reopenHomes} next.
+   */
+  public void add(Disk disk) {
+    open.put(disk.number(), disk);
+    listeners.forEach(Runnable::run);
+  }
+
+  /** Doesn't block. After a disk works again, call {@link #reopenHomes}. */
+  public void setState(Disk disk, Disk.State state) {
+    disk.setState(state);
+    lineages.values().forEach(SpreadLineage::changed);
+    listeners.forEach(Runnable::run);
+  }
+
+  public void remove(Disk disk) {
+    open.remove(disk.number(), disk);
+    setState(disk, Disk.State.GONE);
+  }
+
+  /** Has the open lineages take up the homes that couldn't be reached before. */
+  public synchronized void reopenHomes() {
+    lineages.values().forEach(this::openHomesOrWarn);
+  }
+
+  // ---- Lineages.
+
+  /** A lineage's homes. Without a record, it is on the first disk or nowhere. */
+  public Homes homesOf(VolumeId id) {
+    return records
+        .find(id)
+        .orElseGet(
+            () ->
+                !records.hasAddedDisks() || first.store().find(id).isPresent()
+                    ? Homes.FIRST_DISK
+                    : Homes.NOWHERE);
+  }
+
+  /** Opens a lineage, or finds it again. The partitions that are placed here get homes. */
+  public synchronized SpreadLineage open(LineageSpec spec, PartitionMap map) throws StoreException {
+    SpreadLineage lineage = lineages.get(spec.id());
+    if (lineage == null) {
+      lineage = new SpreadLineage(self, spec, map, id -> onHomeless.accept(id));
+    }
+    giveHomes(spec, map);
+    openHomes(lineage);
+    lineages.put(spec.id(), lineage);
+    return lineage;
+  }
+
+  public Optional<SpreadLineage> opened(VolumeId id) {
+    return Optional.ofNullable(lineages.get(id));
+  }
+
+  /** Closes a lineage whose replicas write nothing any more. */
+  public synchronized void close(VolumeId id) {
+    lineages.remove(id);
+    for (Disk disk : working()) {
+      try {
+        disk.use(
+            () -> {
+              disk.ledger().pack(id);
+              return true;
+            });
+      } catch (StoreException e) {
+        LOG.debug("The ledger of volume {} stays unpacked: {}", id, e.getMessage());
+      }
+    }
+  }
+
+  /** Stops serving a lineage that was deleted. */
+  public void forget(VolumeId id) {
+    lineages.remove(id);
+  }
+
+  /** The space of a lineage, open or closed; empty if no open disk has anything of it. */
+  public Optional<ExtentUsage> extents(LineageSpec spec) {
+    Homes homes = homesOf(spec.id());
+    if (homes.equals(Homes.FIRST_DISK)) {
+      return first.store().find(spec.id()).map(ExtentUsage.class::cast);
+    }
+    Map<Integer, LineageStore> stores = new HashMap<>();
+    working()
+        .forEach(
+            disk -> disk.store().find(spec.id()).ifPresent(its -> stores.put(disk.number(), its)));
+    return stores.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new StoredExtents(spec, homes, stores));
+  }
+
+  /** A lineage's stores on the working disks, whether they are homes or not. */
+  public List<LineageStore> storesOf(VolumeId id) {
+    return working().stream().flatMap(disk -> disk.store().find(id).stream()).toList();
+  }
+
+  /** Whether a disk that has a lineage, or may have it, can't be asked. */
+  public boolean lacksStoreOf(VolumeId id) {
+    return records.disks().stream()
+        .anyMatch(
+            number ->
+                find(number)
+                    .map(disk -> !disk.isWorking() && disk.store().find(id).isPresent())
+                    .orElse(true));
+  }
+
+  /** The ledger at a partition's home; empty if there is none, or its disk doesn't work. */
+  public Optional<LineageLedger> ledgerOf(VolumeId id, int partition) {
+    return find(homesOf(id).diskOf(partition))
+        .filter(Disk::isWorking)
+        .flatMap(disk -> disk.ledger().find(id));
+  }
+
+  /** Whether a partition has a home whose disk is missing or doesn't work. */
+  public boolean isLost(VolumeId id, int partition) {
+    int disk = homesOf(id).diskOf(partition);
+    return disk != Homes.NONE && !isWorking(disk);
+  }
+
+  /** The lineages that a disk or a record knows. */
+  public Set<VolumeId> volumes() {
+    Set<VolumeId> ids = new HashSet<>(records.lineages());
+    all().forEach(disk -> ids.addAll(disk.store().volumes()));
+    return ids;
+  }
+
+  public long allocatedBytes(VolumeId id) {
+    return all().stream().mapToLong(disk -> disk.store().allocatedBytes(id)).sum();
+  }
+
+  /** Frees a deleted lineage on the working disks. The others keep it until they return. */
+  public synchronized void delete(VolumeId id) throws StoreException {
+    for (Disk disk : working()) {
+      disk.use(
+          () -> {
+            disk.store().delete(id);
+            try {
+              disk.ledger().delete(id);
+            } catch (UncheckedIOException e) {
+              LOG.warn(
+                  "The marks of volume {} are freed at the next start: {}", id, e.getMessage());
+            }
+            return true;
+          });
+    }
+    if (records.find(id).isPresent()) {
+      records.delete(id);
+    }
+  }
+
+  // ---- Homes.
+
+  /** Gives homes to the partitions that are placed here and have none. */
+  public synchronized void place(LineageSpec spec, PartitionMap map) throws StoreException {
+    SpreadLineage lineage = lineages.get(spec.id());
+    boolean isNewer = lineage != null && lineage.map().version() > map.version();
+    giveHomes(spec, lineage != null && isNewer ? lineage.map() : map);
+    if (lineage != null && !isComplete(lineage)) {
+      openHomes(lineage);
+    }
+  }
+
+  private boolean isComplete(SpreadLineage lineage) {
+    Homes homes = homesOf(lineage.spec().id());
+    return lineage.homes().equals(homes)
+        && working().stream()
+            .allMatch(
+                disk ->
+                    !homes.uses(disk.number()) || lineage.openHomes().containsKey(disk.number()));
+  }
+
+  /**
+   * Changes the homes of partitions that nothing uses.
+   *
+   * @throws CatalogException if the outcome is unknown; the partitions must stay unused until a
+   *     repetition succeeds
+   */
+  public synchronized void changeHomes(SpreadLineage lineage, Map<Integer, Integer> disks) {
+    VolumeId id = lineage.spec().id();
+    // A lineage that was deleted must not get a record again.
+    if (lineage.equals(lineages.get(id))) {
+      records.save(id, homesOf(id).with(lineage.spec().partitions(), disks));
+      openHomesOrWarn(lineage);
+    }
+  }
+
+  /** Makes an open lineage's place on a disk, and empties it of some partitions, for a move. */
+  public Home prepare(SpreadLineage lineage, Disk disk, Collection<Integer> partitions)
+      throws StoreException {
+    LineageSpec spec = lineage.spec();
+    Home home;
+    synchronized (this) {
+      if (!lineage.equals(lineages.get(spec.id()))) {
+        throw new StoreException("the volume was closed or deleted");
+      }
+      // Without a record, a store on the first disk would claim all partitions.
+      if (records.find(spec.id()).isEmpty()) {
+        changeHomes(lineage, Map.of());
+      }
+      home = openHome(spec, disk);
+    }
+    for (int partition : partitions) {
+      eraseStray(spec, disk, partition);
+    }
+    return home;
+  }
+
+  /** Whether a disk that takes no copies is no home, and isn't about to become one. */
+  public synchronized boolean isUnused(int disk) {
+    return volumes().stream().noneMatch(id -> homesOf(id).uses(disk));
+  }
+
+  /** Whether a disk has data or a record of a partition. */
+  public static boolean hasAnything(Disk disk, LineageSpec spec, int partition) {
+    return disk.ledger().find(spec.id()).filter(its -> !its.record(partition).isNone()).isPresent()
+        || units(disk, spec, partition).findAny().isPresent();
+  }
+
+  /** Erases what a disk has of a partition whose home it isn't. Stops if it becomes the home. */
+  public void eraseStray(LineageSpec spec, Disk disk, int partition) throws StoreException {
+    LineageStore extents = disk.store().find(spec.id()).orElse(null);
+    if (extents == null || !hasAnything(disk, spec, partition)) {
+      return;
+    }
+    // The record goes first: with it, a later join would copy too little.
+    unlessHome(
+        spec,
+        disk,
+        partition,
+        () -> {
+          CompletableFuture<IoStatus> saved = new CompletableFuture<>();
+          disk.ledger()
+              .volume(spec.id(), spec.partitions())
+              .partition(partition)
+              .save(ReplicaRecord.NONE, () -> saved.complete(IoStatus.OK));
+          return saved.get(1, TimeUnit.MINUTES);
+        });
+    for (long unit : units(disk, spec, partition).toArray()) {
+      unlessHome(spec, disk, partition, () -> extents.erase(unit));
+    }
+    // A power cut must not bring the units back once the disk is the partition's home.
+    require(disk.call(extents::flushAndWait));
+  }
+
+  private synchronized void unlessHome(
+      LineageSpec spec, Disk disk, int partition, Callable<IoStatus> step) throws StoreException {
+    if (homesOf(spec.id()).diskOf(partition) == disk.number()) {
+      throw new StoreException("the disk is the home of partition " + partition);
+    }
+    require(disk.call(step));
+  }
+
+  private static void require(IoStatus status) throws StoreException {
+    if (status != IoStatus.OK) {
+      throw new StoreException("leftovers on a disk can't be freed: " + status);
+    }
+  }
+
+  private static LongStream units(Disk disk, LineageSpec spec, int partition) {
+    StripeLayout layout = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
+    return disk.store()
+        .find(spec.id())
+        .map(its -> its.unitsOf(layout, partition))
+        .orElseGet(LongStream::empty);
+  }
+
+  private void giveHomes(LineageSpec spec, PartitionMap map) throws StoreException {
+    Homes homes = homesOf(spec.id());
+    if (!homes.uses(Homes.NONE)) {
+      return;
+    }
+    List<Integer> homeless =
+        IntStream.range(0, map.size())
+            .filter(p -> homes.diskOf(p) == Homes.NONE && map.entry(p).replicas().contains(self))
+            .boxed()
+            .toList();
+    if (homeless.isEmpty()) {
+      return;
+    }
+    if (records.find(spec.id()).isEmpty() && allocatedBytes(spec.id()) > 0) {
+      throw new StoreException(
+          "disks have data of volume '"
+              + spec.name()
+              + "', but ZooKeeper doesn't say which of them count; nothing was changed");
+    }
+    List<Disk> candidates = takingCopies();
+    if (candidates.isEmpty()) {
+      // Only a member of the set can't wait for a disk.
+      homeless = homeless.stream().filter(p -> map.entry(p).inSync().contains(self)).toList();
+      candidates = List.of(first);
+    }
+    Map<Integer, Integer> chosen =
+        DiskChoice.choose(
+            homeless,
+            candidates.stream()
+                .collect(Collectors.toMap(Disk::number, disk -> disk.usage().free())),
+            random);
+    for (Disk disk : candidates) {
+      for (int partition : homeless) {
+        if (Objects.equals(chosen.get(partition), disk.number())) {
+          eraseStray(spec, disk, partition);
+        }
+      }
+    }
+    if (!chosen.isEmpty()) {
+      records.save(spec.id(), homes.with(map.size(), chosen));
+    }
+  }
+
+  private void openHomesOrWarn(SpreadLineage lineage) {
+    try {
+      openHomes(lineage);
+    } catch (StoreException | UncheckedIOException e) {
+      LOG.warn(
+          "Volume '{}' can't use the data directory: {}", lineage.spec().name(), e.getMessage());
+    }
+  }
+
+  /** A failure of an added disk costs only its own partitions. */
+  private void openHomes(SpreadLineage lineage) throws StoreException {
+    Homes homes = homesOf(lineage.spec().id());
+    Map<Integer, Home> found = new HashMap<>();
+    try {
+      for (Disk disk : all()) {
+        if (!homes.uses(disk.number())) {
+          continue;
+        }
+        Home known = lineage.openHomes().get(disk.number());
+        try {
+          if (known != null && known.disk().equals(disk)) {
+            found.put(disk.number(), known);
+          } else if (disk.answers()) {
+            found.put(disk.number(), openHome(lineage.spec(), disk));
+          }
+        } catch (StoreException e) {
+          if (disk.isFirst()) {
+            throw e;
+          }
+          LOG.warn(
+              "Volume '{}' can't use one of its disks now: {}",
+              lineage.spec().name(),
+              e.getMessage());
+          onHomeless.accept(lineage.spec().id());
+        }
+      }
+    } finally {
+      lineage.set(homes, found);
+    }
+  }
+
+  private static Home openHome(LineageSpec spec, Disk disk) throws StoreException {
+    return disk.use(
+        () ->
+            new Home(
+                disk,
+                disk.store().replica(spec.id(), spec.stripeUnitBytes()),
+                disk.ledger().volume(spec.id(), spec.partitions())));
+  }
+
+  // ---- Sums.
+
+  /** The space of all working disks. A disk that is being emptied offers none. */
+  public StoreUsage usage() {
+    long capacity = 0;
+    long allocated = 0;
+    long reclaiming = 0;
+    for (Disk disk : working()) {
+      StoreUsage its = disk.usage();
+      capacity += records.takesCopies(disk.number()) ? its.capacity() : its.allocated();
+      allocated += its.allocated();
+      reclaiming += its.reclaiming();
+    }
+    return new StoreUsage(capacity, allocated, reclaiming);
+  }
+
+  /** The flushes of all disks. The server counts as stalled only if all that take copies are. */
+  public StoreActivity activity() {
+    long dirty = 0;
+    long flushes = 0;
+    long nanos = 0;
+    boolean isStalled = true;
+    for (Disk disk : all()) {
+      StoreActivity its = disk.store().activity();
+      dirty += its.dirtyBytes();
+      flushes += its.flushes();
+      nanos += its.flushNanos();
+      isStalled &= its.isStalled() || !disk.isWorking() || !records.takesCopies(disk.number());
+    }
+    return new StoreActivity(dirty, flushes, nanos, isStalled);
+  }
+}

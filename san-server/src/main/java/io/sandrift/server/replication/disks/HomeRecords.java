@@ -1,0 +1,69 @@
+package io.sandrift.server.replication.disks;
+
+import io.sandrift.volume.catalog.VolumeId;
+import java.util.Optional;
+import java.util.Set;
+
+/** The durable records of this server's disks and homes. Safe for all threads. */
+public interface HomeRecords {
+  /** The records of a server that has only its data directory. */
+  HomeRecords ONE_DISK =
+      new HomeRecords() {
+        @Override
+        public boolean hasAddedDisks() {
+          return false;
+        }
+
+        @Override
+        public Set<Integer> disks() {
+          return Set.of(Disk.FIRST);
+        }
+
+        @Override
+        public boolean takesCopies(int disk) {
+          return true;
+        }
+
+        @Override
+        public Optional<Homes> find(VolumeId lineage) {
+          return Optional.empty();
+        }
+
+        @Override
+        public Set<VolumeId> lineages() {
+          return Set.of();
+        }
+
+        @Override
+        public void save(VolumeId lineage, Homes homes) {
+          throw new IllegalStateException("a server with one disk has no homes to save");
+        }
+
+        @Override
+        public void delete(VolumeId lineage) {}
+      };
+
+  /** Whether a disk was ever added. Until then, no homes are recorded. */
+  boolean hasAddedDisks();
+
+  /** The numbers of all disks, including the missing ones. */
+  Set<Integer> disks();
+
+  /** False for a disk that is being emptied. */
+  boolean takesCopies(int disk);
+
+  Optional<Homes> find(VolumeId lineage);
+
+  /** The lineages that have a record. */
+  Set<VolumeId> lineages();
+
+  /**
+   * Blocks until the record would survive the loss of ZooKeeper.
+   *
+   * @throws CatalogException if it is unknown whether the record was saved
+   */
+  void save(VolumeId lineage, Homes homes);
+
+  /** Blocks. */
+  void delete(VolumeId lineage);
+}

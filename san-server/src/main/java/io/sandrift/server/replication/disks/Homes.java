@@ -1,0 +1,59 @@
+package io.sandrift.server.replication.disks;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** The number of the disk that holds each partition of one lineage at this server. Immutable. */
+public final class Homes {
+  /** The home of a partition of which this server has nothing. */
+  public static final int NONE = -1;
+
+  /** The home of a partition whose record can't be read. No disk has this number. */
+  public static final int UNKNOWN = -2;
+
+  /** The homes of a lineage that this server has never stored. */
+  public static final Homes NOWHERE = new Homes(List.of(), NONE);
+
+  /** The homes of a lineage that was stored while the server had one disk. */
+  public static final Homes FIRST_DISK = new Homes(List.of(), Disk.FIRST);
+
+  public static final Homes UNREADABLE = new Homes(List.of(), UNKNOWN);
+
+  private final int[] disks;
+  private final int others;
+
+  private Homes(List<Integer> disks, int others) {
+    this.disks = disks.stream().mapToInt(Integer::intValue).toArray();
+    this.others = others;
+  }
+
+  /**
+   * @param disks by partition
+   */
+  public static Homes of(List<Integer> disks) {
+    return new Homes(disks, UNKNOWN);
+  }
+
+  public int diskOf(int partition) {
+    return partition < disks.length ? disks[partition] : others;
+  }
+
+  /** Whether a disk is the home of any partition. */
+  public boolean uses(int disk) {
+    return disks.length == 0 ? others == disk : IntStream.of(disks).anyMatch(each -> each == disk);
+  }
+
+  /**
+   * @param changes new disks by partition
+   */
+  Homes with(int partitions, Map<Integer, Integer> changes) {
+    return of(
+        IntStream.range(0, partitions).mapToObj(p -> changes.getOrDefault(p, diskOf(p))).toList());
+  }
+
+  /** The disks by partition. Empty for the constants. */
+  public List<Integer> toList() {
+    return IntStream.of(disks).boxed().toList();
+  }
+}

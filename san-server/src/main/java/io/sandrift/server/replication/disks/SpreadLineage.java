@@ -1,0 +1,368 @@
+package io.sandrift.server.replication.disks;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.EndListener;
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.Stage;
+import io.sandrift.server.store.DiskWatch;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One lineage's share of this server, over all its disks. It sends each request to the home of its
+ * partition. Safe for all threads.
+ */
+public final class SpreadLineage implements Stage, ExtentUsage {
+  /**
+   * The homes at one moment.
+   *
+   * @param open the homes that exist, by disk
+   * @param only the first disk, if it is the home of all partitions
+   */
+  private record Layout(Homes homes, Map<Integer, Home> open, @Nullable Home only) {
+    @Nullable Home of(int partition) {
+      return only != null ? only : open.get(homes.diskOf(partition));
+    }
+  }
+
+  private final ServerId self;
+  private final LineageSpec spec;
+  private final StripeLayout stripes;
+  private final Consumer<VolumeId> onHomeless;
+  private final Set<Integer> suspended = ConcurrentHashMap.newKeySet();
+  private volatile Layout layout = new Layout(Homes.NOWHERE, Map.of(), null);
+  private volatile PartitionMap map;
+  private volatile Runnable listener = () -> {};
+
+  /**
+   * @param onHomeless told when the map places a partition here that has no home yet
+   */
+  SpreadLineage(ServerId self, LineageSpec spec, PartitionMap map, Consumer<VolumeId> onHomeless) {
+    this.self = self;
+    this.spec = spec;
+    this.stripes = new StripeLayout(spec.stripeUnitBytes(), spec.partitions());
+    this.map = map;
+    this.onHomeless = onHomeless;
+  }
+
+  public LineageSpec spec() {
+    return spec;
+  }
+
+  PartitionMap map() {
+    return map;
+  }
+
+  public StripeLayout stripes() {
+    return stripes;
+  }
+
+  Homes homes() {
+    return layout.homes();
+  }
+
+  Map<Integer, Home> openHomes() {
+    return layout.open();
+  }
+
+  /** Takes up other homes, or other disks. */
+  void set(Homes homes, Map<Integer, Home> open) {
+    Layout now =
+        new Layout(
+            homes, Map.copyOf(open), homes.equals(Homes.FIRST_DISK) ? open.get(Disk.FIRST) : null);
+    layout = now;
+    changed();
+  }
+
+  void changed() {
+    listener.run();
+  }
+
+  /** Tells one listener whenever a home or the state of its disk changes. It must not block. */
+  public void onChange(Runnable newListener) {
+    listener = newListener;
+  }
+
+  /** Takes up a newer map, before any gate does. */
+  public synchronized void follow(PartitionMap newer) {
+    if (newer.version() >= map.version()) {
+      map = newer;
+      if (layout.homes().uses(Homes.NONE)) {
+        onHomeless.accept(spec.id());
+      }
+    }
+  }
+
+  /** The number of a partition's disk, or one of the constants of {@link Homes}. */
+  public int diskOf(int partition) {
+    return layout.homes().diskOf(partition);
+  }
+
+  /** Null if the partition has no home, or its disk is missing. */
+  public @Nullable Home home(int partition) {
+    return layout.of(partition);
+  }
+
+  /** Whether the partition has a home whose disk is missing or doesn't work. */
+  public boolean isLost(int partition) {
+    Layout now = layout;
+    Home home = now.of(partition);
+    return home == null ? now.homes().diskOf(partition) != Homes.NONE : !home.disk().isWorking();
+  }
+
+  /** Whether the partition must have no replica, because its home is about to change. */
+  public boolean isSuspended(int partition) {
+    return suspended.contains(partition);
+  }
+
+  public void setSuspended(Collection<Integer> partitions, boolean isSuspended) {
+    if (isSuspended) {
+      suspended.addAll(partitions);
+    } else {
+      suspended.removeAll(partitions);
+    }
+    changed();
+  }
+
+  // ---- Requests for single copies. Replicas use their homes directly.
+
+  @Override
+  public void submit(BlockRequest request) {
+    Layout now = layout;
+    Home only = now.only();
+    if (only != null) {
+      only.extents().submit(request);
+    } else if (request.operation() == BlockRequest.Operation.FLUSH) {
+      flush(now, request);
+    } else if (request.operation() == BlockRequest.Operation.ALLOCATION) {
+      findAllocated(now, request);
+    } else {
+      toHome(now, request);
+    }
+  }
+
+  private void toHome(Layout now, BlockRequest request) {
+    int partition = stripes.partitionOf(request.unit());
+    Home home = now.of(partition);
+    if (home == null || !home.disk().answers()) {
+      request.end(
+          now.homes().diskOf(partition) == Homes.NONE ? IoStatus.MOVED : IoStatus.UNAVAILABLE);
+    } else if (crossesDisks(now, request, home)) {
+      request.end(IoStatus.SPLIT);
+    } else if (home.disk().isFirst()) {
+      home.extents().submit(request);
+    } else {
+      DiskWatch watch = home.disk().store().health().watch();
+      if (request.operation() == BlockRequest.Operation.READ) {
+        watch.read(home.extents(), request);
+      } else {
+        submitWatched(watch.writes, home, request);
+      }
+    }
+  }
+
+  private static void submitWatched(DiskWatch.Progress progress, Home home, BlockRequest request) {
+    progress.begin();
+    request.onEnd(
+        (same, status) -> {
+          progress.end();
+          same.end(status);
+        });
+    home.extents().submit(request);
+  }
+
+  private boolean crossesDisks(Layout now, BlockRequest request, Home home) {
+    if (!request.operation().mayCrossUnits()) {
+      return false;
+    }
+    long last = request.unit() + (request.offset() + request.length() - 1L) / stripes.unitBytes();
+    return LongStream.rangeClosed(request.unit() + 1, last)
+        .anyMatch(unit -> !home.equals(now.of(stripes.partitionOf(unit))));
+  }
+
+  /** A disk in trouble matters only if it has a single copy: replicas answer for themselves. */
+  private void flush(Layout now, BlockRequest request) {
+    PartitionMap placed = map;
+    Set<Home> homes = new HashSet<>();
+    for (int partition = 0; partition < placed.size(); partition++) {
+      Home home = now.of(partition);
+      PartitionEntry entry = placed.entry(partition);
+      boolean isOnlyHere = !entry.isReplicated() && entry.primary().equals(self);
+      if (home != null && (home.disk().isWorking() || (isOnlyHere && home.disk().answers()))) {
+        homes.add(home);
+      } else if (isOnlyHere && now.homes().diskOf(partition) != Homes.NONE) {
+        request.end(IoStatus.UNAVAILABLE);
+        return;
+      }
+    }
+    Parts parts = new Parts(request, homes.size());
+    for (Home home : homes) {
+      BlockRequest part = new BlockRequest(BlockRequest.Operation.FLUSH, 0, 0, 0, parts);
+      submitWatched(home.disk().store().health().watch().syncs, home, part);
+    }
+    parts.ended(request, IoStatus.OK);
+  }
+
+  /** A unit whose home doesn't answer may have data, so it counts as allocated. */
+  private void findAllocated(Layout now, BlockRequest request) {
+    BitSet allocated = new BitSet();
+    Map<Home, BitSet> asked = new HashMap<>();
+    for (int i = 0; i < request.length(); i++) {
+      int partition = stripes.partitionOf(request.unit() + i);
+      Home home = now.of(partition);
+      if (home != null && home.disk().isWorking()) {
+        asked.computeIfAbsent(home, first -> new BitSet()).set(i);
+      } else if (now.homes().diskOf(partition) != Homes.NONE) {
+        allocated.set(i);
+      }
+    }
+    request.setAllocated(allocated);
+    // The source of a move is freed once the home has changed.
+    request.onEnd(
+        (same, status) -> same.end(layout.homes().equals(now.homes()) ? status : IoStatus.MOVED));
+    Parts parts = new Parts(request, asked.size());
+    asked.forEach(
+        (home, its) -> {
+          BlockRequest part =
+              new BlockRequest(
+                  BlockRequest.Operation.ALLOCATION,
+                  request.unit(),
+                  0,
+                  request.length(),
+                  (answer, status) -> {
+                    its.and(answer.allocated());
+                    synchronized (allocated) {
+                      allocated.or(its);
+                    }
+                    parts.ended(answer, status);
+                  });
+          part.setView(request.view());
+          home.extents().submit(part);
+        });
+    parts.ended(request, IoStatus.OK);
+  }
+
+  /** Ends a request when all its parts have ended, and once more for the caller. */
+  private static final class Parts implements EndListener {
+    private final BlockRequest request;
+    private final AtomicInteger left;
+    private volatile IoStatus result = IoStatus.OK;
+
+    Parts(BlockRequest request, int count) {
+      this.request = request;
+      this.left = new AtomicInteger(count + 1);
+    }
+
+    @Override
+    public void ended(BlockRequest part, IoStatus status) {
+      if (status != IoStatus.OK) {
+        result = status;
+      }
+      if (left.decrementAndGet() == 0) {
+        request.end(result);
+      }
+    }
+  }
+
+  // ---- Space, as far as the homes can be reached.
+
+  private ExtentUsage extents() {
+    Layout now = layout;
+    Map<Integer, LineageStore> stores = new HashMap<>();
+    now.open().values().stream()
+        .filter(home -> home.disk().isWorking())
+        .forEach(home -> stores.put(home.disk().number(), home.extents()));
+    return new StoredExtents(spec, now.homes(), stores);
+  }
+
+  @Override
+  public long unitLimit() {
+    return extents().unitLimit();
+  }
+
+  @Override
+  public boolean isAllocated(long unit) {
+    return extents().isAllocated(unit);
+  }
+
+  @Override
+  public LongStream unitsOf(StripeLayout of, int partition) {
+    return extents().unitsOf(of, partition);
+  }
+
+  @Override
+  public long[] bytesByPartition(StripeLayout of) {
+    return extents().bytesByPartition(of);
+  }
+
+  /** A disk that has just returned may still have the partition's record, which must go first. */
+  @Override
+  public IoStatus erase(long unit) {
+    int partition = stripes.partitionOf(unit);
+    Home home = home(partition);
+    if (home == null || (!home.disk().isFirst() && !home.ledger().record(partition).isNone())) {
+      return IoStatus.UNAVAILABLE;
+    }
+    try {
+      return home.disk().use(() -> home.extents().erase(unit));
+    } catch (StoreException e) {
+      return IoStatus.UNAVAILABLE;
+    }
+  }
+
+  /**
+   * Asks the homes of some partitions, each for its own units. Blocks.
+   *
+   * @throws UncheckedIOException if a home can't be reached, or has changed meanwhile
+   */
+  public <T> List<T> survey(
+      Collection<Integer> partitions, BiFunction<LineageStore, LongPredicate, T> question) {
+    Layout before = layout;
+    Map<Home, BitSet> asked = new HashMap<>();
+    for (int partition : partitions) {
+      Home home = before.of(partition);
+      if (home == null || !home.disk().answers()) {
+        throw new UncheckedIOException(
+            new IOException(
+                "a disk of "
+                    + self
+                    + " with parts of the volume is missing or hangs; see 'sandrift disk list'"));
+      }
+      asked.computeIfAbsent(home, first -> new BitSet()).set(partition);
+    }
+    List<T> answers = new ArrayList<>();
+    asked.forEach(
+        (home, its) ->
+            answers.add(
+                question.apply(home.extents(), unit -> its.get(stripes.partitionOf(unit)))));
+    if (!layout.homes().equals(before.homes())) {
+      throw new UncheckedIOException(
+          new IOException("parts of the volume are changing their disks; repeat"));
+    }
+    return answers;
+  }
+}

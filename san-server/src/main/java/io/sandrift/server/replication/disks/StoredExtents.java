@@ -1,0 +1,50 @@
+package io.sandrift.server.replication.disks;
+
+import io.sandrift.server.block.ExtentUsage;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.store.LineageStore;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.stripe.StripeLayout;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+/** A view of the space that a lineage takes at its homes, which needs no open lineage. */
+record StoredExtents(LineageSpec spec, Homes homes, Map<Integer, LineageStore> stores)
+    implements ExtentUsage {
+  @Override
+  public long unitLimit() {
+    return stores.values().stream().mapToLong(LineageStore::unitLimit).max().orElse(0);
+  }
+
+  @Override
+  public boolean isAllocated(long unit) {
+    LineageStore home = stores.get(homes.diskOf((int) (unit % spec.partitions())));
+    return home != null && home.isAllocated(unit);
+  }
+
+  @Override
+  public LongStream unitsOf(StripeLayout layout, int partition) {
+    LineageStore home = stores.get(homes.diskOf(partition));
+    return home == null ? LongStream.empty() : home.unitsOf(layout, partition);
+  }
+
+  @Override
+  public long[] bytesByPartition(StripeLayout layout) {
+    long[] bytes = new long[layout.partitions()];
+    stores.forEach(
+        (disk, store) -> {
+          long[] its = store.bytesByPartition(layout);
+          Arrays.setAll(
+              bytes,
+              partition -> homes.diskOf(partition) == disk ? its[partition] : bytes[partition]);
+        });
+    return bytes;
+  }
+
+  /** Only an open lineage frees units. */
+  @Override
+  public IoStatus erase(long unit) {
+    return IoStatus.UNAVAILABLE;
+  }
+}

@@ -1,0 +1,42 @@
+package io.sandrift.server.hosting.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.server.store.StoreUsage;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class DiskBalanceTest {
+  private static StoreUsage used(long bytes, long capacity) {
+    return new StoreUsage(capacity, bytes, 0);
+  }
+
+  @Test
+  void aFillingDiskShedsUntilBothAreEquallyFull() {
+    assertThat(DiskBalance.shedding(Map.of(1, used(900, 1000), 2, used(1500, 3000))).orElseThrow())
+        .satisfies(its -> assertThat(List.of(its.from(), its.to())).containsExactly(1, 2))
+        .satisfies(its -> assertThat(its.bytes()).isBetween(299L, 300L));
+  }
+
+  @Test
+  void aHalfFullDiskKeepsItsCopies() {
+    assertThat(DiskBalance.shedding(Map.of(1, used(500, 1000), 2, used(0, 1000)))).isEmpty();
+  }
+
+  @Test
+  void aPartitionThatWouldOvershootStays() {
+    assertThat(DiskBalance.toShed(Map.of(0, 400L, 1, 0L, 2, 200L), 300)).containsExactly(2);
+  }
+
+  @Test
+  void aDrainLeavesWhatFitsNowhere() {
+    assertThat(
+            DiskBalance.toDrain(
+                Map.of(0, 600L, 1, 300L),
+                Map.of(1, used(900, 1000), 2, used(500, 1000)),
+                new Random(1)))
+        .isEqualTo(Map.of(1, 2));
+  }
+}

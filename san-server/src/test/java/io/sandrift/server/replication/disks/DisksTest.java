@@ -1,0 +1,211 @@
+package io.sandrift.server.replication.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.block.Stage;
+import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.StoreOptions;
+import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.LineageSpec;
+import io.sandrift.volume.catalog.VolumeId;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three real stores, and records in memory. */
+@Tag("S12")
+class DisksTest {
+  private static final ServerId SELF = new ServerId("a");
+  private static final int UNIT = 1 << 20;
+  private static final VolumeId ID = new VolumeId(new UUID(1, 1));
+  private static final LineageSpec SPEC =
+      new LineageSpec(
+          ID, new VolumeName("db"), new VolumeName("db"), false, 4L * UNIT, UNIT, 2, 1, 1);
+  private static final PartitionMap MAP =
+      new PartitionMap(ID, 0, Collections.nCopies(2, PartitionEntry.first(List.of(SELF))));
+
+  @TempDir private Path directory;
+  private final Map<VolumeId, Homes> saved = new HashMap<>();
+  private final List<Disk> opened = new ArrayList<>();
+  private Disks disks;
+
+  private final HomeRecords records =
+      new HomeRecords() {
+        @Override
+        public boolean hasAddedDisks() {
+          return true;
+        }
+
+        @Override
+        public Set<Integer> disks() {
+          return Set.of(0, 1, 2);
+        }
+
+        @Override
+        public boolean takesCopies(int disk) {
+          return disk > 0;
+        }
+
+        @Override
+        public Optional<Homes> find(VolumeId lineage) {
+          return Optional.ofNullable(saved.get(lineage));
+        }
+
+        @Override
+        public Set<VolumeId> lineages() {
+          return saved.keySet();
+        }
+
+        @Override
+        public void save(VolumeId lineage, Homes homes) {
+          saved.put(lineage, homes);
+        }
+
+        @Override
+        public void delete(VolumeId lineage) {
+          saved.remove(lineage);
+        }
+      };
+
+  @BeforeEach
+  void openWithTheSecondAddedDiskMissing() throws Exception {
+    for (int number = 0; number < 3; number++) {
+      Path path = directory.resolve("d" + number);
+      opened.add(
+          new Disk(
+              number,
+              ExtentStore.open(path, new StoreOptions(0, 0, 2)),
+              Ledger.open(path.resolve("ledger"), new Ledger.Store("d", Set.of(), () -> true))));
+    }
+    disks = new Disks(SELF, opened.get(0).store(), opened.get(0).ledger(), records);
+    disks.add(opened.get(1));
+  }
+
+  @AfterEach
+  void close() {
+    disks.first().stop();
+    for (Disk disk : opened) {
+      disk.stop();
+      disk.store().close();
+      disk.ledger().close();
+    }
+  }
+
+  @Test
+  void aMissingHomeRefusesReadsAndFlushesWhileTheOtherServes() throws Exception {
+    SpreadLineage lineage = open(1, 2);
+
+    assertThat(run(lineage, BlockRequest.Operation.READ, 0, new byte[512])).isEqualTo(IoStatus.OK);
+    assertThat(run(lineage, BlockRequest.Operation.READ, 1, new byte[512]))
+        .isEqualTo(IoStatus.UNAVAILABLE);
+    assertThat(run(lineage, BlockRequest.Operation.FLUSH, 0, new byte[0]))
+        .isEqualTo(IoStatus.UNAVAILABLE);
+  }
+
+  @Test
+  void unitsOfAMissingHomeCountAsAllocated() throws Exception {
+    CompletableFuture<BitSet> found = new CompletableFuture<>();
+
+    open(1, 2)
+        .submit(
+            new BlockRequest(
+                BlockRequest.Operation.ALLOCATION,
+                0,
+                0,
+                4,
+                (request, status) -> found.complete(request.allocated())));
+
+    assertThat(found.get(1, TimeUnit.MINUTES).stream()).containsExactly(1, 3);
+  }
+
+  @Test
+  void aSurveyFailsWithoutOneOfItsHomes() throws Exception {
+    SpreadLineage lineage = open(1, 2);
+
+    assertThatThrownBy(() -> lineage.survey(List.of(0, 1), (store, units) -> true))
+        .hasMessageContaining("missing");
+  }
+
+  @Test
+  void aMissingDiskMayHaveAnyLineage() {
+    assertThat(disks.lacksStoreOf(ID)).isTrue();
+    disks.add(opened.get(2));
+    assertThat(disks.lacksStoreOf(ID)).isFalse();
+  }
+
+  @Test
+  void aLineageFromBeforeTheDisksStaysInTheDataDirectory() throws Exception {
+    opened.get(0).store().replica(ID, UNIT);
+
+    assertThat(disks.open(SPEC, MAP).home(1).disk().isFirst()).isTrue();
+    assertThat(saved).isEmpty();
+  }
+
+  @Test
+  void aNewHomeLosesItsLeftovers() throws Exception {
+    run(opened.get(1).store().replica(ID, UNIT), BlockRequest.Operation.WRITE, 1, new byte[] {7});
+    byte[] read = {1};
+
+    run(open(1, Homes.NONE), BlockRequest.Operation.READ, 1, read);
+
+    assertThat(read).containsExactly(0);
+  }
+
+  @Test
+  void dataWithoutARecordAreNeitherServedNorErased() throws Exception {
+    run(opened.get(1).store().replica(ID, UNIT), BlockRequest.Operation.WRITE, 1, new byte[] {7});
+
+    assertThatThrownBy(() -> disks.open(SPEC, MAP)).hasMessageContaining("nothing was changed");
+    assertThat(disks.allocatedBytes(ID)).isPositive();
+  }
+
+  @Test
+  void aHomeIsNeverErasedAsALeftover() throws Exception {
+    run(open(1, 1), BlockRequest.Operation.WRITE, 0, new byte[] {7});
+
+    assertThatThrownBy(() -> disks.eraseStray(SPEC, opened.get(1), 0))
+        .isInstanceOf(StoreException.class);
+    assertThat(disks.allocatedBytes(ID)).isPositive();
+  }
+
+  private SpreadLineage open(Integer... homes) throws StoreException {
+    saved.put(ID, Homes.of(List.of(homes)));
+    return disks.open(SPEC, MAP);
+  }
+
+  private static IoStatus run(
+      Stage stage, BlockRequest.Operation operation, long unit, byte[] bytes) throws Exception {
+    ByteBuf buffer = Unpooled.directBuffer(512).writeZero(512).setBytes(0, bytes);
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    stage.submit(
+        new BlockRequest(
+            operation, unit, 0, buffer, 0, 512, (request, status) -> ended.complete(status)));
+    IoStatus status = ended.get(1, TimeUnit.MINUTES);
+    buffer.getBytes(0, bytes).release();
+    return status;
+  }
+}

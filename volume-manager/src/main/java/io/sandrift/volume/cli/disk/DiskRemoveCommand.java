@@ -1,0 +1,68 @@
+package io.sandrift.volume.cli.disk;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ExitCode;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift disk remove}. */
+@Command(
+    name = "remove",
+    description = {
+      "Drain a working disk, erase it, and forget it. It can then be unmounted.",
+      "The copies on a missing, hung or failed disk are given up, and rebuilt at once."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such server or disk",
+      "4:it was refused, and nothing was changed; the message says why",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  sandrift disk remove c:d2", "  sandrift disk remove c:d2 --accept-loss"})
+final class DiskRemoveCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      paramLabel = "SERVER:DISK",
+      description = "The disk, as 'sandrift disk list' names it.")
+  private String disk = "";
+
+  @Option(
+      names = "--accept-loss",
+      description = "Give up a dead disk even if it has the only copy of some data.")
+  private boolean acceptsLoss;
+
+  @Option(names = "--no-wait", description = "Return at once; the server goes on.")
+  private boolean isDetached;
+
+  @Mixin private AdminMixin admin = new AdminMixin();
+
+  @Override
+  public void run() {
+    DiskCalls calls = new DiskCalls(admin);
+    JsonNode answer =
+        calls.change(
+            disk, "remove", JsonNodeFactory.instance.objectNode().put("acceptLoss", acceptsLoss));
+    PrintWriter err = admin.err();
+    answer
+        .path("lostVolumes")
+        .forEach(
+            volume ->
+                err.printf(
+                    "Parts of volume '%s' are lost; see 'sandrift volume recover --help'.%n",
+                    volume.asText()));
+    err.flush();
+    calls.print(isDetached ? answer : calls.awaitEnd(disk, "removing"));
+  }
+}

@@ -1,0 +1,42 @@
+package io.sandrift.volume.cli.disk;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ExitCode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift disk undrain}. */
+@Command(
+    name = "undrain",
+    description = {"Stop draining or removing a disk, and let it take copies again."},
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      "3:there is no such server or disk",
+      "4:it was refused, and nothing was changed; the message says why",
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  sandrift disk undrain c:d2"})
+final class DiskUndrainCommand implements Runnable {
+  @Parameters(
+      index = "0",
+      paramLabel = "SERVER:DISK",
+      description = "The disk, as 'sandrift disk list' names it.")
+  private String disk = "";
+
+  @Mixin private AdminMixin admin = new AdminMixin();
+
+  @Override
+  public void run() {
+    DiskCalls calls = new DiskCalls(admin);
+    calls.print(calls.change(disk, "undrain", JsonNodeFactory.instance.objectNode()));
+  }
+}

@@ -1,0 +1,104 @@
+// Add, drain, undrain and remove disks. A disk is named SERVER:DISK.
+import { get, send } from "../data/api.js";
+import { serverIds } from "../data/cluster.js";
+import { many, size } from "../ui/format.js";
+import { asChoices } from "../ui/table.js";
+import { checkField, choiceField, textField } from "./fields.js";
+
+export const nameOf = ({ server, name }) => `${server}:${name}`;
+export const isDead = ({ state }) => ["missing", "hung", "failed"].includes(state);
+
+const change = (disk, action, body) => send("POST", `/v1/disks/${disk.replace(":", "/")}/${action}`, body);
+
+async function find(name) {
+  const disk = (await get("/v1/disks")).disks.find((each) => nameOf(each) === name);
+  if (!disk) throw new Error(`There is no disk ${name} any more.`);
+  return disk;
+}
+
+const moving = (disk) => `${size(disk.usedBytes)} of ${many(disk.volumes, "volume")} move to the server's other disks.`;
+
+export const addDisk = {
+  id: "add-disk",
+  label: "Add a disk",
+  role: "admin",
+  open: () => ({
+    title: "Add a disk",
+    fields: [
+      choiceField("server", "Server", asChoices(serverIds())),
+      textField("path", "Mount point", { placeholder: "/srv/sandrift/d1" }),
+    ],
+    plan: ({ server, path }) => ({
+      notes: ["The file system must be mounted and empty. It is labelled, and takes copies at once."],
+      command: ["disk", "add", path, { server }],
+      async run() {
+        await send("POST", "/v1/disks", { server, paths: [path] });
+        return { text: `${path} is a disk of ${server}.` };
+      },
+    }),
+  }),
+};
+
+export const drainDisk = {
+  id: "drain-disk",
+  label: "Drain",
+  role: "operator",
+  async open(name) {
+    const disk = await find(name);
+    return {
+      title: `Drain ${name}`,
+      fields: [],
+      plan: () => ({
+        notes: [moving(disk), "It gets no new copies."],
+        command: ["disk", "drain", name],
+        async run() {
+          await change(name, "drain");
+          return { text: `${name} is being drained.` };
+        },
+      }),
+    };
+  },
+};
+
+export const undrainDisk = {
+  id: "undrain-disk",
+  label: "Undrain",
+  role: "operator",
+  open: (name) => ({
+    title: `Undrain ${name}`,
+    fields: [],
+    plan: () => ({
+      notes: ["It takes new copies again."],
+      command: ["disk", "undrain", name],
+      async run() {
+        await change(name, "undrain");
+        return { text: `${name} takes copies again.` };
+      },
+    }),
+  }),
+};
+
+export const removeDisk = {
+  id: "remove-disk",
+  label: "Remove",
+  role: "admin",
+  async open(name) {
+    const disk = await find(name);
+    return {
+      title: `Remove ${name}`,
+      fields: [isDead(disk) && checkField("acceptLoss", "Give it up even if it has the only copy of some data")],
+      plan: ({ acceptLoss }) => ({
+        notes: isDead(disk) ? ["Its copies are rebuilt from the other servers."] : [moving(disk), "It is then erased."],
+        warnings: [isDead(disk) && "Its data are never used again, even if it comes back."],
+        command: ["disk", "remove", name, { "accept-loss": acceptLoss }],
+        async run() {
+          const { lostVolumes } = await change(name, "remove", { acceptLoss: Boolean(acceptLoss) });
+          return {
+            text: `${name} is being removed.`,
+            warnings: lostVolumes.map((volume) => `Parts of ${volume} are lost, and wait for a recovery.`),
+          };
+        },
+      }),
+    };
+  },
+};

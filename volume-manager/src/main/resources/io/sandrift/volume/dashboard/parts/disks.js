@@ -1,0 +1,44 @@
+// The disks of all servers, or of one.
+import { actionButton } from "../actions/dialog.js";
+import { addDisk, drainDisk, isDead, nameOf, removeDisk, undrainDisk } from "../actions/disks.js";
+import { read } from "../data/queries.js";
+import { box } from "../ui/dom.js";
+import { percent, size } from "../ui/format.js";
+import { column, table } from "../ui/table.js";
+import { badge, meter, notice, panel, row, serverLink } from "../ui/widgets.js";
+
+const tone = (disk) => (isDead(disk) ? "bad" : ({ ok: "good", unknown: "warn" }[disk.state] ?? "info"));
+
+function used({ usedBytes, capacityBytes }) {
+  if (!capacityBytes) return "–";
+  const share = usedBytes / capacityBytes;
+  return box("with-meter", percent(share), meter(share, "Used"));
+}
+
+function buttons(disk, all) {
+  if (disk.state === "unknown" || all.filter(({ server }) => server === disk.server).length < 2) return null;
+  return row(
+    !isDead(disk) && actionButton(disk.state === "ok" ? drainDisk : undrainDisk, nameOf(disk)),
+    disk.name !== "data-dir" && disk.state !== "removing" && actionButton(removeDisk, nameOf(disk)),
+  );
+}
+
+export function disksPanel(server) {
+  const disks = read("/v1/disks", ["servers", "alerts", "maps"])?.disks.filter((each) => !server || each.server === server);
+  const columns = [
+    column("Disk", ({ name }) => name),
+    column("Server", (disk) => serverLink(disk.server)),
+    column("Size", ({ capacityBytes }) => (capacityBytes ? size(capacityBytes) : "–")),
+    column("Used", used, { kind: "text" }),
+    column("State", (disk) => badge(disk.state, tone(disk))),
+    column("Actions", (disk) => buttons(disk, disks)),
+  ];
+  return panel(
+    "Disks",
+    actionButton(addDisk),
+    table(columns, disks, { key: nameOf }),
+    disks
+      ?.filter(({ advice, state }) => advice && state !== "unknown")
+      .map((disk) => notice(isDead(disk) ? "bad" : "warn", `${nameOf(disk)} is ${disk.state}: ${disk.advice}`)),
+  );
+}
