@@ -23,6 +23,7 @@ import io.sandrift.volume.cli.cluster.ServerUndrainCommand;
 import io.sandrift.volume.cli.cluster.StoreCommand;
 import io.sandrift.volume.cli.cluster.SupportBundleCommand;
 import io.sandrift.volume.cli.cluster.TopCommand;
+import io.sandrift.volume.cli.disk.DiskCommand;
 import io.sandrift.volume.cli.notify.NotifyCommand;
 import io.sandrift.volume.cli.repartition.RepartitionCommand;
 import io.sandrift.volume.cli.session.PolicyCommand;
@@ -92,6 +93,8 @@ public final class Sandrift implements Runnable {
     line.addSubcommand(DemoCommand.commandLine(version()));
     line.addSubcommand(server(environment));
     line.addSubcommand(MachineCommands.cluster(environment));
+
+    line.addSubcommand(new DiskCommand());
     line.addSubcommand(new StoreCommand());
     line.addSubcommand(new SessionCommand());
     line.addSubcommand(new PolicyCommand());

@@ -72,11 +72,13 @@ final class RestartableNode implements AutoCloseable {
 
   /** Begins a start, and doesn't wait for it. */
   void launch() throws Exception {
+
     Node next =
         new Node(
             settings
                 .flag(ServerSettings.DATA_DIR, data.toString())
                 .flag(ServerSettings.SERVER_ID, id)
+                .flag(ServerSettings.STORE_DISKS, disks().toString())
                 .flag(ServerSettings.PORTALS, portal)
                 .flag(ServerSettings.ADMIN_ADDRESS, admin)
                 .flag(ServerSettings.PEER_ADDRESS, "127.0.0.1:0")
@@ -97,6 +99,15 @@ final class RestartableNode implements AutoCloseable {
               });
       begun.await();
     }
+  }
+
+  /** The directory below which this server's disks are. */
+  Path disks() {
+    return data.resolveSibling(data.getFileName() + "-disks");
+  }
+
+  String url(String volume) {
+    return "iscsi://" + portal + "/" + VolumeName.TARGET_PREFIX + volume + "/0";
   }
 
   void awaitStarted() throws Exception {
@@ -147,8 +158,7 @@ final class RestartableNode implements AutoCloseable {
   }
 
   private Tool.Result runQemu(String volume, String command) throws Exception {
-    String url = "iscsi://" + portal + "/" + VolumeName.TARGET_PREFIX + volume + "/0";
-    return Tool.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, url);
+    return Tool.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, url(volume));
   }
 
   /** Waits until a volume's first 4 MiB can be read, and hold that byte. */

@@ -1,6 +1,8 @@
 package io.sandrift.deploy.demo;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.server.settings.HostPort;
 import io.sandrift.volume.catalog.VolumeSpec;
 import java.io.IOException;
@@ -8,7 +10,9 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 
 /** A demo's requests to one server's admin API. All methods block. */
@@ -47,6 +51,16 @@ record AdminRequests(HostPort admin) {
             .put("sizeBytes", volume.live().sizeBytes())
             .put("replicas", replicas)
             .toString());
+  }
+
+  /** Gives a server these directories as disks, in place of its data directory. */
+  void useDisks(String server, List<Path> directories) throws IOException {
+    ObjectNode request =
+        JsonNodeFactory.instance.objectNode().put("server", server).put("directory", true);
+    ArrayNode paths = request.putArray("paths");
+    directories.forEach(directory -> paths.add(directory.toString()));
+    send("POST", "/v1/disks", request.toString());
+    send("POST", "/v1/disks/" + server + "/data-dir/drain", "{}");
   }
 
   void setPolicy(String json) throws IOException {

@@ -13,6 +13,8 @@ import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.cli.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,10 +78,27 @@ final class ClusterDemo implements VolumeListener {
       cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin());
       forwarder.start(cluster::admins);
       HostPort admin = wishes.admin().withPort(forwarder.port());
+      demo.addDisks(directory);
       demo.prepare(new AdminRequests(admin));
       demo.greet(version, directory, admin);
       cluster.revive(wishes.restartAfter(), demo::tell);
       new CountDownLatch(1).await();
+    }
+  }
+
+  /** Only at a server's first start, so that a disk which the user has taken away stays away. */
+  private void addDisks(DemoDirectory directory) throws IOException {
+    List<HostPort> admins = cluster.admins();
+    for (int number = 1; number <= admins.size(); number++) {
+      Path root = DemoDirectory.disksOf(directory.path(), number);
+      if (Files.notExists(root)) {
+        new AdminRequests(admins.get(number - 1))
+            .useDisks(
+                DemoDirectory.idOf(number),
+                List.of(
+                    Files.createDirectories(root.resolve("d1")),
+                    Files.createDirectories(root.resolve("d2"))));
+      }
     }
   }
 
@@ -128,13 +147,13 @@ final class ClusterDemo implements VolumeListener {
       told.add(volume.id());
       lines.add(line(volume));
     }
-    lines.addAll(invitation(admin));
+    lines.addAll(invitation(directory, admin));
     cluster.catalog().watch(this);
     isReady = true;
     tell(String.join("\n", lines));
   }
 
-  private List<String> invitation(HostPort admin) {
+  private List<String> invitation(DemoDirectory directory, HostPort admin) {
     VolumeName name = wishes.volume().name();
     String at =
         admin.equals(ServerSettings.ADMIN_ADDRESS.defaultValue()) ? "" : " --admin " + admin;
@@ -152,6 +171,11 @@ final class ClusterDemo implements VolumeListener {
             + " s.");
     lines.add("  kill -9 " + cluster.servers().get(0).process().pid());
     lines.add("  sandrift cluster status" + at);
+    String disk = DemoDirectory.disksOf(directory.path(), 1).resolve("d2").toString();
+    lines.add("Or take a disk away, and move it back later:");
+    lines.add(
+        "  mv " + ShellCommand.of(List.of(disk, directory.path().resolve("unplugged").toString())));
+    lines.add("  sandrift disk list" + at);
     lines.addAll(howToAddAServer(at));
     return lines;
   }

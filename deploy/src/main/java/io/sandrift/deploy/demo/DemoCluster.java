@@ -80,6 +80,8 @@ final class DemoCluster implements AutoCloseable {
   List<String> flags(int number, HostPort group, HostPort portal, HostPort admin) {
     List<String> flags = new ArrayList<>(List.of("--server-id", DemoDirectory.idOf(number)));
     flags.addAll(List.of("--data-dir", DemoDirectory.dataOf(directory.path(), number).toString()));
+    flags.addAll(
+        List.of("--store-disks", DemoDirectory.disksOf(directory.path(), number).toString()));
     flags.addAll(ZooKeeperAccess.flagsForInside(directory.withZooKeeper()));
     flags.addAll(List.of("--zookeeper-connect", zookeeperAddress(), "--access-open"));
     flags.addAll(List.of("--portals", portal.toString()));

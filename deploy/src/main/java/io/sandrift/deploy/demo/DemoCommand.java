@@ -156,6 +156,7 @@ public final class DemoCommand implements Runnable {
     SettingsReader settings =
         new SettingsReader()
             .flag(ServerSettings.DATA_DIR, DemoDirectory.dataOf(directory, 1).toString())
+            .flag(ServerSettings.STORE_DISKS, DemoDirectory.disksOf(directory, 1).toString())
             .flag(ServerSettings.SERVER_ID, DemoDirectory.idOf(1))
             .flag(ServerSettings.PORTALS, "--portal", portal)
             .flag(ServerSettings.ADMIN_ADDRESS, "--admin", admin)

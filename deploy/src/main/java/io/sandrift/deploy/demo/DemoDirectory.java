@@ -61,6 +61,10 @@ final class DemoDirectory implements AutoCloseable {
     return directory.resolve(idOf(number));
   }
 
+  static Path disksOf(Path directory, int number) {
+    return directory.resolve(idOf(number) + "-disks");
+  }
+
   Path path() {
     return path;
   }

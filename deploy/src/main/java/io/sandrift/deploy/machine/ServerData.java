@@ -2,6 +2,7 @@ package io.sandrift.deploy.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.json.Json;
+import io.sandrift.server.node.setup.DiskOwner;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
@@ -17,7 +18,9 @@ record ServerData(String name, String dataId) {
   static Optional<ServerData> find(NodeSettings settings) throws IOException, SetupException {
     Path file = directory(settings).resolve("server.json");
     if (Files.notExists(file)) {
-      return Optional.empty();
+      // After the loss of the system disk, the labels of the other disks still name the server.
+      return DiskOwner.find(settings)
+          .map(owner -> new ServerData(owner.server().value(), owner.dataId().toString()));
     }
     JsonNode identity = Json.MAPPER.readTree(Files.readAllBytes(file));
     if (!identity.hasNonNull("id") || !identity.hasNonNull("dataId")) {

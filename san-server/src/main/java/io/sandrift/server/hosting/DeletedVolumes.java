@@ -1,6 +1,6 @@
 package io.sandrift.server.hosting;
 
-import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.ByteSize;
 import io.sandrift.volume.catalog.CatalogException;
@@ -9,7 +9,6 @@ import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,31 +21,30 @@ final class DeletedVolumes {
 
   private static final Logger log = LoggerFactory.getLogger(DeletedVolumes.class);
 
-  private final ExtentStore store;
+  private final Disks disks;
   private final VolumeCatalog catalog;
-  private final Consumer<VolumeId> onFreed;
 
-  DeletedVolumes(ExtentStore store, VolumeCatalog catalog, Consumer<VolumeId> onFreed) {
-    this.onFreed = onFreed;
-    this.store = store;
+  DeletedVolumes(Disks disks, VolumeCatalog catalog) {
+
+    this.disks = disks;
     this.catalog = catalog;
   }
 
   /** Frees all lineages that the store has and the catalog doesn't. */
   void freeAllBut(Set<VolumeId> known) {
-    store.volumes().stream().filter(id -> !known.contains(id)).forEach(this::free);
+    disks.volumes().stream().filter(id -> !known.contains(id)).forEach(this::free);
   }
 
   void free(VolumeId id) {
     try {
       if (catalog.isDeleted(id)) {
-        store.delete(id);
-        onFreed.accept(id);
-      } else if (store.allocatedBytes(id) > 0) {
+        disks.delete(id);
+
+      } else if (disks.allocatedBytes(id) > 0) {
         log.warn(
             "The store holds {} of volume {}, which the catalog neither lists nor knows to be"
                 + " deleted; it is kept. Is zookeeper.connect the ensemble that it was created in?",
-            new ByteSize(store.allocatedBytes(id)),
+            new ByteSize(disks.allocatedBytes(id)),
             id);
       }
     } catch (CatalogException | StoreException e) {
@@ -61,21 +59,25 @@ final class DeletedVolumes {
    *     notification arrives and withdraws them
    * @return false if some data aren't freed yet
    */
-  boolean freeMarked(DeletionMarks marks, Set<VolumeId> online) {
-    Set<VolumeId> here = new HashSet<>(store.volumes());
+  boolean freeMarked(
+      DeletionMarks marks,
+      Set<VolumeId>
+          online) { // A disk that is away would keep its share for ever, once the marks are gone.
+    boolean areAllWorking = disks.areAllWorking();
+    Set<VolumeId> here = new HashSet<>(disks.volumes());
     here.addAll(online);
     for (VolumeId id : marks.among(here)) {
       if (online.contains(id)) {
         return false;
       }
       try {
-        store.delete(id);
-        onFreed.accept(id);
+        disks.delete(id);
+
       } catch (StoreException e) {
         log.warn("Deleted volume {} isn't free yet: {}", id, e.getMessage());
         return false;
       }
     }
-    return true;
+    return areAllWorking && disks.areAllWorking();
   }
 }

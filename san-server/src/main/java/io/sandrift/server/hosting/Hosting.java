@@ -3,7 +3,7 @@ package io.sandrift.server.hosting;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.hosting.ServedVolumes.Served;
 import io.sandrift.server.hosting.fencing.LostLogins;
-import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.DeletionMarks;
 import io.sandrift.volume.catalog.Volume;
@@ -32,7 +32,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(7);
 
   private final VolumeOpener opener;
-  private final ExtentStore store;
+  private final Disks disks;
   private final LunPresenter presentation;
   private final OnlineVolumes online;
   private final LineageLifecycle lineages;
@@ -49,19 +49,19 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
    */
   public Hosting(
       VolumeOpener opener,
-      ExtentStore store,
+      Disks disks,
       VolumeCatalog catalog,
       CatalogMirror mirror,
       VolumeTargets targets,
       OnlineVolumes online,
       Consumer<Volume> onOnline,
       int keptOpen) {
-    this(opener, store, catalog, mirror, targets, online, onOnline, LOOK_EVERY, keptOpen);
+    this(opener, disks, catalog, mirror, targets, online, onOnline, LOOK_EVERY, keptOpen);
   }
 
   Hosting(
       VolumeOpener opener,
-      ExtentStore store,
+      Disks disks,
       VolumeCatalog catalog,
       CatalogMirror mirror,
       LunPresenter presentation,
@@ -70,10 +70,10 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
       Duration lookEvery,
       int keptOpen) {
     this.opener = opener;
-    this.store = store;
+    this.disks = disks;
     this.presentation = presentation;
     this.online = online;
-    DeletedVolumes deleted = new DeletedVolumes(store, catalog, opener::freed);
+    DeletedVolumes deleted = new DeletedVolumes(disks, catalog);
     this.lineages = new LineageLifecycle(opener, catalog, online, deleted, keptOpen);
     this.lifecycle =
         new VolumeLifecycle(opener, lineages, presentation, online, onOnline, this::openDisk);
@@ -177,6 +177,13 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         : quiet;
   }
 
+  /** Completes when the openings that are under way have ended. */
+  public CompletableFuture<?> afterOpenings() {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    follower.submit(() -> ended.complete(null));
+    return ended;
+  }
+
   /** Closes the logical units that nobody has used for so long. */
   public void closeUnusedDisks(Duration time) {
     follower.submit(() -> lifecycle.closeUnused(time));
@@ -199,7 +206,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
         .find(id)
         .filter(disk -> disk.disk().hasTarget())
         .map(this::served)
-        .orElseGet(() -> new Served(false, List.of(), store.allocatedBytes(id), 0, 1));
+        .orElseGet(() -> new Served(false, List.of(), disks.allocatedBytes(id), 0, 1));
   }
 
   @Override
@@ -214,7 +221,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
 
   @Override
   public long allocatedBytes(Volume volume) {
-    return store.allocatedBytes(volume.lineage());
+    return disks.allocatedBytes(volume.lineage());
   }
 
   private Served served(PublishedLun disk) {
@@ -222,7 +229,7 @@ public final class Hosting implements ServedVolumes, AutoCloseable {
     return new Served(
         true,
         presentation.urls(disk.disk()),
-        store.allocatedBytes(disk.volume().lineage()),
+        disks.allocatedBytes(disk.volume().lineage()),
         open.map(OpenLun::sessions).orElse(0),
         open.map(OpenLun::localShare).orElse(1.0));
   }

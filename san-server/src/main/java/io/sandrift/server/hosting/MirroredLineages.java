@@ -1,10 +1,9 @@
 package io.sandrift.server.hosting;
 
 import io.sandrift.load.membership.ServerId;
-import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.block.KnownLineages;
-import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -18,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** A stateless view of the lineages in the catalog's mirror and in the store. */
-record MirroredLineages(CatalogMirror mirror, ExtentStore store) implements KnownLineages {
+record MirroredLineages(CatalogMirror mirror, Disks disks) implements KnownLineages {
 
   @Override
   public Optional<KnownLineage> find(VolumeId id) {
@@ -32,7 +31,7 @@ record MirroredLineages(CatalogMirror mirror, ExtentStore store) implements Know
                     LineageSpec.of(members),
                     map,
                     lineageOrPlain(id),
-                    store.find(id).map(ExtentUsage.class::cast)));
+                    disks.extents(LineageSpec.of(members))));
   }
 
   /** Background work leaves a plain lineage alone, which suits one that can't be read. */

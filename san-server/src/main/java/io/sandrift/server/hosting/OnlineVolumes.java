@@ -6,7 +6,7 @@ import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.hosting.trash.TrashSpace;
-import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
@@ -57,9 +57,9 @@ public final class OnlineVolumes implements HostedLineages {
 
   private final Set<VolumeId> unopened = new HashSet<>();
 
-  public OnlineVolumes(CatalogMirror mirror, ExtentStore store) {
-    this.known = new MirroredLineages(mirror, store);
-    this.trash = new TrashSpace(mirror, store::allocatedBytes, System::nanoTime);
+  public OnlineVolumes(CatalogMirror mirror, Disks disks) {
+    this.known = new MirroredLineages(mirror, disks);
+    this.trash = new TrashSpace(mirror, disks::allocatedBytes, System::nanoTime);
   }
 
   public TrashSpace trash() {

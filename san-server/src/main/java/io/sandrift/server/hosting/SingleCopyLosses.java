@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.utils.ZKPaths;
 import org.slf4j.Logger;
@@ -32,16 +34,22 @@ public final class SingleCopyLosses {
   private final ServerId self;
   private final CuratorFramework zookeeper;
   private final PartitionMaps maps;
+  private final BiPredicate<VolumeId, Integer> isConcerned;
 
-  public SingleCopyLosses(ServerId self, CuratorFramework zookeeper) {
+  /**
+   * @param isConcerned whether a partition of a lineage is on the disk that has lost writes
+   */
+  public SingleCopyLosses(
+      ServerId self, CuratorFramework zookeeper, BiPredicate<VolumeId, Integer> isConcerned) {
+    this.isConcerned = isConcerned;
     this.self = self;
     this.zookeeper = zookeeper;
     this.maps = new PartitionMaps(zookeeper);
   }
 
   /**
-   * To be called before any volume is opened. Skips volumes that are known to be closed, as they
-   * were flushed then. A recovery of the catalog forgets which are. Blocks on ZooKeeper.
+   * To be called before the disk is used. Skips volumes that are known to be closed, as they were
+   * flushed then. A recovery of the catalog forgets which are. Blocks on ZooKeeper.
    *
    * @throws CatalogException if ZooKeeper doesn't answer
    */
@@ -64,13 +72,14 @@ public final class SingleCopyLosses {
   private boolean count(Volume volume) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
-      if (map == null || map.entries().stream().noneMatch(this::isOnlyHere)) {
+      if (map == null || IntStream.range(0, map.size()).noneMatch(p -> isOnlyHere(map, p))) {
         return false;
       }
       listNexuses(volume);
       List<PartitionEntry> entries =
-          map.entries().stream()
-              .map(entry -> isOnlyHere(entry) ? entry.afterLoss(entry.inSync()) : entry)
+          IntStream.range(0, map.size())
+              .mapToObj(
+                  p -> isOnlyHere(map, p) ? map.entry(p).afterLoss(List.of(self)) : map.entry(p))
               .toList();
       PartitionMap counted = new PartitionMap(map.volume(), map.version(), entries);
       if (maps.replace(volume.name(), counted).isPresent()) {
@@ -89,7 +98,8 @@ public final class SingleCopyLosses {
     }
   }
 
-  private boolean isOnlyHere(PartitionEntry entry) {
-    return entry.replicas().equals(List.of(self));
+  private boolean isOnlyHere(PartitionMap map, int partition) {
+    return map.entry(partition).replicas().equals(List.of(self))
+        && isConcerned.test(map.volume(), partition);
   }
 }

@@ -9,9 +9,9 @@ import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.LineageReplicas;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.server.store.DiskWatch;
-import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.file.StoreException;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -40,7 +40,7 @@ import org.apache.curator.utils.ZKPaths;
 public final class VolumeOpener {
 
   private final ServerId self;
-  private final ExtentStore store;
+  private final Disks disks;
   private final CuratorFramework zookeeper;
   private final PartitionMaps maps;
   private final Lineages lineages;
@@ -66,7 +66,7 @@ public final class VolumeOpener {
    */
   public VolumeOpener(
       ServerId self,
-      ExtentStore store,
+      Disks disks,
       CuratorFramework zookeeper,
       PeerServer peers,
       PeerLinks links,
@@ -77,7 +77,7 @@ public final class VolumeOpener {
       Duration patience) {
     this.guard = guard;
     this.self = self;
-    this.store = store;
+    this.disks = disks;
     this.zookeeper = zookeeper;
     this.maps = new PartitionMaps(zookeeper);
     this.lineages = new Lineages(zookeeper, InstantSource.system());
@@ -98,10 +98,10 @@ public final class VolumeOpener {
     PartitionMap map = placer.placeOnPresentServers(volume);
     int unitBytes = volume.stripeUnitBytes();
     StripeLayout layout = new StripeLayout(unitBytes, volume.partitions());
-    LineageStore replica = store.replica(volume.id(), unitBytes);
+    SpreadLineage replica = disks.open(volume, map);
     LineageGates share = owned.get(volume.id());
     if (share == null) {
-      DiskWatch watch = store.health().watch();
+      DiskWatch watch = disks.first().store().health().watch();
       share = new LineageGates(self, layout, request -> watch.submit(replica, request), map);
       owned.put(volume.id(), share);
     } else {
@@ -180,10 +180,5 @@ public final class VolumeOpener {
     replication.forget(id);
     peers.withdraw(id);
     epochs.forget(id);
-  }
-
-  /** The extents of a lineage that has ended are free. */
-  void freed(VolumeId id) {
-    replication.delete(id);
   }
 }

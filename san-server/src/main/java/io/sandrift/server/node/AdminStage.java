@@ -5,6 +5,7 @@ import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
+import io.sandrift.server.admin.cluster.DisksResource;
 import io.sandrift.server.admin.cluster.EnsembleResource;
 import io.sandrift.server.admin.cluster.GoneServers;
 import io.sandrift.server.admin.cluster.OperationsResource;
@@ -92,6 +93,7 @@ import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.MissingDisk;
+import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -120,10 +122,10 @@ record AdminStage(
       Clock clock,
       OpenParts parts)
       throws SetupException {
-    NodeScrub scrub = NodeScrub.start(settings, storage, volumes, parts);
+    NodeScrub scrub = NodeScrub.start(settings, volumes);
     NodeStatus status =
         new NodeStatus(
-            storage.store(),
+            volumes.disks().open(),
             volumes.online()::trashBytes,
             cluster.portals()::sessions,
             balancing.isolation()::obstacle,
@@ -162,7 +164,8 @@ record AdminStage(
                 () -> {
                   storage.store().checkFileSystem();
                   return !storage.store().health().isWorking();
-                }),
+                },
+                volumes.disks().open()),
             distribution::isRemoved,
             distribution.maintenance()::ends,
             questions,
@@ -275,6 +278,8 @@ record AdminStage(
                 new VolumeDeletions(volumes.trash(), older, volumes.hosting(), volumes.access()))
             .showing(all -> clones.addedTo(imports.addedTo(use.fieldsOf(all))))
             .warningOf(history::warnings);
+    DisksResource disks =
+        new DisksResource(status, questions, volumes.disks().service(), distribution::isRemoved);
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
@@ -283,6 +288,7 @@ record AdminStage(
             new ServerResource(status),
             new EnsembleResource(new RosterZnodes(storage.zookeeper()), gone, link),
             scrub.resource(status, questions),
+            disks,
             access,
             new AttachmentsResource(
                 catalog,
@@ -317,7 +323,15 @@ record AdminStage(
                 volumes.imports(),
                 link),
             new LimitsResource(catalog, qos.classes(), use, link),
-            new WhyResource(catalog, qos.classes(), watches, cluster::servers, link),
+            new WhyResource(
+                catalog,
+                qos.classes(),
+                watches,
+                cluster::servers,
+                link,
+                volume ->
+                    disks.troubles(
+                        mirror.map(volume.lineage()).map(PackedMap::servers).orElse(List.of()))),
             new SchedulesResource(catalog, volumes.schedules(), link, clock),
             new SessionsResource(distribution, moves, catalog, status),
             new DisconnectResource(distribution, ending),
@@ -351,7 +365,11 @@ record AdminStage(
                     load.measurements(),
                     () ->
                         QosGauges.addTo(
-                            RedundancyGauges.of(redundancies.all(), redundancies.maintenance()),
+                            volumes
+                                .disks()
+                                .addTo(
+                                    RedundancyGauges.of(
+                                        redundancies.all(), redundancies.maintenance())),
                             qos))),
             new HealthResource(new Readiness(status, redundancies)),
             new ClusterResource(

@@ -55,7 +55,7 @@ record BalancingStage(
                 limits(settings),
                 clock));
     NodeClusterView view = NodeClusterView.of(storage, cluster, volumes, distribution);
-    NodeStoreRoom store = new NodeStoreRoom(storage.store(), volumes.online()::trashBytes);
+    NodeStoreRoom store = new NodeStoreRoom(volumes.disks().open(), volumes.online()::trashBytes);
     Repartitioner repartitioner =
         parts.add(
             new Repartitioner(

@@ -5,6 +5,8 @@ import io.sandrift.load.membership.MembershipException;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.catalog.CatalogCheck;
 import io.sandrift.server.hosting.catalog.OldCopies;
+import io.sandrift.server.hosting.disks.DiskCounters;
+import io.sandrift.server.hosting.disks.DiskRegistry;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
 import io.sandrift.server.node.setup.SetupException;
@@ -12,12 +14,14 @@ import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import io.sandrift.volume.partition.PartitionMaps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,12 +68,19 @@ record CatalogStart(
           DataIdentity.verify(zookeeper, self, directory.dataId(), settings);
       DataIdentity.noteVersion(zookeeper, self);
       Optional<String> oldDisk = Optional.empty();
+      BiPredicate<VolumeId, Integer> isInDataDirectory = (lineage, partition) -> true;
+      if (result instanceof CatalogCheck.Result.OldDisk) {
+        DiskRegistry disks = new DiskRegistry(zookeeper, self, () -> {});
+        new DiskCounters(zookeeper, self, files(directory)).distrustUnknown(disks);
+        isInDataDirectory = disks::mayBeOnFirstDisk;
+      }
       // An empty replacement is behind, too, but the operator has accepted that loss.
       if (result instanceof CatalogCheck.Result.OldDisk old
           && !(replacement.isPresent() && store.volumes().isEmpty())) {
         requireNotRunning(self, zookeeper);
         String effect =
-            new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror).withdraw();
+            new OldCopies(self, ledger, store, new PartitionMaps(zookeeper), mirror)
+                .withdraw(isInDataDirectory);
         oldDisk =
             Optional.of("server " + self + " has started, but " + old.reason() + ": " + effect);
         LOG.warn("{}", oldDisk.get());

@@ -198,6 +198,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
         .ifPresent(findings::addAll);
     findings.addAll(catalogFindings());
     machine.ownFinding().ifPresent(findings::add);
+    findings.addAll(volumes.disks().findings(clock.instant().minus(RESTORE_TOLD)));
     volumes
         .comparer()
         .report()

@@ -12,10 +12,10 @@ import io.sandrift.server.iscsi.session.SessionCounters;
 import io.sandrift.server.monitoring.metrics.MeasuredResource;
 import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.MeasuredSession;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,24 +25,22 @@ import java.util.Map;
 final class MeasuredNode implements MeasuredServer {
 
   private final ServerId self;
-  private final ExtentStore store;
+  private final Disks disks;
   private final TargetPortals portals;
   private final VolumeTargets targets;
   private final HostedLineages volumes;
   private final Qos qos;
 
-  private volatile StoreUsage lastUsage = new StoreUsage(0, 0, 0);
-
   MeasuredNode(
       ServerId self,
-      ExtentStore store,
+      Disks disks,
       TargetPortals portals,
       VolumeTargets targets,
       HostedLineages volumes,
       Qos qos) {
 
     this.self = self;
-    this.store = store;
+    this.disks = disks;
     this.portals = portals;
     this.targets = targets;
     this.volumes = volumes;
@@ -89,20 +87,15 @@ final class MeasuredNode implements MeasuredServer {
 
   @Override
   public StoreActivity storeActivity() {
+    ExtentStore store = disks.first().store();
     store.checkFileSystem();
-    StoreActivity activity = store.activity();
+    StoreActivity activity = disks.activity();
     return store.health().isWorking() ? activity : activity.stalled();
   }
 
   @Override
   public StoreUsage storeUsage() {
-    try {
-      lastUsage = store.usageOnDisk().less(volumes.trashBytes());
-    } catch (IOException e) {
-      // The file system didn't answer; what it said before is nearer the truth than nothing.
-      return lastUsage;
-    }
-    return lastUsage;
+    return disks.usage().less(volumes.trashBytes());
   }
 
   private MeasuredSession session(Session session) {

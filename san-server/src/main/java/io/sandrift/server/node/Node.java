@@ -5,6 +5,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.hosting.disks.DiskService;
 import io.sandrift.server.monitoring.notify.Notifications;
 import io.sandrift.server.net.peer.PeerVersions;
 import io.sandrift.server.node.setup.SetupException;
@@ -145,7 +146,11 @@ public final class Node implements AutoCloseable {
         version,
         clock.instant(),
         PeerVersions.OURS.abilities(
-            DiskIdentity.NAA_6, History.ABILITY, Notifications.ABILITY, AttachedHosts.ABILITY),
+            DiskIdentity.NAA_6,
+            History.ABILITY,
+            DiskService.ABILITY,
+            Notifications.ABILITY,
+            AttachedHosts.ABILITY),
         zone(cluster));
   }
 
@@ -177,6 +182,7 @@ public final class Node implements AutoCloseable {
     parts.add(new MapUpgrade(ground, cluster, volumes, balancing.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);
+    volumes.disks().service().start();
     parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
     // The first things of a stop, while everything still runs.
     AutoCloseable sessions = cluster.portals().server()::endSessions;

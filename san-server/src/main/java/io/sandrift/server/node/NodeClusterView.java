@@ -6,7 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.replication.reconcile.ClusterView;
 import io.sandrift.server.replication.reconcile.KnownVersions;
-import io.sandrift.server.replication.repair.BlockRepairer;
+import io.sandrift.server.replication.repair.DiskScrubs;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -17,7 +17,7 @@ record NodeClusterView(
     NodeLoad load,
     Distribution distribution,
     KnownVersions versions,
-    BlockRepairer mender)
+    DiskScrubs mender)
     implements ClusterView {
 
   static NodeClusterView of(

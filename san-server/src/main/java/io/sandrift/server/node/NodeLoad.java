@@ -26,6 +26,7 @@ import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.SamplerOptions;
 import io.sandrift.server.monitoring.metrics.ServerSampler;
 import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
@@ -36,6 +37,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -71,7 +73,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   NodeLoad(
       NodeSettings settings,
       ServerId self,
-      ExtentStore store,
+      Disks disks,
       TargetPortals portals,
       VolumeTargets targets,
       HostedLineages volumes,
@@ -80,9 +82,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       throws SetupException {
     this.self = self;
     this.clock = clock;
-    this.store = store;
+    this.store = disks.first().store();
     this.qos = qos;
-    this.server = new MeasuredNode(self, store, portals, targets, volumes, qos);
+    this.server = new MeasuredNode(self, disks, portals, targets, volumes, qos);
     this.reporter = reporter(settings);
 
     LoadGauges.tell(measurements, portals.server().dataInFlight());
@@ -216,6 +218,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   /** Whether a server is being drained. */
   boolean isDraining(ServerId id) {
     return availability.isDraining(id);
+  }
+
+  /** The free space that a server has last announced; empty if it hasn't yet. */
+  OptionalLong freeBytes(ServerId server) {
+    Sample sample = lastSample(server);
+    return sample == null || sample.capacityBytes() == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, sample.capacityBytes() - sample.usedBytes()));
   }
 
   /** Whether a server said last that its store takes no writes. */

@@ -3,6 +3,7 @@ package io.sandrift.server.node;
 import io.sandrift.load.membership.Member;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
@@ -20,6 +21,7 @@ final class NodeStatus implements ServerStatus {
 
   private record Registered(Member self, Membership membership) {}
 
+  private final Disks disks;
   private final ExtentStore store;
   private final LongSupplier trashBytes;
   private final IntSupplier sessions;
@@ -32,12 +34,13 @@ final class NodeStatus implements ServerStatus {
    * @param isolation why this server stands aside, if it does
    */
   NodeStatus(
-      ExtentStore store,
+      Disks disks,
       LongSupplier trashBytes,
       IntSupplier sessions,
       Supplier<Optional<String>> isolation,
       Supplier<Optional<String>> damage) {
-    this.store = store;
+    this.disks = disks;
+    this.store = disks.first().store();
     this.trashBytes = trashBytes;
     this.sessions = sessions;
     this.isolation = isolation;
@@ -70,7 +73,8 @@ final class NodeStatus implements ServerStatus {
   @Override
   public StoreSpace store() {
     try {
-      StoreUsage usage = store.usage().less(trashBytes.getAsLong());
+      StoreUsage usage =
+          (disks.hasAdded() ? disks.usage() : store.usage()).less(trashBytes.getAsLong());
       return new StoreSpace(usage.capacity(), usage.allocated());
     } catch (IOException e) {
       throw new CatalogException("the store's file system doesn't tell its space: " + e, e);
@@ -101,7 +105,8 @@ final class NodeStatus implements ServerStatus {
   /** A full server stays ready, since hosts must log in to free space. */
   @Override
   public List<String> warnings() {
-    return store.hasRoom()
+    return disks.takingCopies().stream()
+            .allMatch(disk -> disks.hasAdded() ? disk.usage().free() > 0 : store.hasRoom())
         ? List.of()
         : List.of(
             "the disk is full but for store.reserve: reads go on, and writes that take space are"

@@ -6,6 +6,7 @@ import io.sandrift.server.hosting.catalog.CatalogGuard;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.hosting.trash.TrashPurger;
 import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -24,6 +25,7 @@ final class NodeTrash {
       StorageStage storage,
       ClusterStage cluster,
       OnlineVolumes online,
+      Disks disks,
       CatalogGuard guard,
       AccessLists access,
       Clock clock,
@@ -42,7 +44,7 @@ final class NodeTrash {
                 trash,
                 online.trash(),
                 storage.mirror(),
-                storage.store()::usageOnDisk,
+                disks::usage,
                 () -> cluster.membership().isFirst(storage.self()),
                 clock))
         .start();

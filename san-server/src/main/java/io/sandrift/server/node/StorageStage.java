@@ -6,6 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.hosting.SingleCopyLosses;
 import io.sandrift.server.node.setup.DataDirectory;
 import io.sandrift.server.node.setup.DataIdentity;
+import io.sandrift.server.node.setup.DiskOwner;
 import io.sandrift.server.node.setup.EmbeddedZooKeeper;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.node.setup.ZooKeeperAccess;
@@ -15,6 +16,7 @@ import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.server.store.file.StoreException;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
@@ -45,12 +50,14 @@ record StorageStage(
   private static final Duration ZOOKEEPER_LIMIT = Duration.ofSeconds(15);
 
   static StorageStage open(NodeSettings settings, OpenParts parts) throws SetupException {
-    checkBeforeFirstWrite(settings);
+    Optional<DiskOwner> owner = DiskOwner.ofNewDataDirectory(settings);
+    checkBeforeFirstWrite(settings, owner.isPresent());
     DataDirectory directory =
         parts.add(
             DataDirectory.open(
                 Path.of(settings.get(ServerSettings.DATA_DIR)),
-                settings.get(ServerSettings.SERVER_ID)));
+                settings.get(ServerSettings.SERVER_ID),
+                owner.map(DiskOwner::dataId).orElseGet(UUID::randomUUID)));
     // RocksDB's native library and ZooKeeper's log each take a while to load.
     CompletableFuture<ExtentStore> opening =
         CompletableFuture.supplyAsync(() -> openStore(settings, directory.store()));
@@ -75,10 +82,10 @@ record StorageStage(
   }
 
   /** Has hosts told of writes that this server has lost. Called before any volume is opened. */
-  void reportLoss() throws SetupException {
+  void reportLoss(BiPredicate<VolumeId, Integer> isInDataDirectory) throws SetupException {
     if (store.run().hasUnreportedLoss()) {
       mirror.catchUp();
-      new SingleCopyLosses(self(), zookeeper).count(mirror.volumes());
+      new SingleCopyLosses(self(), zookeeper, isInDataDirectory).count(mirror.volumes());
       try {
         store.run().noteLossReported();
       } catch (IOException e) {
@@ -102,15 +109,17 @@ record StorageStage(
     }
   }
 
+  static StoreOptions storeOptions(NodeSettings settings) {
+    return new StoreOptions(
+        settings.get(ServerSettings.STORE_CAPACITY),
+        settings.get(ServerSettings.STORE_RESERVE),
+        settings.get(ServerSettings.STORE_IO_THREADS),
+        settings.get(ServerSettings.STORE_FLUSH_TARGET));
+  }
+
   private static ExtentStore openStore(NodeSettings settings, Path path) {
     try {
-      return ExtentStore.open(
-          path,
-          new StoreOptions(
-              settings.get(ServerSettings.STORE_CAPACITY),
-              settings.get(ServerSettings.STORE_RESERVE),
-              settings.get(ServerSettings.STORE_IO_THREADS),
-              settings.get(ServerSettings.STORE_FLUSH_TARGET)));
+      return ExtentStore.open(path, storeOptions(settings));
     } catch (StoreException e) {
       throw new CompletionException(e);
     }
@@ -177,7 +186,8 @@ record StorageStage(
   }
 
   /** An empty directory may be the mount point of a missing disk, so a refusal must not fill it. */
-  private static void checkBeforeFirstWrite(NodeSettings settings) throws SetupException {
+  private static void checkBeforeFirstWrite(NodeSettings settings, boolean isKnownByItsDisks)
+      throws SetupException {
     if (!DataDirectory.isNew(Path.of(settings.get(ServerSettings.DATA_DIR)))) {
       return;
     }
@@ -190,7 +200,9 @@ record StorageStage(
         ensemble.client(settings.get(ServerSettings.ZOOKEEPER_SESSION_TIMEOUT))) {
       awaitConnection(ensemble, client);
       ensemble.settleAgain(client);
-      DataIdentity.requireMayBeginEmpty(client, settings);
+      if (!isKnownByItsDisks) {
+        DataIdentity.requireMayBeginEmpty(client, settings);
+      }
     } catch (EnsembleException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }

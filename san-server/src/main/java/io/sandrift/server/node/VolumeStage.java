@@ -37,6 +37,7 @@ import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.reconcile.KnownVersions;
 import io.sandrift.server.replication.repair.BlockRepairer;
 import io.sandrift.server.replication.repair.CopyComparer;
+import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
 import io.sandrift.volume.catalog.CatalogException;
@@ -77,7 +78,8 @@ record VolumeStage(
     Replication replication,
     Snapshots snapshots,
     CatalogGuard guard,
-    BlockRepairer mender,
+    NodeDisks disks,
+    DiskScrubs mender,
     CopyComparer comparer,
     Qos qos,
     LostLogins lost,
@@ -138,7 +140,7 @@ record VolumeStage(
                 cluster.peers().calls(),
                 () ->
                     cluster.servers().stream().filter(id -> !id.equals(storage.self())).toList()));
-    OnlineVolumes online = new OnlineVolumes(mirror, storage.store());
+
     CatalogGuard guard =
         parts.add(
             new CatalogGuard(
@@ -147,6 +149,8 @@ record VolumeStage(
                 new LineageFiles(
                     storage.directory().lineages(), storage.zookeeper(), catalog, mirror, clock),
                 storage.store()::activity));
+    NodeDisks disks = new NodeDisks(settings, storage, guard::saveChanges, parts);
+    OnlineVolumes online = new OnlineVolumes(mirror, disks.open());
     SplitWatch splits =
         new SplitWatch(
             storage.self(),
@@ -156,10 +160,9 @@ record VolumeStage(
     Replication replication =
         new Replication(
             storage.self(),
-            storage.store(),
-            storage.ledger(),
+            disks.open(),
             new EntryChanges(storage.zookeeper()),
-            guard,
+            disks.counters().addedTo(guard),
             cluster.peers().replicas(),
             cluster.peers().calls(),
             cluster::servers,
@@ -170,7 +173,7 @@ record VolumeStage(
     NodeLoad load =
         parts.add(
             new NodeLoad(
-                settings, storage.self(), storage.store(), portals, targets, online, qos, clock));
+                settings, storage.self(), disks.open(), portals, targets, online, qos, clock));
 
     parts.add(replication).start();
     UnresponsiveServers unresponsive =
@@ -185,7 +188,7 @@ record VolumeStage(
     VolumeOpener opener =
         new VolumeOpener(
             storage.self(),
-            storage.store(),
+            disks.open(),
             storage.zookeeper(),
             cluster.peers().server(),
             cluster.peers().links(),
@@ -194,7 +197,9 @@ record VolumeStage(
             new VolumePlacer(
                 storage.zookeeper(),
                 cluster.membership()::members,
-                () -> weights(settings, storage.self(), cluster, load, unresponsive),
+                () ->
+                    disks.bySpace(
+                        weights(settings, storage.self(), cluster, load, unresponsive), load),
                 versions::areAllNew,
                 guard),
             guard::beforeOpening,
@@ -204,7 +209,7 @@ record VolumeStage(
         parts.add(
             new Hosting(
                 opener,
-                storage.store(),
+                disks.open(),
                 catalog,
                 mirror,
                 targets,
@@ -217,7 +222,7 @@ record VolumeStage(
                 storage.self(),
                 hosting,
                 online,
-                storage.ledger(),
+                disks.open(),
                 cluster.peers().calls(),
                 cluster::servers,
                 storage.store().health()::hasFailed,
@@ -230,7 +235,7 @@ record VolumeStage(
       access.start();
       imports.start();
       guard.start(clone -> access.change(clone.id(), list -> list.opened(false)));
-      storage.reportLoss();
+      disks.start(cluster, hosting, online, parts);
       // A clone has data at once, so it must not be served before its access list is known.
       hosting.start(
           () -> {
@@ -245,7 +250,9 @@ record VolumeStage(
     } catch (CatalogException e) {
       throw new SetupException(String.valueOf(e.getMessage()), e);
     }
-    Trash trash = NodeTrash.start(settings, storage, cluster, online, guard, access, clock, parts);
+    Trash trash =
+        NodeTrash.start(
+            settings, storage, cluster, online, disks.open(), guard, access, clock, parts);
     Snapshots snapshots =
         parts.add(
             new Snapshots(
@@ -253,13 +260,15 @@ record VolumeStage(
                 catalog,
                 new Lineages(storage.zookeeper(), clock),
                 online,
-                storage.store(),
+                disks.open(),
                 lineage -> guard.save(lineage).thenCompose(saved -> hosting.flush(lineage)),
                 cluster.peers().calls(),
                 trash::giveWayIn));
     snapshots.start(guard::beforeCollecting);
-    BlockRepairer mender =
-        parts.add(new BlockRepairer(storage.store(), online, replication, catalog));
+    DiskScrubs mender =
+        parts.add(
+            new DiskScrubs(
+                disks.open(), store -> new BlockRepairer(store, online, replication, catalog)));
 
     qos.start();
     mirror.watch(qos);
@@ -297,8 +306,9 @@ record VolumeStage(
         replication,
         snapshots,
         guard,
+        disks,
         mender,
-        parts.add(new CopyComparer(storage.self(), storage.store(), online, replication, catalog)),
+        parts.add(new CopyComparer(storage.self(), disks.open(), online, replication, catalog)),
         qos,
         lost,
         disconnects,

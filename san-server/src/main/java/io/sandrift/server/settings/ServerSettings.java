@@ -313,12 +313,19 @@ public final class ServerSettings {
           Duration.ofSeconds(10),
           "Silence after which the cluster takes this server for dead.");
 
+  public static final Setting<String> STORE_DISKS =
+      declare(
+          "store.disks",
+          SettingType.text("path", "a directory", Pattern.compile(".+")),
+          "/srv/sandrift",
+          "Directory below which the disks of 'sandrift disk add' are mounted.");
+
   public static final Setting<Long> STORE_CAPACITY =
       declare(
           "store.capacity",
           SettingType.size(0, 1L << 50),
           0L,
-          "Maximum space for all volumes on this server; 0 is the whole file system.");
+          "Maximum space for volumes on each disk; 0 is the whole file system.");
 
   public static final Setting<Integer> STORE_OVERCOMMIT =
       declare(

@@ -4,6 +4,7 @@ import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoCompletion;
 import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.volume.catalog.VolumeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,14 +27,30 @@ public final class DiskTimes {
   private volatile List<Listener> listeners = List.of();
   private volatile boolean isOn;
 
+  private final List<DiskTimes> others = new ArrayList<>();
+
   public synchronized void add(Listener listener) {
-    listeners = Stream.concat(listeners.stream(), Stream.of(listener)).toList();
-    isOn = true;
+    set(Stream.concat(listeners.stream(), Stream.of(listener)).toList());
   }
 
   public synchronized void remove(Listener listener) {
-    listeners = listeners.stream().filter(other -> !other.equals(listener)).toList();
-    isOn = !listeners.isEmpty();
+    set(listeners.stream().filter(other -> !other.equals(listener)).toList());
+  }
+
+  /** Lets the listeners hear of another store's requests, too. */
+  public synchronized void include(DiskTimes other) {
+    others.add(other);
+    other.set(listeners);
+  }
+
+  public synchronized void exclude(DiskTimes other) {
+    others.remove(other);
+  }
+
+  private synchronized void set(List<Listener> now) {
+    listeners = now;
+    isOn = !now.isEmpty();
+    others.forEach(other -> other.set(now));
   }
 
   void follow(VolumeId lineage, BlockRequest request) {

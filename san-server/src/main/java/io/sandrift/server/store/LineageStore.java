@@ -7,6 +7,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.Stage;
 import io.sandrift.server.store.checksum.ReadableSectors;
 import io.sandrift.server.store.index.VolumeSummary;
+import io.sandrift.server.store.layer.BlockMasks;
 import io.sandrift.server.store.layer.LiveViews;
 import io.sandrift.server.store.slot.SlotPool;
 import io.sandrift.volume.catalog.VolumeId;
@@ -55,6 +56,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   private final UnitRecords records;
   private final UnitIo io;
   private final AtomicRequests atomic;
+  private volatile @Nullable WriteListener writeListener;
 
   /** Made on first use. Guarded by this. */
   private @Nullable LayerCollector collector;
@@ -95,6 +97,25 @@ public final class LineageStore implements Stage, ExtentUsage {
   void retire() throws RocksDBException {
     io.retire();
     records.retire();
+  }
+
+  /** Tells one listener of all changes that end from now on; null for none. */
+  public void watchWrites(@Nullable WriteListener listener) {
+    writeListener = listener;
+  }
+
+  private IoStatus written(long unit, int offset, int length, IoStatus status) {
+    WriteListener listener = writeListener;
+    if (listener != null) {
+      listener.written(unit, offset, length);
+    }
+    return status;
+  }
+
+  private IoStatus ended(BlockRequest request, IoStatus status) {
+    return request.operation().isChange()
+        ? written(request.unit(), request.offset(), request.length(), status)
+        : status;
   }
 
   // ---- Requests.
@@ -176,7 +197,7 @@ public final class LineageStore implements Stage, ExtentUsage {
     if (status == null || isWorthWaiting(status)) {
       writePooled(request);
     } else {
-      request.end(status);
+      request.end(ended(request, status));
     }
   }
 
@@ -217,7 +238,8 @@ public final class LineageStore implements Stage, ExtentUsage {
     store.syncer().flush(this, false, status -> completion.done(unlessRetired(status)));
   }
 
-  private IoStatus flushAndWait() {
+  /** Makes durable what was written. Blocks. */
+  public IoStatus flushAndWait() {
     CompletableFuture<IoStatus> flushed = new CompletableFuture<>();
     flush(flushed::complete);
     return flushed
@@ -271,7 +293,8 @@ public final class LineageStore implements Stage, ExtentUsage {
   /** Frees all layers of a unit. Blocks. */
   @Override
   public IoStatus erase(long unit) {
-    return io.alone(unit, "freed", () -> records.erase(unit));
+    return written(
+        unit, 0, records.unitBytes(), io.alone(unit, "freed", () -> records.erase(unit)));
   }
 
   /** The same without blocking. */
@@ -355,7 +378,12 @@ public final class LineageStore implements Stage, ExtentUsage {
     }
     later(
         store.layers().copyThreads(),
-        () -> restoring.restore(this::flushAndWait),
+        () ->
+            written(
+                unit,
+                piece * BlockMasks.PIECE_BYTES,
+                BlockMasks.PIECE_BYTES,
+                restoring.restore(this::flushAndWait)),
         store.times().followCopy(completion));
   }
 
@@ -396,7 +424,7 @@ public final class LineageStore implements Stage, ExtentUsage {
         () ->
             io.alone(
                 unit, "mended", () -> new UnitDamage(records, unit).mend(view.get(), offset, good)),
-        completion);
+        status -> completion.done(written(unit, 0, records.unitBytes(), status)));
   }
 
   /** What is known to be damaged in a unit, as far as these views show it. Blocks. */
@@ -494,7 +522,7 @@ public final class LineageStore implements Stage, ExtentUsage {
   // ---- On other threads.
 
   private void pooled(BlockRequest request, Supplier<IoStatus> work) {
-    later(store.ioThreads(), work, request::end);
+    later(store.ioThreads(), work, status -> request.end(ended(request, status)));
   }
 
   private void later(Executor threads, Supplier<IoStatus> work, IoCompletion completion) {

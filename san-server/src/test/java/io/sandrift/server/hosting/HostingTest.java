@@ -27,6 +27,7 @@ import io.sandrift.server.net.peer.PeerServer;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
@@ -662,18 +663,18 @@ class HostingTest {
   }
 
   private Hosting volumes(VolumeCatalog followed, Duration lookEvery) {
-    online = new OnlineVolumes(mirror, store);
+    Disks disks = Disks.one(SELF, store, ledger);
+    online = new OnlineVolumes(mirror, disks);
     return new Hosting(
         new VolumeOpener(
             SELF,
-            store,
+            disks,
             zookeeper,
             peers,
             links,
             new Replication(
                 SELF,
-                store,
-                ledger,
+                disks,
                 new EntryChanges(zookeeper),
                 new TrustedCatalog(),
                 new PeerMessages(peers, links, loops.next(), "replica", 2),
@@ -692,7 +693,7 @@ class HostingTest {
                 new TrustedCatalog()),
             lineage -> {},
             Duration.ofMillis(200)),
-        store,
+        disks,
         followed,
         mirror,
         presentation,

@@ -21,9 +21,9 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.Replication;
 import io.sandrift.server.replication.Splits;
 import io.sandrift.server.replication.TrustedCatalog;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
@@ -88,11 +88,11 @@ public final class StorageServer implements AutoCloseable {
             lanes,
             NioSocketChannel.class,
             peer -> Optional.ofNullable(addresses.get(peer)));
+    Disks disks = Disks.one(id, store, ledger);
     replication =
         new Replication(
             id,
-            store,
-            ledger,
+            disks,
             new EntryChanges(zookeeper),
             new TrustedCatalog(),
             new PeerMessages(peers, links, replicaLoop.next(), "replica", ReplicaControl.PROTOCOL),
@@ -106,7 +106,7 @@ public final class StorageServer implements AutoCloseable {
     opener =
         new VolumeOpener(
             id,
-            store,
+            disks,
             zookeeper,
             peers,
             links,
@@ -141,7 +141,7 @@ public final class StorageServer implements AutoCloseable {
 
   /** This server's own copy, past all gates. */
   StripedDevice copy() {
-    return disk.device().by((LineageStore) volume.extents());
+    return disk.device().by(store.find(volume.spec().id()).orElseThrow());
   }
 
   /** Its replicas neither hear nor say anything, until {@link #resume}. */

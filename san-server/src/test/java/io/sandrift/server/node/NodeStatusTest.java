@@ -2,6 +2,8 @@ package io.sandrift.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreOptions;
 import java.nio.file.Files;
@@ -14,10 +16,16 @@ class NodeStatusTest {
 
   @TempDir Path directory;
 
+  private static Disks only(ExtentStore store) {
+    // The status never asks the ledger.
+    return Disks.one(new ServerId("a"), store, null);
+  }
+
   @Test
   void aFullDiskIsAWarningAndNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 1L << 60, 2))) {
-      NodeStatus status = new NodeStatus(store, () -> 0, () -> 0, Optional::empty, Optional::empty);
+      NodeStatus status =
+          new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty);
       assertThat(status.warnings()).singleElement().asString().startsWith("the disk is full");
       assertThat(status.obstacles()).containsExactly("the server is still starting");
     }
@@ -28,7 +36,8 @@ class NodeStatusTest {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
       Files.delete(directory.resolve("store.json"));
       assertThat(
-              new NodeStatus(store, () -> 0, () -> 0, Optional::empty, Optional::empty).obstacles())
+              new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty)
+                  .obstacles())
           .anySatisfy(obstacle -> assertThat(obstacle).contains("file system has failed"));
     }
   }
@@ -37,7 +46,8 @@ class NodeStatusTest {
   void aDiskWithRoomIsNoObstacle() throws Exception {
     try (ExtentStore store = ExtentStore.open(directory, new StoreOptions(0, 0, 2))) {
       assertThat(
-              new NodeStatus(store, () -> 0, () -> 0, Optional::empty, Optional::empty).obstacles())
+              new NodeStatus(only(store), () -> 0, () -> 0, Optional::empty, Optional::empty)
+                  .obstacles())
           .containsExactly("the server is still starting");
     }
   }

@@ -127,7 +127,8 @@ public record PartitionCopies(int number, PartitionEntry entry, Map<ServerId, Re
   }
 
   private boolean hasFailed(ServerId server) {
-    return reports.getOrDefault(server, Report.NOTHING).fault() != null;
+    Report report = reports.getOrDefault(server, Report.NOTHING);
+    return report.fault() != null || report.lost().contains(number);
   }
 
   private boolean answers(ServerId server) {

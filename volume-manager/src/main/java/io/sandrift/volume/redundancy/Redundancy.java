@@ -122,7 +122,9 @@ public final class Redundancy {
     this.reports = reports;
     this.zones = zones;
     this.isClosed = isClosed;
-    this.hasDetails = reports.values().stream().anyMatch(report -> !report.replicas().isEmpty());
+    this.hasDetails =
+        reports.values().stream()
+            .anyMatch(report -> !report.replicas().isEmpty() || !report.lost().isEmpty());
     this.away =
         List.copyOf(map.servers().stream().filter(server -> !reports.containsKey(server)).toList());
     List<PartitionCopies> cases = cases();
@@ -283,7 +285,15 @@ public final class Redundancy {
 
   /** Null of a server that is well, or doesn't answer. */
   Report.@Nullable Fault faultOf(ServerId server) {
-    return reports.getOrDefault(server, Report.NOTHING).fault();
+    Report report = reports.getOrDefault(server, Report.NOTHING);
+    return report.fault() == null && !report.lost().isEmpty()
+        ? Report.Fault.DISK_FAILED
+        : report.fault();
+  }
+
+  /** Whether a copy is on a disk that can't be used, at a server whose other disks work. */
+  boolean lacksADisk() {
+    return reports.values().stream().anyMatch(report -> !report.lost().isEmpty());
   }
 
   /**

@@ -68,6 +68,9 @@ public final class RedundancyWords {
   public static Optional<String> advice(
       Redundancy volume, Duration rebuildAfter, Predicate<ServerId> isRemoved) {
     VolumeName name = volume.volume().name();
+    if (!volume.isComplete() && volume.lacksADisk()) {
+      return Optional.of("'sandrift disk list' names the disk; bring it back, or remove it");
+    }
     if (!volume.isComplete() && !volume.failed().isEmpty()) {
       return Optional.of(
           "see the log of " + Words.listed(volume.failed()) + ", mend the cause, and restart it");

@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param bytesPerSecond that it sends to this volume's joining replicas
  * @param fault why none of its copies can be used; null if they can
  * @param withoutRoom of a primary: the servers that lack the room for missing copies
+ * @param lost the partitions whose disk is missing or broken, while other disks work
  */
 public record Report(
     Map<Integer, Replica> replicas,
     long partitionBytes,
     long bytesPerSecond,
     @Nullable Fault fault,
-    Set<String> withoutRoom) {
-
+    Set<String> withoutRoom,
+    Set<Integer> lost) {
   /** The report of a server whose replicas all agree with the map. */
   public static final Report NOTHING = new Report(Map.of(), 0, 0);
 
@@ -38,6 +39,21 @@ public record Report(
   /** Servers of version 0.2 say nothing of room. */
   public Report {
     withoutRoom = Objects.requireNonNullElse(withoutRoom, Set.of());
+    lost = Objects.requireNonNullElse(lost, Set.of());
+  }
+
+  public Report(
+      Map<Integer, Replica> replicas,
+      long partitionBytes,
+      long bytesPerSecond,
+      @Nullable Fault fault,
+      Set<String> withoutRoom) {
+    this(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, Set.of());
+  }
+
+  /** The same, with these partitions on a disk that can't be used. */
+  public Report withLost(Set<Integer> partitions) {
+    return new Report(replicas, partitionBytes, bytesPerSecond, fault, withoutRoom, partitions);
   }
 
   public Report(
@@ -65,7 +81,7 @@ public record Report(
             telling.put(partition, replica);
           }
         });
-    return new Report(telling, partitionBytes, bytesPerSecond, fault, withoutRoom);
+    return new Report(telling, partitionBytes, bytesPerSecond, fault, withoutRoom, lost);
   }
 
   boolean findsNoRoomAt(ServerId server) {
@@ -74,7 +90,7 @@ public record Report(
 
   /** The same, of a server with that fault. */
   public Report with(Fault found) {
-    return new Report(replicas, partitionBytes, bytesPerSecond, found, withoutRoom);
+    return new Report(replicas, partitionBytes, bytesPerSecond, found, withoutRoom, lost);
   }
 
   /**

@@ -22,8 +22,8 @@ import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.repair.ComparisonReport;
 import io.sandrift.server.replication.repair.CopyComparer;
 import io.sandrift.server.replication.repair.DamageReport;
+import io.sandrift.server.replication.repair.DiskScrubs;
 import io.sandrift.server.store.scrub.ScrubProgress;
-import io.sandrift.server.store.scrub.Scrubber;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class ScrubResource implements AdminResource {
 
   private final ServerStatus status;
   private final PeerQuestions peers;
-  private final Scrubber scrubber;
+  private final DiskScrubs scrubber;
   private final Supplier<DamageReport> damage;
   private final CopyComparer comparer;
 
@@ -47,7 +47,7 @@ public final class ScrubResource implements AdminResource {
   public ScrubResource(
       ServerStatus status,
       PeerQuestions peers,
-      Scrubber scrubber,
+      DiskScrubs scrubber,
       Supplier<DamageReport> damage,
       CopyComparer comparer) {
     this.status = status;

@@ -6,6 +6,7 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.replication.ReplicaControl;
 import io.sandrift.server.replication.ReplicaStatus;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reports this server's replicas that are in trouble; empty while all is well. Doesn't block. */
@@ -26,13 +28,16 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
   private final ServedVolumes served;
   private final ReplicaControl replicas;
   private final BooleanSupplier hasDiskFailed;
+  private final Disks disks;
 
   public LocalReplicaReports(
       ServerId self,
       OnlineVolumes volumes,
       ServedVolumes served,
       ReplicaControl replicas,
-      BooleanSupplier hasDiskFailed) {
+      BooleanSupplier hasDiskFailed,
+      Disks disks) {
+    this.disks = disks;
     this.self = self;
     this.volumes = volumes;
     this.served = served;
@@ -72,7 +77,25 @@ public final class LocalReplicaReports implements Supplier<Map<String, Report>> 
       volumes.known().ids().forEach(id -> add(reports, id, Report.Fault.DISK_FAILED));
     }
     volumes.unopened().forEach(id -> add(reports, id, Report.Fault.NOT_OPENED));
+    if (!disks.areAllWorking()) {
+      volumes.known().ids().forEach(id -> addLost(reports, id));
+    }
     return reports;
+  }
+
+  private void addLost(Map<String, Report> reports, VolumeId id) {
+    Set<Integer> lost =
+        volumes.mapOf(id).stream()
+            .flatMap(
+                map ->
+                    IntStream.range(0, map.size())
+                        .filter(p -> map.entry(p).replicas().contains(self) && disks.isLost(id, p))
+                        .boxed())
+            .collect(Collectors.toSet());
+    if (!lost.isEmpty()) {
+      reports.put(
+          id.toString(), reports.getOrDefault(id.toString(), Report.NOTHING).withLost(lost));
+    }
   }
 
   private static void add(Map<String, Report> reports, VolumeId lineage, Report.Fault fault) {

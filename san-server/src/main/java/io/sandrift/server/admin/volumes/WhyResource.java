@@ -10,6 +10,7 @@ import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.iscsi.qos.ClassLimits;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.CauseShare;
@@ -21,6 +22,7 @@ import io.sandrift.volume.text.Words;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** {@code /v1/volumes/{name}/why}: watches a volume, and says where its time goes. */
@@ -36,6 +38,7 @@ public final class WhyResource implements AdminResource {
   private final VolumeWatches watches;
   private final Supplier<Set<ServerId>> servers;
   private final ZooKeeperStatus coordination;
+  private final Function<Volume, List<String>> diskTroubles;
   private final Semaphore places = new Semaphore(MOST_AT_ONCE);
 
   public WhyResource(
@@ -43,7 +46,9 @@ public final class WhyResource implements AdminResource {
       ClassLimits classes,
       VolumeWatches watches,
       Supplier<Set<ServerId>> servers,
-      ZooKeeperStatus coordination) {
+      ZooKeeperStatus coordination,
+      Function<Volume, List<String>> diskTroubles) {
+    this.diskTroubles = diskTroubles;
     this.catalog = catalog;
     this.classes = classes;
     this.watches = watches;
@@ -104,6 +109,7 @@ public final class WhyResource implements AdminResource {
           .put("summary", finding.summary())
           .put("advice", finding.advice());
     }
+    view.set("warnings", Views.names(diskTroubles.apply(volume)));
     ArrayNode missing = view.putArray("missing");
     seen.missing()
         .forEach(

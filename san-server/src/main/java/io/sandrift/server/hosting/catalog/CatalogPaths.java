@@ -11,6 +11,9 @@ import java.util.List;
 public final class CatalogPaths {
   public static final String ACCESS = Ensemble.ROOT + "/access";
   public static final String DELETED = Ensemble.ROOT + "/deleted";
+  public static final String DISKS = Ensemble.ROOT + "/disks";
+  public static final String DISK_COUNTERS = Ensemble.ROOT + "/disk-counters";
+  public static final String HOMES = Ensemble.ROOT + "/homes";
   public static final String DRAINING = Ensemble.ROOT + "/draining";
   public static final String IMPORTS = Ensemble.ROOT + "/imports";
   public static final String WRITERS = Ensemble.ROOT + "/writers";
@@ -26,6 +29,8 @@ public final class CatalogPaths {
           DeletionMarks.SERVERS,
           ACCESS,
           DELETED,
+          DISKS,
+          HOMES,
           DRAINING,
           IMPORTS,
           WRITERS,
@@ -40,6 +45,7 @@ public final class CatalogPaths {
   public static final List<String> DROPPED =
       List.of(
           NameIndex.NAMES,
+          DISK_COUNTERS,
           Ensemble.ROOT + "/nexuses",
           Ensemble.ROOT + "/copies",
           Ensemble.ROOT + "/repartition");

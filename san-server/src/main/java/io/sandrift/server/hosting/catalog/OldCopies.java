@@ -25,7 +25,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Takes the copies in an old data directory out of their sets, at a start and before anything is
@@ -57,9 +59,19 @@ public final class OldCopies {
   /**
    * Returns what that means for the volumes, in words.
    *
+   * @param isOnDisk whether a partition of a lineage has its home on the old disk
    * @throws CatalogException if ZooKeeper or the disk fails
    */
-  public String withdraw() {
+  public String withdraw(BiPredicate<VolumeId, Integer> isOnDisk) {
+    return withdraw(isOnDisk, true);
+  }
+
+  /** The same for a disk that is gone for good. The ledger and the store aren't touched. */
+  public void withdrawLost(BiPredicate<VolumeId, Integer> isOnDisk) {
+    withdraw(isOnDisk, false);
+  }
+
+  private String withdraw(BiPredicate<VolumeId, Integer> isOnDisk, boolean isPresent) {
     mirror.start();
     if (!mirror.unreadable().isEmpty()) {
       throw new CatalogException(
@@ -73,7 +85,7 @@ public final class OldCopies {
       boolean isHere =
           stored.contains(volume.lineage())
               || mirror.map(volume.lineage()).filter(map -> map.replicasAt(self) > 0).isPresent();
-      if (isHere && done.add(volume.lineage()) && withdraw(volume)) {
+      if (isHere && done.add(volume.lineage()) && withdraw(volume, isOnDisk, isPresent)) {
         waiting.add(volume.name());
       }
     }
@@ -91,13 +103,14 @@ public final class OldCopies {
   }
 
   /** Returns whether some partition has no other copy in sync. */
-  private boolean withdraw(Volume volume) {
+  private boolean withdraw(
+      Volume volume, BiPredicate<VolumeId, Integer> isOnDisk, boolean isPresent) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       PartitionMap map = maps.find(volume.name(), volume.lineage()).orElse(null);
       if (map == null) {
         return false;
       }
-      if (attempt == 0 && stored.contains(map.volume())) {
+      if (isPresent && attempt == 0 && stored.contains(map.volume())) {
         boolean isIncomplete = mayLackFoldedData(map.volume());
         replaceRecords(map, isIncomplete ? ReplicaRecord.NONE : Freshness.OLD_COPY);
         if (isIncomplete) {
@@ -105,7 +118,13 @@ public final class OldCopies {
         }
       }
       List<PartitionEntry> entries =
-          map.entries().stream().map(entry -> Freshness.RULES.withoutOldCopy(entry, self)).toList();
+          IntStream.range(0, map.size())
+              .mapToObj(
+                  p ->
+                      isOnDisk.test(map.volume(), p)
+                          ? Freshness.RULES.withoutOldCopy(map.entry(p), self)
+                          : map.entry(p))
+              .toList();
       PartitionMap after = new PartitionMap(map.volume(), map.version(), entries);
       if (after.equals(map) || maps.replace(volume.name(), after).isPresent()) {
         return after.servers().contains(MissingDisk.of(self));

@@ -9,7 +9,7 @@ import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeId;
@@ -98,7 +98,7 @@ public final class IdleVolumes implements AutoCloseable {
       ServerId self,
       Hosting hosting,
       OnlineVolumes volumes,
-      Ledger ledger,
+      Disks disks,
       PeerCalls calls,
       Supplier<Set<ServerId>> members,
       BooleanSupplier hasDiskFailed,
@@ -111,7 +111,14 @@ public final class IdleVolumes implements AutoCloseable {
     this.closeAfter = closeAfter;
     this.opening = new PeerRpc(calls);
     this.closing = new LineageClosing(hosting, volumes, new PeerRpc(calls, thread), this::isIdle);
-    this.backlog = new WorkBacklog(self, volumes, new LocalCopies(self, ledger));
+    this.backlog = new WorkBacklog(self, volumes, new LocalCopies(self, disks));
+    disks.onChange(
+        () ->
+            thread.execute(
+                () -> {
+                  changed.addAll(volumes.known().ids());
+                  roundAfter(AFTER_CHANGE);
+                }));
   }
 
   /** Answers other servers from now on. Background work begins with the first outlook. */

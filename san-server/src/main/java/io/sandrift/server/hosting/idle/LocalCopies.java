@@ -3,9 +3,10 @@ package io.sandrift.server.hosting.idle;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.ExtentUsage;
 import io.sandrift.server.block.KnownLineage;
-import io.sandrift.server.replication.ledger.Ledger;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.ledger.LineageLedger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
@@ -22,11 +23,11 @@ final class LocalCopies {
   record Finding(boolean isUsable, boolean needsWork) {}
 
   private final ServerId self;
-  private final Ledger ledger;
+  private final Disks disks;
 
-  LocalCopies(ServerId self, Ledger ledger) {
+  LocalCopies(ServerId self, Disks disks) {
     this.self = self;
-    this.ledger = ledger;
+    this.disks = disks;
   }
 
   /**
@@ -34,8 +35,9 @@ final class LocalCopies {
    */
   Finding examine(
       PackedMap packed, boolean isOpen, Predicate<ServerId> isPresent, boolean hasDiskFailed) {
-    LineageLedger records = ledger.find(packed.volume()).orElse(null);
-    if (records == null && !packed.isReplicated()) {
+    VolumeId id = packed.volume();
+    if (!packed.isReplicated()
+        && disks.all().stream().allMatch(disk -> disk.ledger().find(id).isEmpty())) {
       return new Finding(true, false);
     }
     boolean isUsable = true;
@@ -43,6 +45,16 @@ final class LocalCopies {
     PartitionMap map = packed.unpack();
     for (int partition = 0; partition < map.size(); partition++) {
       PartitionEntry entry = map.entry(partition);
+      if (disks.isLost(id, partition)) {
+        // Opening the volume takes this copy out of its set. Reports name the partition by
+        // themselves.
+        needsWork |=
+            entry.inSync().contains(self)
+                && entry.inSync().size() > 1
+                && entry.inSync().stream().allMatch(isPresent);
+        continue;
+      }
+      LineageLedger records = disks.ledgerOf(id, partition).orElse(null);
       ReplicaRecord record = records == null ? ReplicaRecord.NONE : records.record(partition);
       if (entry.isBlank() && entry.inSync().contains(self)) {
         // The copy gets this record when the volume is opened.

@@ -2,12 +2,14 @@ package io.sandrift.server.hosting.snapshot;
 
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.KnownLineage;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.LineageStore;
 import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Lineage;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -86,23 +88,33 @@ final class CollectionScheduler {
 
   /** Answers {@link BranchFolding}, on the thread of the rounds. */
   boolean empty(Lineage lineage, BranchFolding.Question question) {
-    LineageStore extents = lineages.store().find(lineage.id()).orElse(null);
-    if (extents == null) {
-      return true;
-    }
-    if (!question.isFinal()) {
+    Disks disks = lineages.disks();
+    boolean wasLacking = disks.lacksStoreOf(lineage.id());
+    List<LineageStore> stores = disks.storesOf(lineage.id());
+    if (!question.isFinal() && !stores.isEmpty()) {
       guard.accept(lineage);
-      extents.collect(lineage.views().values(), lineage.number(), goOn);
+      collect(lineage, stores);
     }
-    return extents.isFreeOf(question.branches(), question.isFinal());
+    // A disk that is away may hold layers of these branches, like a server that is.
+    return stores.stream()
+            .allMatch(store -> store.isFreeOf(question.branches(), question.isFinal()))
+        && !wasLacking
+        && !disks.lacksStoreOf(lineage.id());
+  }
+
+  private boolean collect(Lineage lineage, List<LineageStore> stores) {
+    boolean isComplete = true;
+    for (LineageStore store : stores) {
+      isComplete &= store.collect(lineage.views().values(), lineage.number(), goOn);
+    }
+    return isComplete;
   }
 
   private boolean pass(LineageSpec volume, Lineage lineage) {
     try {
       guard.accept(lineage);
-      return lineages
-          .extents(lineage.id())
-          .collect(lineage.views().values(), lineage.number(), goOn);
+      return collect(lineage, lineages.disks().storesOf(lineage.id()))
+          && !lineages.disks().lacksStoreOf(lineage.id());
     } catch (RuntimeException e) {
       LOG.warn(
           "The space of deleted snapshots of volume '{}' will be freed later: {}",

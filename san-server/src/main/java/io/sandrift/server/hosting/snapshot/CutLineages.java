@@ -4,8 +4,8 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.SnapshotGate;
-import io.sandrift.server.store.ExtentStore;
-import io.sandrift.server.store.LineageStore;
+import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.replication.disks.SpreadLineage;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.util.Optional;
@@ -14,9 +14,7 @@ import java.util.function.Function;
 
 /** The hosted lineages, as cuts need them. */
 record CutLineages(
-    HostedLineages volumes,
-    ExtentStore store,
-    Function<VolumeId, CompletableFuture<IoStatus>> flushes)
+    HostedLineages volumes, Disks disks, Function<VolumeId, CompletableFuture<IoStatus>> flushes)
     implements OpenLineages {
 
   HostedLineage get(VolumeId lineage) {
@@ -27,8 +25,8 @@ record CutLineages(
     return open.orElseThrow(CutLineages::notOpen);
   }
 
-  LineageStore extents(VolumeId lineage) {
-    return store.find(lineage).orElseThrow(CutLineages::notOpen);
+  SpreadLineage extents(VolumeId lineage) {
+    return disks.opened(lineage).orElseThrow(CutLineages::notOpen);
   }
 
   @Override

@@ -9,16 +9,18 @@ import io.sandrift.server.store.LineageStore;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.View;
-import io.sandrift.volume.stripe.StripeLayout;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +70,20 @@ final class IndexSurvey {
   }
 
   private Usage usage(Share share) {
-    VolumeId id = new VolumeId(share.lineage());
-    return new Usage(lineages.extents(id).usage(views(share), units(share)));
+    Map<Long, View> views = views(share);
+    Map<Long, ViewUsage> sums = new TreeMap<>();
+    survey(share, (store, units) -> store.usage(views, units))
+        .forEach(its -> its.forEach((view, usage) -> sums.merge(view, usage, ViewUsage::plus)));
+    return new Usage(sums);
+  }
+
+  /** Refuses if a disk with one of the partitions is away: an answer without it would be wrong. */
+  private <T> List<T> survey(Share share, BiFunction<LineageStore, LongPredicate, T> question) {
+    try {
+      return lineages.extents(new VolumeId(share.lineage())).survey(share.partitions(), question);
+    } catch (UncheckedIOException e) {
+      throw refusal(String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+    }
   }
 
   private ChangedRanges changes(AskChanges ask) {
@@ -87,26 +101,36 @@ final class IndexSurvey {
 
   private ChangedRanges page(AskChanges ask, @Nullable View since, View to) {
     VolumeId id = new VolumeId(ask.share().lineage());
-    LineageStore extents = lineages.extents(id);
+    long unitLimit =
+        survey(ask.share(), (store, units) -> store.unitLimit()).stream().reduce(0L, Math::max);
     int unitBytes = lineages.get(id).layout().unitBytes();
-    LongPredicate units = units(ask.share());
+
     long deadline = System.nanoTime() + PAGE_TIME.toNanos();
     List<ChangedRanges.Range> ranges = new ArrayList<>();
-    for (long unit = ask.offset() / unitBytes; unit < extents.unitLimit(); ) {
+    for (long unit = ask.offset() / unitBytes; unit < unitLimit; ) {
       long end = unit + STEP_BYTES / unitBytes;
-      extents.changes(
-          since,
-          to,
-          unit,
-          end,
-          units,
-          (offset, length, isZero) -> ranges.add(new ChangedRanges.Range(offset, length, isZero)));
+      long first = unit;
+      survey(
+          ask.share(),
+          (store, units) -> {
+            store.changes(
+                since,
+                to,
+                first,
+                end,
+                units,
+                (offset, length, isZero) ->
+                    ranges.add(new ChangedRanges.Range(offset, length, isZero)));
+            return true;
+          });
       if (ranges.size() >= Math.min(ask.enough(), PAGE_RANGES)
           || System.nanoTime() - deadline > 0) {
+        ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
         return new ChangedRanges(ranges, end * unitBytes);
       }
       unit = end;
     }
+    ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
     return new ChangedRanges(ranges, -1);
   }
 
@@ -127,13 +151,6 @@ final class IndexSurvey {
           gate.refresh().orTimeout(PAGE_TIME.toMillis(), TimeUnit.MILLISECONDS));
     }
     return gate.lineage().views();
-  }
-
-  private LongPredicate units(Share share) {
-    StripeLayout layout = lineages.get(new VolumeId(share.lineage())).layout();
-    BitSet partitions = new BitSet();
-    share.partitions().forEach(partitions::set);
-    return unit -> partitions.get(layout.partitionOf(unit));
   }
 
   private static PeerException refusal(String why) {

@@ -8,7 +8,7 @@ import io.sandrift.server.block.IoStatus;
 import io.sandrift.server.block.KnownLineages;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
-import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ViewUsage;
 import io.sandrift.volume.catalog.Labels;
 import io.sandrift.volume.catalog.Volume;
@@ -106,14 +106,14 @@ public final class Snapshots implements AutoCloseable {
       VolumeCatalog catalog,
       Lineages lineages,
       HostedLineages volumes,
-      ExtentStore store,
+      Disks disks,
       Function<VolumeId, CompletableFuture<IoStatus>> flush,
       PeerCalls calls,
       Predicate<VolumeId> trashGivesWay) {
     this.trashGivesWay = trashGivesWay;
     this.catalog = catalog;
     this.lineages = lineages;
-    this.hosted = new CutLineages(volumes, store, flush);
+    this.hosted = new CutLineages(volumes, disks, flush);
     this.calls = calls;
     this.rpc = new PeerRpc(this.calls);
     this.surveys = new IndexSurveyCalls(hosted, rpc);

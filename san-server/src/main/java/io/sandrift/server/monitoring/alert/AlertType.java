@@ -12,6 +12,8 @@ public enum AlertType {
   WRITES_WAITING("WritesWaiting", "critical", Duration.ofSeconds(10)),
   COPIES_MISSING("CopiesMissing", "warning", Duration.ofSeconds(30)),
   DISK_FAILED("DiskFailed", "critical", Duration.ZERO),
+  DISK_MISSING("DiskMissing", "critical", Duration.ZERO),
+  DISK_FULL("DiskFull", "critical", Duration.ofSeconds(30)),
   DISK_HUNG("DiskHung", "critical", Duration.ofSeconds(5)),
   BLOCKS_DAMAGED("BlocksDamaged", "critical", Duration.ofSeconds(30)),
   COPIES_DIFFERED("CopiesDiffered", "critical", Duration.ZERO),

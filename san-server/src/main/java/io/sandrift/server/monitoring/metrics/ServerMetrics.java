@@ -96,6 +96,17 @@ public final class ServerMetrics {
   public static final Metric STORE_CAPACITY =
       gauge("sandrift_store_capacity_bytes", "bytes", null, "Most that they may take.");
 
+  public static final Metric DISK_WORKING =
+      gauge(
+          "sandrift_disk_working",
+          "",
+          "disk",
+          "1 if the disk works; 0 if it is missing, hangs or has failed.");
+  public static final Metric DISK_USED =
+      gauge("sandrift_disk_used_bytes", "bytes", "disk", "What volumes take of the disk.");
+  public static final Metric DISK_CAPACITY =
+      gauge(
+          "sandrift_disk_capacity_bytes", "bytes", "disk", "Most that they may take of the disk.");
   public static final Metric STORE_PROMISED =
       gauge(
           "sandrift_store_promised_bytes",

@@ -1,10 +1,12 @@
 package io.sandrift.server.node.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.json.Json;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.store.file.DurableFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
 
   private static final int FORMAT = 1;
+
+  /** The format once disks were added. An earlier version would serve their partitions as zeros. */
+  private static final int FORMAT_WITH_DISKS = 2;
 
   /**
    * Room for the writes of a start to the extent index and the embedded ZooKeeper, with a margin.
@@ -51,6 +56,12 @@ public final class DataDirectory implements AutoCloseable {
    * @throws SetupException if another process has it, or it is another server's
    */
   public static DataDirectory open(Path directory, String wantedId) throws SetupException {
+    return open(directory, wantedId, UUID.randomUUID());
+  }
+
+  /** The same, with the id that a new directory gets. */
+  public static DataDirectory open(Path directory, String wantedId, UUID newDataId)
+      throws SetupException {
     Path path = directory.toAbsolutePath().normalize();
     FileChannel lock;
     try {
@@ -77,10 +88,10 @@ public final class DataDirectory implements AutoCloseable {
                   + " is missing, and there is a store beside it: as another server, this one would"
                   + " have no part in its volumes. Nothing was changed; restore it from a backup");
         }
-        create(file, wantedId);
+        create(file, wantedId, newDataId);
       }
       JsonNode identity = Json.MAPPER.readTree(Files.readString(file));
-      if (identity.path("format").asInt(Integer.MAX_VALUE) > FORMAT) {
+      if (identity.path("format").asInt(Integer.MAX_VALUE) > FORMAT_WITH_DISKS) {
         throw new SetupException(
             file + " is of a newer version, or damaged; run the version that wrote it");
       }
@@ -113,6 +124,23 @@ public final class DataDirectory implements AutoCloseable {
   public static boolean isNew(Path directory) {
     return Files.notExists(directory.resolve("server.json"))
         && Files.notExists(directory.resolve(STORE).resolve("store.json"));
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /** Durably shuts out the versions that know only the data directory. */
+  public void noteAddedDisks() {
+    Path file = path.resolve("server.json");
+    try {
+      ObjectNode identity = Json.read(Files.readAllBytes(file), ObjectNode.class);
+      if (identity.path("format").asInt() < FORMAT_WITH_DISKS) {
+        DurableFiles.replace(file, Json.bytes(identity.put("format", FORMAT_WITH_DISKS)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(file + " can't be written: " + e, e);
+    }
   }
 
   public ServerId serverId() {
@@ -220,8 +248,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Written beside and moved, so that a crash leaves either no identity or all of it. */
-  private static void create(Path file, String wantedId) throws IOException {
-    UUID dataId = UUID.randomUUID();
+  private static void create(Path file, String wantedId, UUID dataId) throws IOException {
     String id = wantedId.isEmpty() ? "server-" + dataId.toString().substring(0, 8) : wantedId;
     String identity =
         Json.MAPPER

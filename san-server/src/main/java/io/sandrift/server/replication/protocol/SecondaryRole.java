@@ -1,6 +1,7 @@
 package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.volume.partition.PartitionEntry;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -204,8 +205,28 @@ final class SecondaryRole {
         });
   }
 
+  /**
+   * A primary without a replica doesn't know its links. Any later term of its own has a newer
+   * entry, which this replica has learned if it follows that term.
+   */
+  private void releaseAnyLink(ServerId from, PartitionEntry entry) {
+    replica.learn(entry);
+    if (following == null
+        || !following.primary.server().equals(from)
+        || entry.epoch() != replica.entry().epoch()) {
+      return;
+    }
+    if (copy.record().isUnsure() || copy.record().isNone()) {
+      leave(from + " has lost its disk");
+    } else {
+      replica.takeOver(null, from + " has lost its disk");
+    }
+  }
+
   private void release(ServerId from, Message.Release release) {
-    if (follows(release.link())) {
+    if (release.link().equals(LinkId.NONE)) {
+      releaseAnyLink(from, release.entry());
+    } else if (follows(release.link())) {
       replica.learn(release.entry());
       boolean isLate =
           release.entry().epoch() < replica.entry().epoch()

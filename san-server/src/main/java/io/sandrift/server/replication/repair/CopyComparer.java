@@ -5,9 +5,9 @@ import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.replication.Replication;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.protocol.Answer;
 import io.sandrift.server.replication.protocol.Difference;
-import io.sandrift.server.store.ExtentStore;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.lineage.Branch;
@@ -45,7 +45,7 @@ public final class CopyComparer implements AutoCloseable {
   private static final Duration BETWEEN_OPENINGS = Duration.ofSeconds(1);
 
   private final ServerId self;
-  private final ExtentStore store;
+  private final Disks disks;
   private final HostedLineages volumes;
   private final Replication replication;
   private final VolumeCatalog catalog;
@@ -60,12 +60,12 @@ public final class CopyComparer implements AutoCloseable {
 
   public CopyComparer(
       ServerId self,
-      ExtentStore store,
+      Disks disks,
       HostedLineages volumes,
       Replication replication,
       VolumeCatalog catalog) {
     this.self = self;
-    this.store = store;
+    this.disks = disks;
     this.volumes = volumes;
     this.replication = replication;
     this.catalog = catalog;
@@ -116,8 +116,8 @@ public final class CopyComparer implements AutoCloseable {
     private boolean isPatient = true;
 
     void run() {
-      for (VolumeId id : store.volumes()) {
-        int[] shared = store.allocatedBytes(id) == 0 ? new int[0] : sharedPartitions(id);
+      for (VolumeId id : disks.volumes()) {
+        int[] shared = disks.allocatedBytes(id) == 0 ? new int[0] : sharedPartitions(id);
         for (int partition : shared) {
           if (!worker.isClosed()
               && !compare(id, partition)

@@ -3,10 +3,12 @@ package io.sandrift.server.hosting.idle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.ledger.Ledger;
 import io.sandrift.server.replication.protocol.ReplicaRecord;
+import io.sandrift.server.store.ExtentStore;
+import io.sandrift.server.store.StoreOptions;
 import io.sandrift.volume.partition.PackedMap;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -38,9 +40,10 @@ class LocalCopiesTest {
       boolean isUnsure,
       boolean isUsable,
       boolean needsWork)
-      throws IOException {
+      throws Exception {
     PackedMap map = PlacementNeedsTest.map(replicas, replicas);
-    try (Ledger ledger = Ledger.open(directory, new Ledger.Store("a", Set.of(), () -> true))) {
+    try (Ledger ledger = Ledger.open(directory, new Ledger.Store("a", Set.of(), () -> true));
+        ExtentStore store = ExtentStore.open(directory.resolve("store"), StoreOptions.DEFAULT)) {
       ledger
           .volume(map.volume(), 1)
           .partition(0)
@@ -48,7 +51,7 @@ class LocalCopiesTest {
       ledger.pack(map.volume());
 
       LocalCopies.Finding found =
-          new LocalCopies(new ServerId("a"), ledger)
+          new LocalCopies(new ServerId("a"), Disks.one(new ServerId("a"), store, ledger))
               .examine(map, false, PlacementNeedsTest.ids(present)::contains, false);
 
       assertThat(found).isEqualTo(new LocalCopies.Finding(isUsable, needsWork));

@@ -7,6 +7,7 @@ import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.Silent;
 import io.sandrift.volume.cli.TextTable;
 import io.sandrift.volume.cli.VolumeMixin;
+import io.sandrift.volume.cli.Warnings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +44,7 @@ final class VolumeWhyCommand implements Runnable {
   public void run() {
     JsonNode why = shared.connect().get(ApiPaths.VOLUMES + "/" + name + "/why?seconds=" + seconds);
     shared.print(why, () -> table(why));
+    Warnings.tell(why, shared.format(), shared.out());
     Silent.tell(why, shared.err());
   }
 

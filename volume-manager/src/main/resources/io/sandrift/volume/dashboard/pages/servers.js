@@ -12,6 +12,7 @@ import { readCapacity, readServers, serverIds } from "../data/cluster.js";
 import { loadPoints, throughputOf } from "../data/load.js";
 import { errorOf, read } from "../data/queries.js";
 import { capacityFigures, usedCell } from "../parts/capacity.js";
+import { disksPanel } from "../parts/disks.js";
 import { partsChart, PRESSURE_PARTS } from "../parts/live-charts.js";
 import { scrubPanel } from "../parts/scrub.js";
 import { box, make } from "../ui/dom.js";
@@ -107,7 +108,7 @@ const card = (server) =>
 
 export function serversPage() {
   const servers = readServers();
-  return [pageHead("Servers"), servers ? box("cards", servers.map(card)) : loading(), scrubPanel()];
+  return [pageHead("Servers"), servers ? box("cards", servers.map(card)) : loading(), disksPanel(), scrubPanel()];
 }
 
 function stopPanel(id) {
@@ -158,5 +159,6 @@ export function serverPage(id) {
       stopPanel(id),
       detailsPanel(server),
     ),
+    disksPanel(id),
   ];
 }

@@ -1,6 +1,7 @@
 package io.sandrift.server.hosting.catalog.recovery;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.catalog.CatalogPaths;
 import io.sandrift.server.hosting.catalog.SavedCatalog;
 import io.sandrift.server.hosting.catalog.SavedZnode;
 import io.sandrift.volume.catalog.LineageMembers;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Merges the copies of one generation into the newest catalog. Pure.
@@ -63,6 +65,7 @@ final class NewestCatalog {
         .filter(copy -> hasLaterChange(copy.znodes().values()))
         .findFirst()
         .ifPresent(this::takeSecondHistory);
+    reports.forEach(this::takeOwnDisks);
     // A crash can leave a copy with half of a deletion.
     draft.lineages().stream()
         .filter(id -> draft.znodes().containsKey(ZooKeeperVolumeCatalog.deletedPath(id)))
@@ -81,6 +84,16 @@ final class NewestCatalog {
   /** The servers whose stores may have been written by changes that are dropped. */
   Set<ServerId> diverged() {
     return diverged;
+  }
+
+  /** A server that ran in the second history has its data where it recorded them there. */
+  private void takeOwnDisks(DiskReport report) {
+    SavedCatalog copy = report.catalog();
+    Stream.concat(
+            copy.beneath(CatalogPaths.HOMES + "/" + report.server()).stream(),
+            Stream.ofNullable(copy.znodes().get(CatalogPaths.DISKS + "/" + report.server())))
+        .filter(znode -> znode.changedMillis() > endMillis)
+        .forEach(draft::put);
   }
 
   private void takeNewerMaps(SavedCatalog copy) {
