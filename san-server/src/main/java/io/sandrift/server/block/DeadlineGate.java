@@ -6,19 +6,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
- * The stage that keeps a write from landing over one that its host sent after giving it up. Once a
- * write's deadline has passed, one of these holds:
+ * The stage that keeps a write from landing after its host has given it up, and has read or written
+ * there again. Once a write's deadline has passed, one of these holds:
  *
  * <ul>
  *   <li>It hasn't come here yet, and is refused when it does.
  *   <li>It has ended.
- *   <li>It is still under way, and all writes to its partition are refused until it ends.
+ *   <li>It is still under way, and all reads and writes of its partition are refused until it ends.
  * </ul>
  *
- * <p>A refused write ends with UNAVAILABLE, and is sent again if its host is still there. Safe for
- * all threads.
+ * <p>A refused request ends with UNAVAILABLE, and is sent again if its host is still there. Safe
+ * for all threads.
  */
 final class DeadlineGate implements Stage {
 
@@ -29,37 +30,49 @@ final class DeadlineGate implements Stage {
   private final LongSupplier nanoClock;
   private final Stage next;
 
-  /** For each partition, replaced as a whole. */
+  /** For each partition, and last for the writes that cross units. Each is replaced as a whole. */
   private final AtomicReferenceArray<List<Batch>> batches;
 
   DeadlineGate(StripeLayout layout, LongSupplier nanoClock, Stage next) {
     this.layout = layout;
     this.nanoClock = nanoClock;
     this.next = next;
-    this.batches = new AtomicReferenceArray<>(layout.partitions());
-    for (int i = 0; i < layout.partitions(); i++) {
+    this.batches = new AtomicReferenceArray<>(layout.partitions() + 1);
+    for (int i = 0; i < batches.length(); i++) {
       batches.setPlain(i, List.of());
     }
   }
 
   @Override
   public void submit(BlockRequest request) {
-    if (request.deadlineNanos() == BlockRequest.NO_DEADLINE) {
+    if (!request.operation().concernsBytes()) {
       next.submit(request);
       return;
     }
-    int partition = layout.partitionOf(request.unit());
-    Batch batch = batch(partition, request.deadlineNanos() & -STEP_NANOS);
-    // Count first, then read the clock: this thread may stand still between any two lines.
-    batch.underWay.incrementAndGet();
-    request.onEnd(batch);
+    int crossing = layout.partitions();
+    boolean crosses = (long) request.offset() + request.length() > layout.unitBytes();
+    int partition = crosses ? crossing : layout.partitionOf(request.unit());
+    Batch batch = null;
+    if (request.deadlineNanos() != BlockRequest.NO_DEADLINE) {
+      batch = batch(partition, request.deadlineNanos() & -STEP_NANOS);
+      // Count first, then read the clock: this thread may stand still between any two lines.
+      batch.underWay.incrementAndGet();
+      request.onEnd(batch);
+    }
     long now = nanoClock.getAsLong();
-    if (batch.isOverdue(now) || hasOverdue(partition, now)) {
+    if ((batch != null && batch.isOverdue(now))
+        || (crosses
+            ? hasOverdueAnywhere(now)
+            : hasOverdue(partition, now) || hasOverdue(crossing, now))) {
       request.setLate(true);
       request.end(IoStatus.UNAVAILABLE);
     } else {
       next.submit(request);
     }
+  }
+
+  private boolean hasOverdueAnywhere(long now) {
+    return IntStream.range(0, batches.length()).anyMatch(partition -> hasOverdue(partition, now));
   }
 
   private boolean hasOverdue(int partition, long now) {

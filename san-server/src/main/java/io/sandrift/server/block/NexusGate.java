@@ -14,6 +14,9 @@ public final class NexusGate implements Stage, EndListener {
 
   private static final long SHUT = 1L << 62;
 
+  /** What a change adds to the state; any other request adds 1. */
+  private static final long CHANGE = 1L << 31;
+
   private final String nexus;
   private final long epoch;
   private final int opening;
@@ -22,7 +25,7 @@ public final class NexusGate implements Stage, EndListener {
   /** Set once, before the gate is shown to anybody else. */
   private volatile @Nullable Runnable onFenced;
 
-  /** Requests under way, and whether it is shut. */
+  /** Changes and other requests under way, and whether it is shut. */
   private final AtomicLong state = new AtomicLong();
 
   private volatile @Nullable Runnable whenQuiet;
@@ -38,7 +41,7 @@ public final class NexusGate implements Stage, EndListener {
   /** Ends the request with FENCED if the gate is shut. */
   @Override
   public void submit(BlockRequest request) {
-    if (enter()) {
+    if (enter(weight(request))) {
       request.setNexus(this);
       request.onEnd(this);
       next.submit(request);
@@ -49,7 +52,7 @@ public final class NexusGate implements Stage, EndListener {
 
   @Override
   public void ended(BlockRequest request, IoStatus status) {
-    leave();
+    leave(weight(request));
     request.end(status);
   }
 
@@ -70,18 +73,34 @@ public final class NexusGate implements Stage, EndListener {
 
   /** Counts a request in; false if the gate is shut. */
   boolean enter() {
-    if ((state.incrementAndGet() & SHUT) == 0) {
-      return true;
-    }
-    leave();
-    return false;
+    return enter(1);
   }
 
   /** Counts a request out. */
   void leave() {
-    if (state.decrementAndGet() == SHUT) {
+    leave(1);
+  }
+
+  private static long weight(BlockRequest request) {
+    return request.operation().isChange() ? CHANGE : 1;
+  }
+
+  private boolean enter(long weight) {
+    if ((state.addAndGet(weight) & SHUT) == 0) {
+      return true;
+    }
+    leave(weight);
+    return false;
+  }
+
+  private void leave(long weight) {
+    if (state.addAndGet(-weight) == SHUT) {
       quiet();
     }
+  }
+
+  boolean hasChangesUnderWay() {
+    return (state.get() & ~SHUT) >= CHANGE;
   }
 
   /** Whether the nexus has left, or has logged in anew. */

@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An owner's memory of one volume's nexuses: the gate of each that is open, and of each the highest
  * epoch that was ever let in. Safe for all threads.
+ *
+ * <p>While a change of a shut gate is under way, all reads and writes are refused, and sent again.
+ * Its host may be back under another nexus, whose login waits for that change only briefly.
  *
  * <p>The epoch of a nexus that has left is kept until a reading of the {@link ValidLogins} refuses
  * its older logins too. A reading is asked for whenever {@link #READ_AFTER} of them have gathered.
@@ -29,6 +34,10 @@ final class NexusGates {
   private final Stage next;
   private final Map<String, NexusGate> open = new HashMap<>();
   private final LinkedHashMap<String, Long> left = new LinkedHashMap<>();
+
+  /** The shut gates that had changes under way when last seen. */
+  private final Set<NexusGate> abandoned = ConcurrentHashMap.newKeySet();
+
   private long floor;
   private boolean isRetired;
   private @Nullable ValidLogins logins;
@@ -70,7 +79,7 @@ final class NexusGates {
           || (logins != null && !logins.allows(nexus, epoch))) {
         opened = null;
       } else {
-        opened = new NexusGate(nexus, epoch, opening, onFenced, next);
+        opened = new NexusGate(nexus, epoch, opening, onFenced, this::pass);
         if (older != null) {
           // Counts as under way until the older one is quiet: should a still newer login shut this
           // gate meanwhile, that login must wait for the older one's requests as well.
@@ -83,13 +92,43 @@ final class NexusGates {
     if (opened == null || older == null) {
       answer.accept(opened);
     } else {
-      older.shut(
+      shut(
+          older,
           older.epoch() < epoch,
           () -> {
             answer.accept(opened.isShut() ? null : opened);
             opened.leave();
           });
     }
+  }
+
+  private void shut(NexusGate gate, boolean isFenced, Runnable quiet) {
+    gate.shut(
+        isFenced,
+        () -> {
+          abandoned.remove(gate);
+          quiet.run();
+        });
+    if (gate.hasChangesUnderWay()) {
+      abandoned.add(gate);
+    }
+  }
+
+  private void pass(BlockRequest request) {
+    if (request.operation().concernsBytes() && hasAbandonedChanges()) {
+      request.setLate(true);
+      request.end(IoStatus.UNAVAILABLE);
+    } else {
+      next.submit(request);
+    }
+  }
+
+  private boolean hasAbandonedChanges() {
+    if (abandoned.isEmpty()) {
+      return false;
+    }
+    abandoned.removeIf(gate -> !gate.hasChangesUnderWay());
+    return !abandoned.isEmpty();
   }
 
   /** See {@link LineageGates#readLoginsBy}. */
@@ -110,7 +149,7 @@ final class NexusGates {
 
   /** The nexus has left; what it has under way goes on to its end. */
   void close(NexusGate gate) {
-    gate.shut(false, () -> forget(gate));
+    shut(gate, false, () -> forget(gate));
   }
 
   synchronized boolean isEmpty() {
@@ -139,7 +178,8 @@ final class NexusGates {
 
   private CompletableFuture<Void> fence(NexusGate gate) {
     CompletableFuture<Void> quiet = new CompletableFuture<>();
-    gate.shut(
+    shut(
+        gate,
         true,
         () -> {
           forget(gate);

@@ -56,6 +56,37 @@ class DeadlineGateTest {
   }
 
   @Test
+  void noReadShowsWhatAnOverdueWriteIsAboutToReplace() {
+    write(0, now + 6 * SECOND);
+    read(0);
+    assertThat(admitted).hasSize(2);
+    now += 7 * SECOND;
+
+    read(0);
+    assertThat(ends).containsExactly(IoStatus.UNAVAILABLE);
+
+    admitted.get(0).end(IoStatus.OK);
+    read(0);
+    assertThat(admitted).hasSize(3);
+  }
+
+  @Test
+  void anOverdueWriteThatCrossesUnitsHoldsUpTheNextPartitionToo() {
+    writeAcrossUnits(0);
+    now += 7 * SECOND;
+    write(1, now + 6 * SECOND);
+    assertThat(admitted).hasSize(1);
+  }
+
+  @Test
+  void aWriteThatCrossesUnitsDoesNotOvertakeAnOverdueOneInTheNextPartition() {
+    write(1, now + 6 * SECOND);
+    now += 7 * SECOND;
+    writeAcrossUnits(0);
+    assertThat(admitted).hasSize(1);
+  }
+
+  @Test
   void anOverdueWriteHoldsUpNoOtherPartition() {
     write(0, now + 6 * SECOND);
     now += 7 * SECOND;
@@ -67,6 +98,18 @@ class DeadlineGateTest {
   void aWriteOfAnOlderServerHasNoDeadline() {
     write(0, BlockRequest.NO_DEADLINE);
     assertThat(admitted).hasSize(1);
+  }
+
+  private void read(long unit) {
+    gate.submit(Requests.read(unit, 0, Unpooled.buffer(1), 0, 1, ends::add));
+  }
+
+  private void writeAcrossUnits(long unit) {
+    BlockRequest request =
+        Requests.writeAtomic(
+            unit, StripeLayout.MIN_UNIT_BYTES - 1, Unpooled.buffer(2), 0, 2, ends::add);
+    request.setDeadlineNanos(now + 6 * SECOND);
+    gate.submit(request);
   }
 
   private void write(long unit, long deadline) {

@@ -2,6 +2,7 @@ package io.sandrift.server.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class NexusGatesTest {
 
-  private final NexusGates gates = new NexusGates(request -> {});
+  private final List<BlockRequest> admitted = new ArrayList<>();
+  private final NexusGates gates = new NexusGates(admitted::add);
 
   @Test
   void aNexusThatIsNewIsLetInAtOnce() {
@@ -33,6 +35,38 @@ class NexusGatesTest {
     assertThat(answers).isEmpty();
     older.leave();
     assertThat(answers).singleElement().matches(gate -> gate.epoch() == 6);
+  }
+
+  @Test
+  void noOtherNexusReadsOrWritesWhileAWriteOfOneThatHasLeftIsUnderWay() {
+    NexusGate left = open(5);
+    NexusGate other = openOther();
+    left.submit(Requests.zero(0, 0, 1, status -> {}));
+    gates.close(left);
+
+    List<IoStatus> ends = new ArrayList<>();
+    other.submit(Requests.read(0, 0, Unpooled.buffer(1), 0, 1, ends::add));
+    other.submit(Requests.zero(0, 0, 1, ends::add));
+    assertThat(ends).containsExactly(IoStatus.UNAVAILABLE, IoStatus.UNAVAILABLE);
+
+    admitted.get(0).end(IoStatus.OK);
+    other.submit(Requests.zero(0, 0, 1, ends::add));
+    assertThat(admitted).hasSize(2);
+  }
+
+  @Test
+  void aFlushOfANexusThatHasLeftHoldsUpNobody() {
+    NexusGate left = open(5);
+    left.submit(Requests.flush(status -> {}));
+    gates.close(left);
+    openOther().submit(Requests.zero(0, 0, 1, status -> {}));
+    assertThat(admitted).hasSize(2);
+  }
+
+  private NexusGate openOther() {
+    List<NexusGate> answers = new ArrayList<>();
+    gates.open("other", 9, 0, null, answers::add);
+    return answers.get(0);
   }
 
   @Test
