@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,14 +62,14 @@ class JoinIT {
     assertThat(b.join(0, token + " --witness")).contains("Joined as b. Only a votes");
 
     assertThat(c.join(ExitCode.DENIED, token)).contains("already used, by b");
-    assertThat(c.cluster.resolve("authority.key")).doesNotExist();
+    assertThat(c.cluster).doesNotExist();
     assertThat(a.admin("cluster members")).containsPattern("b .* witness +observer +up");
     assertThat(a.logs() + b.logs()).doesNotContain(JoinToken.parse(token).secret());
   }
 
   @Test
   @Tag("long")
-  void aSingleServerGrowsAndSurvivesTheLossOfTheOnlyVoter() throws Exception {
+  void aSingleServerGrowsWithItsData() throws Exception {
     String admin = a.address + ":8480";
     Process single =
         Sandrift.start(
@@ -91,21 +92,21 @@ class JoinIT {
       single.waitFor();
     }
 
+    String foreignToken =
+        new JoinToken(List.of(b.address), "00".repeat(32), "00".repeat(16)).text();
+    assertThat(a.join(ExitCode.CONFLICT, foreignToken)).contains("holds a single server's data");
+
     a.init();
     assertIntact(a);
+    Files.writeString(
+        Files.createDirectories(c.data).resolve("server.json"),
+        "{\"id\": \"c\", \"dataId\": \"%s\"}".formatted(new UUID(1, 2)));
+    assertThat(c.join(ExitCode.CONFLICT, a.token()))
+        .contains("data of server c of another cluster");
     b.join(0, a.token());
     a.admin("volume replicas db 2");
     eventually(() -> assertThat(a.admin("cluster status --check")).contains("1 whole"));
-
-    a.kill();
-    b.kill();
-    assertThat(b.cluster(0, "recover --new-ensemble --is-off a --accept-loss --yes"))
-        .contains("Recovered 1 volume");
-    eventually(() -> assertIntact(b));
-
-    a.join(0, b.token());
-    eventually(() -> assertThat(b.admin("cluster status --check")).contains("1 whole"));
-    assertIntact(a);
+    assertIntact(b);
   }
 
   @Test

@@ -30,6 +30,11 @@ record EmbeddedData(Path dataDir) {
     return dataDir.resolve("zookeeper.moved");
   }
 
+  /** Whether the data are a single server's. */
+  boolean exists() {
+    return Files.isDirectory(original());
+  }
+
   /** Returns the password that the znodes are protected with, if they are. */
   Optional<String> password() throws IOException {
     Path file = dataDir.resolve("zookeeper-password");

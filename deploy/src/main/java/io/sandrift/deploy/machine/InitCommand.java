@@ -16,6 +16,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.OutputOption;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -106,6 +107,11 @@ final class InitCommand implements Runnable {
             ExitCode.CONFLICT, "another command has set this machine up meanwhile");
       }
       EnsembleState ensemble = Founding.run(local, state, secretFile);
+      if (Files.getFileStore(local.directory.path())
+          .equals(Files.getFileStore(Path.of(state.dataDir())))) {
+        local.tell(
+            "Note: ZooKeeper shares a disk with data-dir, so heavy writes there may delay it.");
+      }
       JsonNode status = local.startServer(state);
       local.tell(
           "To add a machine, run 'sandrift cluster token' here, and 'sandrift cluster join' there.");

@@ -3,11 +3,13 @@ package io.sandrift.deploy.machine;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sandrift.load.ensemble.roster.EnsembleState;
+import io.sandrift.load.ensemble.roster.JoinRefusedException;
 import io.sandrift.load.ensemble.roster.Machine;
 import io.sandrift.server.node.member.JoinClient;
 import io.sandrift.server.node.member.JoinMessages;
 import io.sandrift.server.node.member.JoinToken;
 import io.sandrift.server.node.member.Secrets;
+import io.sandrift.server.node.setup.ClusterDirectory;
 import io.sandrift.server.node.setup.MachineState;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.NodeSettings;
@@ -98,6 +100,14 @@ final class JoinCommand implements Runnable {
       throws IOException, GeneralSecurityException, SetupException, SettingsException {
     JoinToken token = token();
     NodeSettings settings = options.reader().conclude();
+    EmbeddedData embedded = new EmbeddedData(ServerData.directory(settings));
+    if (embedded.exists()) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "%s holds a single server's data, which can't be merged with a cluster; to keep them, run 'sandrift cluster init' here, or else move them away"
+              .formatted(embedded.dataDir()));
+    }
+    boolean isUntouched = Files.notExists(local.directory.path());
     try (Closeable alone = local.lock(ServerData.directory(settings))) {
       Optional<MachineState> before = local.directory.state();
       boolean hasJoined =
@@ -115,6 +125,11 @@ final class JoinCommand implements Runnable {
           status,
           output.format(),
           spec.commandLine().getOut());
+    } catch (JoinRefusedException e) {
+      if (isUntouched) {
+        ClusterDirectory.delete(local.directory.path());
+      }
+      throw e;
     }
   }
 

@@ -112,6 +112,13 @@ final class LocalMachine {
    */
   Closeable lock(Path dataDir) throws IOException {
     Path path = directory.path();
+    Optional<String> foreign = directory.foreignFile();
+    if (foreign.isPresent() || dataDir.startsWith(path)) {
+      throw new CommandFailure(
+          ExitCode.CONFLICT,
+          "cluster.dir %s holds %s; choose an empty directory"
+              .formatted(path, foreign.orElse("the data directory")));
+    }
     Files.createDirectories(path);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
     if (services instanceof SystemdServices) {
@@ -233,9 +240,11 @@ final class LocalMachine {
     if (admin.resolve().getAddress().isAnyLocalAddress()) {
       admin = new HostPort(state.machine().address(), admin.port());
     }
+    Path certificate = Path.of(settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE)).toAbsolutePath();
     return new LocalServer(
         "https://" + admin,
-        directory.trusted().toString(),
+        (certificate.equals(directory.certificate()) ? directory.trusted() : certificate)
+            .toString(),
         Path.of(settings.get(ServerSettings.ADMIN_TOKEN_FILE)).toAbsolutePath().toString());
   }
 

@@ -45,6 +45,14 @@ final class ZooKeeperCommand implements Runnable {
         options,
         spec,
         local -> {
+          if (local
+              .directory
+              .state()
+              .filter(found -> found.stage() == MachineState.Stage.REMOVED)
+              .isPresent()) {
+            // The process that learned of the removal may have been killed.
+            local.directory.erase();
+          }
           MachineState state = local.requireMember();
           // A wrong setting of the server must not cost the cluster a vote.
           SettingsReader settings = options.reader();

@@ -76,6 +76,8 @@ public final class MemberProcess {
       if (lock.tryLock() == null) {
         throw new SetupException("the ZooKeeper member of " + directory.path() + " runs already");
       }
+      // A killed renewal may have left the authority's key in such a file.
+      directory.deleteMatching("keytool-\\d+\\.p12(\\.new)?");
       keys.renewIfDue(state);
       serve();
       if (!isRemoved) {

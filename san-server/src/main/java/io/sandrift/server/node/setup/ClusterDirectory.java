@@ -34,6 +34,13 @@ public record ClusterDirectory(Path path) {
 
   private static final int FORMAT = 1;
 
+  private static final String SECRETS =
+      "(authority\\.(key|pem)|machine\\.pem|zookeeper(-password|\\.old)?|cluster-secret|admin-token|(admin|members)\\.json|keytool-\\d+\\.p12)(\\.new)?";
+
+  /** What an interrupted command, a unit's start or a new file system may have left. */
+  private static final String BEFORE_STATE =
+      "lost\\+found|.*\\.(lock|log|pid|new)|join-id|keytool-\\d+\\.p12";
+
   private record Seats(List<Seat> seats) {}
 
   public ClusterDirectory {
@@ -181,14 +188,30 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  /** Deletes all but the state and the logs. The member's data hold secrets, too. */
+  /** Deletes the keys, and the member's data, which hold secrets too. Touches no other file. */
   public void erase() throws IOException {
-    try (Stream<Path> entries = Files.list(path)) {
-      for (Path entry : entries.toList()) {
-        if (!entry.equals(stateFile()) && !entry.toString().matches(".*\\.(log|lock|pid)")) {
-          delete(entry);
-        }
+    deleteMatching(SECRETS);
+  }
+
+  /** Deletes the entries whose whole name matches a regular expression. */
+  public void deleteMatching(String names) throws IOException {
+    for (String name : names()) {
+      if (name.matches(names)) {
+        delete(path.resolve(name));
       }
+    }
+  }
+
+  /** Names a file that shows this directory to have another purpose. */
+  public Optional<String> foreignFile() throws IOException {
+    return Files.notExists(path) || Files.exists(stateFile())
+        ? Optional.empty()
+        : names().stream().filter(name -> !name.matches(BEFORE_STATE)).findFirst();
+  }
+
+  private List<String> names() throws IOException {
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries.map(entry -> entry.getFileName().toString()).toList();
     }
   }
 }
