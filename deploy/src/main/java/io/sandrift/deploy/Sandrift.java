@@ -3,6 +3,7 @@ package io.sandrift.deploy;
 import io.sandrift.deploy.client.ClientCommand;
 import io.sandrift.deploy.client.VolumeExportCommand;
 import io.sandrift.deploy.client.VolumeImportCommand;
+import io.sandrift.deploy.csi.CsiCommand;
 import io.sandrift.deploy.demo.DemoCommand;
 import io.sandrift.deploy.machine.MachineCommands;
 import io.sandrift.deploy.simulation.SimulateCommand;
@@ -117,6 +118,7 @@ public final class Sandrift implements Runnable {
     line.addSubcommand(new SupportBundleCommand());
     line.addSubcommand(new OperationCommand());
     line.addSubcommand(new ClientCommand());
+    line.addSubcommand(CsiCommand.commandLine(version()));
     line.addSubcommand(new SimulateCommand());
     line.addSubcommand(new CompletionCommand());
     line.addSubcommand(new HelpCommand());

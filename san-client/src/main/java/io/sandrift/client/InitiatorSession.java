@@ -103,6 +103,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
 
   private long lostAtNanos;
   private int failedAttempts;
+  private boolean wasNotAllowed;
   private String lastFailure = "";
   private boolean isPingUnderWay;
   private long sessions;
@@ -265,6 +266,7 @@ final class InitiatorSession implements InitiatorConnection.Listener {
         connect(next);
       }
     } else if (step instanceof LoginExchange.Failed failed) {
+      wasNotAllowed |= failed.isNotAllowed();
       attemptFailed(failed.reason(), failed.mayRetry());
     } else if (step instanceof LoginExchange.Done done) {
       loggedIn(done);
@@ -372,7 +374,8 @@ final class InitiatorSession implements InitiatorConnection.Listener {
     state = State.CLOSED;
     cancel(clock);
     dropConnection();
-    opened.completeExceptionally(new IOException(reason));
+    opened.completeExceptionally(
+        wasNotAllowed ? new NotAllowedException(reason) : new IOException(reason));
     requests.failAll(reason);
     closed.complete(null);
   }

@@ -51,7 +51,11 @@ final class LoginExchange {
    *
    * @param mayRetry whether another attempt could succeed
    */
-  record Failed(String reason, boolean mayRetry) implements Step {}
+  record Failed(String reason, boolean mayRetry, boolean isNotAllowed) implements Step {
+    Failed(String reason, boolean mayRetry) {
+      this(reason, mayRetry, false);
+    }
+  }
 
   private static final int MAX_EXCHANGES = 32;
   private static final int FIRST_CMD_SN = 1;
@@ -144,7 +148,8 @@ final class LoginExchange {
       case AUTHORIZATION_FAILURE ->
           new Failed(
               "the target isn't open to " + options.initiatorName() + "; ask its administrator",
-              false);
+              false,
+              true);
       case NOT_FOUND -> new Failed("there is no target " + targetName + " at this portal", false);
       case TARGET_REMOVED -> new Failed("the target " + targetName + " was removed", false);
       case SERVICE_UNAVAILABLE, OUT_OF_RESOURCES, TARGET_ERROR, TOO_MANY_CONNECTIONS ->

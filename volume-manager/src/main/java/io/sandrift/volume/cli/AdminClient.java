@@ -38,11 +38,37 @@ public final class AdminClient {
   /** How many elements of a long list are requested at once; the most that a server returns. */
   static final int PART = 5000;
 
+  /** The cause of a failure, if a server has answered with an error. */
+  public static final class Refused extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final int status;
+    private final String type;
+
+    Refused(int status, String type) {
+      super(status + " " + type);
+      this.status = status;
+      this.type = type;
+    }
+
+    public int status() {
+      return status;
+    }
+
+    /** The last part of the problem's type, such as {@code volume-differs}. */
+    public String type() {
+      return type;
+    }
+  }
+
   private final URI server;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
+  private final Duration answerLimit;
 
-  private AdminClient(URI server, @Nullable String token, @Nullable SSLSocketFactory tls) {
+  private AdminClient(
+      URI server, @Nullable String token, @Nullable SSLSocketFactory tls, Duration answerLimit) {
+    this.answerLimit = answerLimit;
     this.server = server;
     this.token = token;
     this.tls = tls;
@@ -74,7 +100,8 @@ public final class AdminClient {
             // address.
             URI.create(uri.getScheme() + "://" + uri.getHost() + ":" + uri.getPort()),
             token,
-            isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null);
+            isTls && authorityFile != null ? AdminTls.trusting(authorityFile) : null,
+            ANSWER_LIMIT);
       }
     } catch (IllegalArgumentException e) {
       // Reported below, like any other address that can't be used.
@@ -85,6 +112,16 @@ public final class AdminClient {
             + address.replaceFirst("(//|^).*@", "$1")
             + "' is no HOST:PORT, http://HOST:PORT or https://HOST:PORT, such as"
             + " 127.0.0.1:8480");
+  }
+
+  /** Returns a client that gives up on an answer after this time. */
+  public AdminClient waiting(Duration limit) {
+    return new AdminClient(server, token, tls, limit);
+  }
+
+  @Override
+  public String toString() {
+    return server.toString();
   }
 
   public JsonNode get(String path) {
@@ -161,7 +198,7 @@ public final class AdminClient {
       }
       connection.setRequestMethod(method);
       connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
-      connection.setReadTimeout((int) ANSWER_LIMIT.toMillis());
+      connection.setReadTimeout((int) answerLimit.toMillis());
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty("Accept", "application/json, application/problem+json");
       if (body != null) {
@@ -231,12 +268,13 @@ public final class AdminClient {
   }
 
   private CommandFailure refused(int status, byte[] answer) {
-    String detail;
+    JsonNode problem;
     try {
-      detail = Json.MAPPER.readTree(answer).path("detail").asText("");
+      problem = Json.MAPPER.readTree(answer);
     } catch (IOException e) {
-      detail = "";
+      problem = MissingNode.getInstance();
     }
+    String detail = problem.path("detail").asText("");
     if (detail.isEmpty()) {
       detail = server + " answered HTTP " + status + "; is it a Sandrift server's admin address?";
     }
@@ -249,7 +287,10 @@ public final class AdminClient {
           default -> ExitCode.FAILURE;
         };
     // The message may quote names or text from other users.
-    return new CommandFailure(code, Visible.line(detail));
+    return new CommandFailure(
+        code,
+        Visible.line(detail),
+        new Refused(status, problem.path("type").asText().replaceFirst(".*:", "")));
   }
 
   /** A further query parameter; nothing for an empty value. */

@@ -4,7 +4,10 @@ import io.sandrift.volume.files.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -48,22 +51,27 @@ public final class AdminOption {
    * @throws CommandFailure if the address or a file can't be used
    */
   public AdminClient connect() {
-    AdminClient server = client();
+    AdminClient server = client(address);
     TargetArguments.check(command, server);
     return server;
   }
 
-  private AdminClient client() {
+  private AdminClient client(@Nullable String named) {
     String token = token();
     String trusted = authority == null || authority.isEmpty() ? null : authority;
-    LocalServer local = address == null ? LocalServer.find().orElse(null) : null;
+    LocalServer local = named == null ? LocalServer.find().orElse(null) : null;
     if (local == null) {
-      return AdminClient.at(address == null ? "127.0.0.1:8480" : address, token, trusted);
+      return AdminClient.at(named == null ? "127.0.0.1:8480" : named, token, trusted);
     }
     return AdminClient.at(
         local.address(),
         token == null ? read(Path.of(local.tokenFile())) : token,
         trusted == null ? local.authorityFile() : trusted);
+  }
+
+  /** The servers that the user named, separated by commas. Nobody is asked yet. */
+  public List<AdminClient> connectAll() {
+    return address == null ? List.of(client(null)) : Stream.of(address.split(",")).map(this::client).toList();
   }
 
   private @Nullable String token() {

@@ -21,19 +21,23 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /** TLS to a server whose certificate comes from a private certificate authority. */
-final class AdminTls {
+public final class AdminTls {
 
   private static final int PROBE_MILLIS = 2000;
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private AdminTls() {}
 
+  static SSLSocketFactory trusting(String authorityFile) {
+    return context(authorityFile).getSocketFactory();
+  }
+
   /**
    * Trusts the authority in this file, and no other.
    *
    * @throws CommandFailure if the file can't be used
    */
-  static SSLSocketFactory trusting(String authorityFile) {
+  public static SSLContext context(String authorityFile) {
     Path file = Path.of(authorityFile);
     try (InputStream stream = TextFile.isStandard(file) ? System.in : Files.newInputStream(file)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -52,7 +56,7 @@ final class AdminTls {
       trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
+      return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "--admin-ca " + authorityFile + " can't be used: " + cause(file, e), e);

@@ -1,0 +1,115 @@
+package io.sandrift.deploy.csi;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.deploy.csi.node.LocalHost;
+import io.sandrift.deploy.csi.node.OpenIscsi;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.AdminOption;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputOption;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Words;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift csi check}. */
+@Command(
+    name = "check",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    description =
+        "Check the controller's addresses and token, or with --node this machine's programs. Changes nothing.",
+    footer = {
+      "  sandrift csi check --admin https://192.0.2.11:8480,https://192.0.2.12:8480 --token-file token",
+      "  sandrift csi check --node"
+    })
+final class CheckCommand implements Runnable {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private AdminOption admin = new AdminOption();
+  @Mixin private OutputOption output = new OutputOption();
+
+  @Option(names = "--node", description = "Check this machine instead of the cluster.")
+  private boolean isNode;
+
+  private final ArrayNode results = JsonNodeFactory.instance.arrayNode();
+
+  @Override
+  public void run() {
+    if (isNode) {
+      checkNode();
+    } else {
+      Set<String> clusters = new TreeSet<>();
+      admin.connectAll().forEach(server -> checkServer(server, clusters));
+      add(
+          "cluster id",
+          clusters.size() == 1,
+          clusters.isEmpty() ? "unknown" : Words.listed(clusters));
+    }
+    output
+        .format()
+        .print(
+            spec.commandLine().getOut(),
+            JsonNodeFactory.instance.objectNode().set("checks", results),
+            this::table);
+    if (results.valueStream().anyMatch(result -> !result.path("ok").asBoolean())) {
+      throw new CommandFailure(ExitCode.FAILURE, "a check has failed");
+    }
+  }
+
+  private void checkNode() {
+    OpenIscsi iscsi = new OpenIscsi(new LocalHost());
+    Optional<String> problem = iscsi.problem();
+    add("open-iscsi", problem.isEmpty(), problem.orElse("installed"));
+    add(
+        "multipathd",
+        true,
+        iscsi.hasMultipath() ? "runs" : "doesn't run; only multipath classes need it");
+  }
+
+  private void checkServer(AdminClient server, Set<String> clusters) {
+    try {
+      JsonNode user = server.get("/v1/whoami");
+      clusters.add(server.get("/v1/quota").path("clusterId").asText());
+      boolean isAdmin = user.path("role").asText().equals("admin");
+      add(
+          server.toString(),
+          isAdmin,
+          "user '"
+              + user.path("name").asText()
+              + "' "
+              + (!isAdmin
+                  ? "needs the role admin"
+                  : user.has("prefix")
+                      ? "has the prefix " + user.path("prefix").asText()
+                      : "may change all volumes; one with a prefix is safer"));
+    } catch (CommandFailure failure) {
+      add(server.toString(), false, String.valueOf(failure.getMessage()));
+    }
+  }
+
+  private void add(String subject, boolean isOk, String detail) {
+    results.addObject().put("subject", subject).put("ok", isOk).put("detail", detail);
+  }
+
+  private TextTable table() {
+    TextTable table = TextTable.headed("CHECK", "RESULT", "DETAIL");
+    results.forEach(
+        result ->
+            table.row(
+                result.path("subject").asText(),
+                result.path("ok").asBoolean() ? "ok" : "FAILED",
+                result.path("detail").asText()));
+    return table;
+  }
+}

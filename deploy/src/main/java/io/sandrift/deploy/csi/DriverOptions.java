@@ -1,0 +1,63 @@
+package io.sandrift.deploy.csi;
+
+import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.Endpoint;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.files.SecretFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of both parts of the driver, and the way in which they run. */
+final class DriverOptions {
+
+  @Option(
+      names = "--socket",
+      paramLabel = "FILE",
+      defaultValue = "/csi/csi.sock",
+      description = "Unix socket to listen at (default: ${DEFAULT-VALUE}).")
+  private Path socket = Path.of("");
+
+  @Option(
+      names = "--chap-key-file",
+      paramLabel = "FILE",
+      description =
+          "File with a random line, from which CHAP secrets are derived; the same for the controller and all nodes.")
+  private @Nullable Path chapKeyFile;
+
+  Path socket() {
+    return socket.toAbsolutePath();
+  }
+
+  Optional<ChapKey> chapKey() {
+    try {
+      return chapKeyFile == null
+          ? Optional.empty()
+          : Optional.of(new ChapKey(SecretFile.token(chapKeyFile)));
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--chap-key-file: " + e.getMessage(), e);
+    }
+  }
+
+  /** Listens until the process ends. Calls that run at SIGTERM may finish. */
+  static void listen(Endpoint endpoint, Path socket) {
+    try {
+      endpoint.listen(socket);
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.FAILURE, "can't listen at " + socket + ": " + e, e);
+    }
+    Runtime.getRuntime().addShutdownHook(new Thread(endpoint::close));
+  }
+
+  void announceAndWait(PrintWriter out, String part) {
+    out.println("The CSI " + part + " of " + Identity.DRIVER + " is ready at " + socket());
+    out.flush();
+    new CompletableFuture<Void>().join();
+  }
+}

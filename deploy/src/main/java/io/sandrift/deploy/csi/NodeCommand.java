@@ -1,0 +1,79 @@
+package io.sandrift.deploy.csi;
+
+import io.sandrift.deploy.csi.node.Host;
+import io.sandrift.deploy.csi.node.LocalHost;
+import io.sandrift.deploy.csi.node.NodeService;
+import io.sandrift.deploy.csi.node.OpenIscsi;
+import io.sandrift.deploy.csi.node.Registration;
+import io.sandrift.deploy.csi.wire.Endpoint;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.load.task.Worker;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift csi node}. */
+@Command(
+    name = "node",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    description =
+        "Log this machine in to volumes, and mount them for kubelet. Needs root and the machine's open-iscsi.",
+    footer =
+        "  sandrift csi node --node worker-1 --socket /var/lib/kubelet/plugins/csi.sandrift.io/csi.sock --register /var/lib/kubelet/plugins_registry")
+final class NodeCommand implements Runnable {
+
+  private static final Duration FENCE_CHECK = Duration.ofSeconds(10);
+
+  private final String version;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private DriverOptions driver = new DriverOptions();
+
+  @Option(
+      names = "--node",
+      required = true,
+      paramLabel = "NAME",
+      description = "The node's name in Kubernetes.")
+  private String node = "";
+
+  @Option(
+      names = "--register",
+      paramLabel = "DIR",
+      description = "Kubelet's directory for registering plugins.")
+  private @Nullable Path registry;
+
+  NodeCommand(String version) {
+    this.version = version;
+  }
+
+  @Override
+  public void run() {
+    Host host = new LocalHost();
+    NodeService service =
+        new NodeService(
+            node,
+            host,
+            new OpenIscsi(host),
+            String.valueOf(driver.socket().getParent()),
+            driver.chapKey());
+    Endpoint endpoint = new Endpoint();
+    Identity.serve(endpoint, version);
+    service.serve(endpoint);
+    DriverOptions.listen(endpoint, driver.socket());
+    if (registry != null) {
+      DriverOptions.listen(
+          Registration.of(driver.socket()), registry.resolve(Identity.DRIVER + "-reg.sock"));
+    }
+    try (Worker worker = new Worker("csi-fences")) {
+      worker.every(Duration.ZERO, FENCE_CHECK, () -> service.cutOffFenced(endpoint));
+      driver.announceAndWait(spec.commandLine().getOut(), "node");
+    }
+  }
+}

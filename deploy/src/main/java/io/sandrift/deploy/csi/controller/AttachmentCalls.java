@@ -1,0 +1,115 @@
+package io.sandrift.deploy.csi.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.load.json.Json;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Attaches volumes to nodes, and fences them. */
+public final class AttachmentCalls {
+
+  private final Cluster cluster;
+  private final Optional<ChapKey> key;
+
+  /**
+   * @param key empty to attach without CHAP
+   */
+  public AttachmentCalls(Cluster cluster, Optional<ChapKey> key) {
+    this.cluster = cluster;
+    this.key = key;
+  }
+
+  Csi.PublishVolumeResponse attach(Csi.PublishVolumeRequest request) {
+    String volume = Refusal.require(request.getVolumeId(), "volume id");
+    String node = Refusal.require(request.getNodeId(), "node id");
+    VolumeUse use = VolumeUse.of(request.getVolumeCapability());
+    String host =
+        Identity.hostOf(node)
+            .orElseThrow(
+                () ->
+                    Refusal.notFound(
+                        "'" + node + "' is not the id of a node that runs this driver"));
+    if (find(volume, host)
+        .filter(earlier -> earlier.path("state").asText().equals("detaching"))
+        .isPresent()) {
+      fence(volume, host);
+    }
+    ObjectNode body =
+        Json.MAPPER
+            .createObjectNode()
+            .put("exclusive", !use.isShared())
+            .put("readOnly", use.isReadOnly() || request.getReadonly());
+    key.ifPresent(known -> body.put("secret", known.secret(volume, host)));
+    return Csi.PublishVolumeResponse.newBuilder()
+        .putAllPublishContext(Login.of(cluster.put(path(volume, host), body)).context())
+        .build();
+  }
+
+  Csi.Empty detach(Csi.UnpublishVolumeRequest request) {
+    String volume = Refusal.require(request.getVolumeId(), "volume id");
+    List<String> hosts =
+        request.getNodeId().isEmpty()
+            ? Cluster.ifFound(() -> all(volume))
+                .map(all -> all.findValuesAsText("host"))
+                .orElse(List.of())
+            : Identity.hostOf(request.getNodeId()).stream().toList();
+    hosts.forEach(host -> fence(volume, host));
+    return Identity.EMPTY;
+  }
+
+  /**
+   * Returns when no write of the host can land any more.
+   *
+   * @throws Refusal if that isn't certain
+   */
+  public void fence(String volume, String host) {
+    Cluster.ifFound(() -> cluster.delete(path(volume, host)));
+  }
+
+  /** Whether the host may have sent anything to the volume within that time. */
+  public boolean wasHeard(String volume, String host, Duration within) {
+    JsonNode all = all(volume);
+    return !all.path("missing").isEmpty()
+        || of(host, all)
+            .filter(each -> each.path("silentMillis").asLong(Long.MAX_VALUE) < within.toMillis())
+            .isPresent();
+  }
+
+  /** The hosts that a volume is attached to, without asking all servers. */
+  public List<String> hostsOf(String volume) {
+    return Cluster.ifFound(() -> cluster.get(Cluster.volume(volume) + "/access"))
+        .map(access -> access.path("attachedHosts").valueStream().map(JsonNode::asText).toList())
+        .orElse(List.of());
+  }
+
+  private Optional<JsonNode> find(String volume, String host) {
+    return hostsOf(volume).contains(host) ? of(host, all(volume)) : Optional.empty();
+  }
+
+  private JsonNode all(String volume) {
+    return cluster.get(Cluster.volume(volume) + "/attachments");
+  }
+
+  private static Optional<JsonNode> of(String host, JsonNode all) {
+    return all.path("attachments")
+        .valueStream()
+        .filter(each -> each.path("host").asText().equalsIgnoreCase(host))
+        .findAny();
+  }
+
+  private static String path(String volume, String host) {
+    return Cluster.volume(volume)
+        + "/attachments/"
+        + URLEncoder.encode(host, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,164 @@
+package io.sandrift.deploy.csi.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.Status;
+import io.sandrift.deploy.csi.wire.Names;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The REST API of one cluster, through whichever of its servers answers. Every request of the
+ * driver may be repeated. Failures are {@link Refusal}s. Safe for all threads.
+ */
+public final class Cluster {
+
+  /**
+   * Longer than a fence takes, and short enough to try another server within a sidecar's minute.
+   */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(25);
+
+  private final List<AdminClient> servers;
+  private final Set<AdminClient> verified = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<String> id;
+  private volatile int preferred;
+
+  /**
+   * @param id the cluster's; empty to take that of the first server that answers
+   */
+  public Cluster(List<AdminClient> servers, String id) {
+    this.servers = servers.stream().map(server -> server.waiting(ANSWER_LIMIT)).toList();
+    this.id = new AtomicReference<>(id);
+  }
+
+  /** Returns the answer; empty for 404. */
+  public static <T> Optional<T> ifFound(Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (Refusal refusal) {
+      if (refusal.code() == Status.Code.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw refusal;
+    }
+  }
+
+  /** The path of a volume. An id that is no name is not found, and never reaches the API. */
+  static String volume(String id) {
+    if (!Names.isValid(Refusal.require(id, "volume id"))) {
+      throw Refusal.notFound("there is no volume '" + id + "'");
+    }
+    return "/v1/volumes/" + id;
+  }
+
+  static String snapshot(String id) {
+    String[] parts = Refusal.require(id, "snapshot id").split(":", -1);
+    if (parts.length != 2 || !Names.isValid(parts[0]) || !Names.isValid(parts[1])) {
+      throw Refusal.notFound("there is no snapshot '" + id + "'");
+    }
+    return "/v1/snapshots/" + id;
+  }
+
+  public JsonNode get(String path) {
+    return ask(server -> server.get(path));
+  }
+
+  JsonNode list(String path, String field) {
+    return ask(server -> server.list(path, field)).path(field);
+  }
+
+  JsonNode post(String path, JsonNode body) {
+    return ask(server -> server.post(path, body));
+  }
+
+  JsonNode put(String path, JsonNode body) {
+    return ask(server -> server.put(path, body));
+  }
+
+  JsonNode delete(String path) {
+    return ask(server -> server.delete(path));
+  }
+
+  private JsonNode ask(Function<AdminClient, JsonNode> request) {
+    int first = preferred;
+    for (int tried = 0; ; tried++) {
+      int index = (first + tried) % servers.size();
+      try {
+        JsonNode answer = request.apply(verified(servers.get(index)));
+        preferred = index;
+        return answer;
+      } catch (CommandFailure failure) {
+        if (!isOfThisServer(failure) || tried == servers.size() - 1) {
+          throw new Refusal(code(failure), String.valueOf(failure.getMessage()));
+        }
+      }
+    }
+  }
+
+  /** Another cluster would answer a deletion or a fence with 404, which counts as done. */
+  private AdminClient verified(AdminClient server) {
+    if (!verified.contains(server)) {
+      String theirs;
+      try {
+        theirs = server.get("/v1/quota").path("clusterId").asText();
+      } catch (CommandFailure failure) {
+        throw failure.exitCode() == ExitCode.NOT_FOUND
+            ? new CommandFailure(
+                ExitCode.UNREACHABLE,
+                server
+                    + " is no Sandrift server with attachments; check the address, or upgrade it")
+            : failure;
+      }
+      id.compareAndSet("", theirs);
+      if (!theirs.equals(id.get())) {
+        throw new CommandFailure(
+            ExitCode.UNREACHABLE,
+            server
+                + " belongs to cluster "
+                + theirs
+                + ", and not to "
+                + id.get()
+                + "; correct the driver's addresses");
+      }
+      verified.add(server);
+    }
+    return server;
+  }
+
+  private static boolean isOfThisServer(CommandFailure failure) {
+    return failure.exitCode() == ExitCode.UNREACHABLE
+        || (failure.getCause() instanceof AdminClient.Refused refused
+            && Set.of("zookeeper-away", "catalog-outdated").contains(refused.type()));
+  }
+
+  private static Status.Code code(CommandFailure failure) {
+    if (!(failure.getCause() instanceof AdminClient.Refused refused)) {
+      return Status.Code.UNAVAILABLE;
+    }
+    return switch (refused.type()) {
+      case "volume-differs", "volume-exists", "snapshot-exists", "attachment-differs" ->
+          Status.Code.ALREADY_EXISTS;
+      case "quota-exceeded" -> Status.Code.RESOURCE_EXHAUSTED;
+      default ->
+          switch (refused.status()) {
+            case 400, 422 -> Status.Code.INVALID_ARGUMENT;
+            case 401, 429 -> Status.Code.UNAUTHENTICATED;
+            case 403 -> Status.Code.PERMISSION_DENIED;
+            case 404 -> Status.Code.NOT_FOUND;
+            case 409 -> Status.Code.FAILED_PRECONDITION;
+            case 507 -> Status.Code.RESOURCE_EXHAUSTED;
+            case 503, 504 -> Status.Code.UNAVAILABLE;
+            default -> Status.Code.INTERNAL;
+          };
+    };
+  }
+}

@@ -1,0 +1,50 @@
+package io.sandrift.deploy.csi.controller;
+
+import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.volume.catalog.ByteSize;
+
+/** Chooses a volume's size within the range that a claim allows. */
+final class Sizes {
+
+  private static final long MIB = 1 << 20;
+  private static final long MOST = 1L << 46;
+  private static final long USUAL = 1L << 30;
+
+  /** mkfs.xfs refuses 300 MB or less. */
+  static final long LEAST_FOR_XFS = 320 * MIB;
+
+  private Sizes() {}
+
+  /**
+   * Returns the required size in whole MiB.
+   *
+   * @param least what the source or the file system needs; 0 for nothing
+   * @throws Refusal if no size satisfies all
+   */
+  static long choose(Csi.CapacityRange range, long least) {
+    long limit = range.getLimitBytes() > 0 ? Math.min(range.getLimitBytes(), MOST) : MOST;
+    if (range.getRequiredBytes() < 0 || range.getLimitBytes() < 0) {
+      throw Refusal.invalid("a size can't be negative");
+    }
+    long wanted = Math.max(range.getRequiredBytes(), least);
+    if (wanted == 0) {
+      wanted = Math.max(MIB, Math.min(USUAL, limit / MIB * MIB));
+    }
+    if (wanted > limit || roundedUp(wanted) > limit) {
+      throw Refusal.outOfRange(
+          "the volume needs %s, in whole MiB, and may have at most %s"
+              .formatted(new ByteSize(wanted), new ByteSize(limit)));
+    }
+    return roundedUp(wanted);
+  }
+
+  static boolean fits(Csi.CapacityRange range, long bytes) {
+    return bytes >= range.getRequiredBytes()
+        && (range.getLimitBytes() == 0 || bytes <= range.getLimitBytes());
+  }
+
+  private static long roundedUp(long bytes) {
+    return (bytes + MIB - 1) / MIB * MIB;
+  }
+}

@@ -1,0 +1,178 @@
+package io.sandrift.deploy.csi.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.Names;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.cli.AdminClient;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Takes, lists and deletes snapshots, singly and in groups. An id is {@code VOLUME:NAME}. */
+final class SnapshotCalls {
+
+  private static final String ALL = "/v1/snapshots?sizes=false";
+
+  /** These labels find a name again, whichever volume it was used for. */
+  private static final String NAME = ClassParameters.label("name");
+
+  private static final String GROUP = ClassParameters.label("group");
+
+  private final Cluster cluster;
+
+  SnapshotCalls(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  Csi.SnapshotEntry create(Csi.CreateSnapshotRequest request) {
+    String volume = Refusal.require(request.getSourceVolumeId(), "source volume id");
+    return entry(take(NAME, request.getName(), List.of(volume), request.getParametersMap()).get(0));
+  }
+
+  Csi.SnapshotEntry get(Csi.SnapshotRequest request) {
+    return entry(read(request.getSnapshotId()));
+  }
+
+  Csi.Empty delete(Csi.SnapshotRequest request) {
+    delete(request.getSnapshotId());
+    return Identity.EMPTY;
+  }
+
+  Csi.ListSnapshotsResponse list(Csi.ListSnapshotsRequest request) {
+    Csi.ListSnapshotsResponse.Builder list = Csi.ListSnapshotsResponse.newBuilder();
+    String volume = request.getSourceVolumeId();
+    if (!request.getSnapshotId().isEmpty()) {
+      Cluster.ifFound(() -> read(request.getSnapshotId()))
+          .filter(found -> volume.isEmpty() || volume.equals(found.getSourceVolumeId()))
+          .ifPresent(found -> list.addEntries(entry(found)));
+    } else if (volume.isEmpty() || Names.isValid(volume)) {
+      Cluster.ifFound(
+              () ->
+                  Pages.read(
+                      cluster,
+                      ALL + AdminClient.parameter("volume", volume),
+                      "snapshots",
+                      request.getMaxEntries(),
+                      request.getStartingToken(),
+                      each -> list.addEntries(entry(snapshot(each)))))
+          .ifPresent(list::setNextToken);
+    }
+    return list.build();
+  }
+
+  Csi.GroupResponse createGroup(Csi.CreateGroupRequest request) {
+    if (request.getSourceVolumeIdsList().isEmpty()) {
+      throw Refusal.invalid("the request has no source volume ids");
+    }
+    return group(
+        take(
+            GROUP,
+            request.getName(),
+            request.getSourceVolumeIdsList(),
+            request.getParametersMap()));
+  }
+
+  Csi.GroupResponse getGroup(Csi.GroupRequest request) {
+    List<Csi.Snapshot> members = members(request);
+    if (members.isEmpty()) {
+      throw Refusal.notFound("there is no group snapshot '" + request.getGroupSnapshotId() + "'");
+    }
+    return group(members);
+  }
+
+  Csi.Empty deleteGroup(Csi.GroupRequest request) {
+    members(request).forEach(member -> delete(member.getSnapshotId()));
+    return Identity.EMPTY;
+  }
+
+  /** A deletion that was interrupted has left fewer members than the caller names, never others. */
+  private List<Csi.Snapshot> members(Csi.GroupRequest request) {
+    String id = Refusal.require(request.getGroupSnapshotId(), "group snapshot id");
+    List<Csi.Snapshot> members = Names.isValid(id) ? labelled(GROUP, id) : List.of();
+    if (request.getSnapshotIdsCount() > 0
+        && !request.getSnapshotIdsList().containsAll(ids(members))) {
+      throw Refusal.invalid("group snapshot '" + id + "' has other members: " + ids(members));
+    }
+    return members;
+  }
+
+  /** Takes one cut over the volumes, unless a former call has. */
+  private List<Csi.Snapshot> take(
+      String label, String requested, List<String> volumes, Map<String, String> parameters) {
+    String name = Names.fitted("", Refusal.require(requested, "name"));
+    ClassParameters.properties(parameters, List.of());
+    Set<String> wanted = new TreeSet<>();
+    volumes.forEach(volume -> wanted.add(volume + ":" + name));
+    List<Csi.Snapshot> taken = labelled(label, name);
+    if (taken.isEmpty()) {
+      wanted.forEach(Cluster::snapshot);
+      ObjectNode body = Json.MAPPER.createObjectNode();
+      wanted.forEach(body.putArray("names")::add);
+      cluster.post(
+          "/v1/snapshots", body.set("labels", ClassParameters.labels(parameters).put(label, name)));
+      return wanted.stream().map(this::read).toList();
+    }
+    if (!ids(taken).equals(wanted)) {
+      throw Refusal.exists("the name '" + name + "' is taken by " + ids(taken));
+    }
+    return taken;
+  }
+
+  private List<Csi.Snapshot> labelled(String label, String value) {
+    return cluster
+        .list(ALL + AdminClient.parameter("label", label + "=" + value), "snapshots")
+        .valueStream()
+        .map(SnapshotCalls::snapshot)
+        .toList();
+  }
+
+  private Csi.Snapshot read(String id) {
+    return snapshot(cluster.get(Cluster.snapshot(id) + "?sizes=false"));
+  }
+
+  private void delete(String id) {
+    Cluster.ifFound(() -> cluster.delete(Cluster.snapshot(id)));
+  }
+
+  private static Set<String> ids(List<Csi.Snapshot> snapshots) {
+    return snapshots.stream()
+        .map(Csi.Snapshot::getSnapshotId)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static Csi.Snapshot snapshot(JsonNode view) {
+    Instant taken = Instant.parse(view.path("taken").asText());
+    return Csi.Snapshot.newBuilder()
+        .setSnapshotId(view.path("name").asText())
+        .setSourceVolumeId(view.path("volume").asText())
+        .setSizeBytes(view.path("sizeBytes").asLong())
+        .setCreationTime(
+            Csi.Timestamp.newBuilder().setSeconds(taken.getEpochSecond()).setNanos(taken.getNano()))
+        .setReadyToUse(true)
+        .setGroupSnapshotId(view.path("labels").path(GROUP).asText())
+        .build();
+  }
+
+  private static Csi.SnapshotEntry entry(Csi.Snapshot snapshot) {
+    return Csi.SnapshotEntry.newBuilder().setSnapshot(snapshot).build();
+  }
+
+  private static Csi.GroupResponse group(List<Csi.Snapshot> members) {
+    Csi.Snapshot first = members.get(0);
+    return Csi.GroupResponse.newBuilder()
+        .setGroupSnapshot(
+            Csi.GroupSnapshot.newBuilder()
+                .setGroupSnapshotId(first.getGroupSnapshotId())
+                .addAllSnapshots(members)
+                .setCreationTime(first.getCreationTime())
+                .setReadyToUse(true))
+        .build();
+  }
+}

@@ -1,0 +1,206 @@
+package io.sandrift.deploy.csi.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.Names;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.VolumeUse;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.catalog.VolumeProperties;
+import java.util.List;
+
+/** Creates, lists, changes and deletes volumes. */
+final class VolumeCalls {
+
+  private final Cluster cluster;
+  private final AttachmentCalls attachments;
+  private final String prefix;
+
+  VolumeCalls(Cluster cluster, AttachmentCalls attachments, String prefix) {
+    this.cluster = cluster;
+    this.attachments = attachments;
+    this.prefix = prefix;
+  }
+
+  String idOf(Csi.CreateVolumeRequest request) {
+    return Names.fitted(prefix, Refusal.require(request.getName(), "name"));
+  }
+
+  Csi.CreateVolumeResponse create(Csi.CreateVolumeRequest request) {
+    String id = idOf(request);
+    boolean isXfs =
+        uses(request.getVolumeCapabilitiesList()).stream()
+            .anyMatch(use -> use.fileSystem().equals("xfs"));
+    ObjectNode body = ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL);
+    body.setAll(
+        ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE));
+    body.put("name", id)
+        .put("open", false)
+        .set("labels", ClassParameters.labels(request.getParametersMap()));
+    Csi.VolumeContentSource source = request.getVolumeContentSource();
+    String from =
+        source.hasSnapshot()
+            ? source.getSnapshot().getSnapshotId()
+            : source.getVolume().getVolumeId();
+    if (!from.isEmpty()) {
+      body.put("from", from);
+    }
+    JsonNode existing = Cluster.ifFound(() -> cluster.get(Cluster.volume(id))).orElse(null);
+    if (existing == null) {
+      long least =
+          request.hasVolumeContentSource() ? sizeOf(source) : isXfs ? Sizes.LEAST_FOR_XFS : 0;
+      body.put("sizeBytes", Sizes.choose(request.getCapacityRange(), least));
+    } else if (Sizes.fits(request.getCapacityRange(), size(existing))
+        && existing.path("from").asText().equals(from)) {
+      // The server compares the other properties.
+      body.put("sizeBytes", size(existing));
+    } else {
+      throw Refusal.exists("volume '" + id + "' exists with another size or source");
+    }
+    Csi.Volume.Builder volume = volume(cluster.post("/v1/volumes", body));
+    return Csi.CreateVolumeResponse.newBuilder()
+        .setVolume(from.isEmpty() ? volume : volume.setContentSource(source))
+        .build();
+  }
+
+  /** The server refuses a volume that is attached or in use. */
+  Csi.Empty delete(Csi.VolumeRequest request) {
+    Cluster.ifFound(
+        () -> cluster.delete(Cluster.volume(request.getVolumeId()) + "?keepSnapshots=true"));
+    return Identity.EMPTY;
+  }
+
+  Csi.ExpandVolumeResponse expand(Csi.ExpandVolumeRequest request) {
+    String path = Cluster.volume(request.getVolumeId());
+    if (!request.hasCapacityRange()) {
+      throw Refusal.invalid("the request has no capacity range");
+    }
+    JsonNode volume = cluster.get(path);
+    if (size(volume) < request.getCapacityRange().getRequiredBytes()) {
+      volume =
+          cluster.put(
+              path + "/size",
+              Json.MAPPER
+                  .createObjectNode()
+                  .put("sizeBytes", Sizes.choose(request.getCapacityRange(), 0)));
+    }
+    return Csi.ExpandVolumeResponse.newBuilder()
+        .setCapacityBytes(size(volume))
+        .setNodeExpansionRequired(true)
+        .build();
+  }
+
+  Csi.Empty modify(Csi.ModifyVolumeRequest request) {
+    String path = Cluster.volume(request.getVolumeId());
+    JsonNode volume = cluster.get(path);
+    ObjectNode changes =
+        ClassParameters.properties(request.getAttributesMap(), VolumeProperties.CHANGEABLE);
+    if (!volume.path("relatives").isEmpty()
+        && changes.has("replicas")
+        && changes.path("replicas").asInt() != volume.path("replicas").asInt()) {
+      throw Refusal.invalid(
+          "volume '"
+              + request.getVolumeId()
+              + "' shares its copies with "
+              + volume.path("relatives")
+              + "; change them all with 'sandrift volume replicas'");
+    }
+    if (!changes.isEmpty()) {
+      cluster.put(path + "/properties", changes);
+    }
+    return Identity.EMPTY;
+  }
+
+  Csi.ValidateResponse validate(Csi.ValidateRequest request) {
+    Refusal.require(request.getVolumeId(), "volume id");
+    requireSome(request.getVolumeCapabilitiesList());
+    cluster.get(Cluster.volume(request.getVolumeId()));
+    try {
+      uses(request.getVolumeCapabilitiesList());
+    } catch (Refusal unsupported) {
+      return Csi.ValidateResponse.newBuilder().setMessage(unsupported.getMessage()).build();
+    }
+    return Csi.ValidateResponse.newBuilder()
+        .setConfirmed(
+            Csi.Confirmed.newBuilder()
+                .addAllVolumeCapabilities(request.getVolumeCapabilitiesList()))
+        .build();
+  }
+
+  Csi.VolumeEntry get(Csi.VolumeRequest request) {
+    return entry(cluster.get(Cluster.volume(request.getVolumeId())));
+  }
+
+  Csi.ListVolumesResponse list(Csi.ListVolumesRequest request) {
+    Csi.ListVolumesResponse.Builder list = Csi.ListVolumesResponse.newBuilder();
+    String next =
+        Pages.read(
+            cluster,
+            "/v1/volumes?sort=name",
+            "volumes",
+            request.getMaxEntries(),
+            request.getStartingToken(),
+            volume -> list.addEntries(entry(volume)));
+    return list.setNextToken(next).build();
+  }
+
+  Csi.GetCapacityResponse capacity(Csi.GetCapacityRequest request) {
+    JsonNode asked = ClassParameters.properties(request.getParametersMap(), VolumeProperties.ALL);
+    int replicas =
+        (asked.has("replicas") ? asked : cluster.get("/v1/volume-defaults"))
+            .path("replicas")
+            .asInt();
+    JsonNode room = cluster.get("/v1/quota");
+    long free = room.path("freeBytes").asLong() / Math.max(1, replicas);
+    long quota = room.path("quotaBytes").asLong();
+    return Csi.GetCapacityResponse.newBuilder()
+        .setAvailableCapacity(
+            quota == 0
+                ? free
+                : Math.min(free, Math.max(0, quota - room.path("usedBytes").asLong())))
+        .build();
+  }
+
+  private Csi.VolumeEntry entry(JsonNode volume) {
+    return Csi.VolumeEntry.newBuilder()
+        .setVolume(volume(volume))
+        .setStatus(
+            Csi.VolumeStatus.newBuilder()
+                .addAllPublishedNodeIds(
+                    attachments.hostsOf(volume.path("name").asText()).stream()
+                        .map(Identity::nodeId)
+                        .toList()))
+        .build();
+  }
+
+  private long sizeOf(Csi.VolumeContentSource source) {
+    return size(
+        cluster.get(
+            source.hasSnapshot()
+                ? Cluster.snapshot(source.getSnapshot().getSnapshotId()) + "?sizes=false"
+                : Cluster.volume(source.getVolume().getVolumeId())));
+  }
+
+  private static List<VolumeUse> uses(List<Csi.VolumeCapability> capabilities) {
+    requireSome(capabilities);
+    return capabilities.stream().map(VolumeUse::of).toList();
+  }
+
+  private static void requireSome(List<Csi.VolumeCapability> capabilities) {
+    if (capabilities.isEmpty()) {
+      throw Refusal.invalid("the request has no volume capabilities");
+    }
+  }
+
+  private static Csi.Volume.Builder volume(JsonNode volume) {
+    return Csi.Volume.newBuilder()
+        .setVolumeId(volume.path("name").asText())
+        .setCapacityBytes(size(volume));
+  }
+
+  private static long size(JsonNode volume) {
+    return volume.path("sizeBytes").asLong();
+  }
+}

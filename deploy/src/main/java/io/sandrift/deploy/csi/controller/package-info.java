@@ -1,0 +1,5 @@
+/** Turns the calls about volumes, attachments and snapshots into requests to the REST API. */
+@NullMarked
+package io.sandrift.deploy.csi.controller;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,187 @@
+package io.sandrift.deploy.csi.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.deploy.csi.controller.AttachmentCalls;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.cli.AdminClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes pods off a lost node. It needn't know whether the node is dead, because the node's volumes
+ * are fenced first. Each step may be repeated, so every controller runs this, without an election.
+ */
+public final class Failover {
+
+  public static final Duration ROUND = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
+  private static final String OPT_IN = Identity.DRIVER + "/failover=true";
+  private static final String TAINT = Identity.DRIVER + "/fenced";
+  private static final String IN_USE = "kubernetes.io/csi/" + Identity.DRIVER + "^";
+  private static final String NODES = "/api/v1/nodes/";
+  private static final Duration SILENCE = Duration.ofSeconds(15);
+  private static final int ROUNDS_BETWEEN_CLEANUPS = 10;
+
+  private final Kubernetes kubernetes;
+  private final AttachmentCalls attachments;
+  private final LongSupplier nanoClock;
+  private final NodeLeases leases = new NodeLeases();
+  private long rounds;
+  private String lastComplaint = "";
+
+  public Failover(Kubernetes kubernetes, AttachmentCalls attachments, LongSupplier nanoClock) {
+    this.kubernetes = kubernetes;
+    this.attachments = attachments;
+    this.nanoClock = nanoClock;
+  }
+
+  /** Looks at all nodes once. */
+  public void round() {
+    Map<String, String> renewals = new HashMap<>();
+    if (!attempt(
+        () ->
+            kubernetes
+                .list("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")
+                .forEach(
+                    lease -> renewals.put(name(lease), lease.at("/spec/renewTime").asText())))) {
+      leases.forget();
+      return;
+    }
+    Set<String> overdue = leases.overdue(renewals, nanoClock.getAsLong());
+    if (NodeLeases.areTooMany(overdue.size(), renewals.size())) {
+      complain(overdue.size() + " of " + renewals.size() + " nodes are silent, so no pod is moved");
+    } else {
+      overdue.forEach(
+          node -> attempt(() -> podsOn(node).forEach(pod -> attempt(() -> moveIfLost(pod, node)))));
+    }
+    if (++rounds % ROUNDS_BETWEEN_CLEANUPS == 0) {
+      attempt(
+          () ->
+              kubernetes.list(NODES).stream()
+                  .filter(node -> !overdue.contains(name(node)))
+                  .forEach(this::untaintIfClean));
+    }
+  }
+
+  private List<JsonNode> podsOn(String node) {
+    return kubernetes.list(
+        "/api/v1/pods?fieldSelector=spec.nodeName%3D"
+            + node
+            + AdminClient.parameter("labelSelector", OPT_IN));
+  }
+
+  private void moveIfLost(JsonNode pod, String node) {
+    List<String> volumes = PodVolumes.of(pod, kubernetes::get);
+    JsonNode found = kubernetes.get(NODES + node);
+    if (volumes.isEmpty()
+        || (isReady(found)
+            && volumes.stream().anyMatch(volume -> attachments.wasHeard(volume, node, SILENCE)))) {
+      return;
+    }
+    if (!isTainted(found)) {
+      setTaints(
+          found,
+          Stream.concat(
+              taints(found),
+              Stream.of(
+                  Json.MAPPER.createObjectNode().put("key", TAINT).put("effect", "NoSchedule"))));
+    }
+    volumes.forEach(volume -> attachments.fence(volume, node));
+    // This comes before the deletion: afterwards, nothing would remind a new controller of it.
+    releaseVolumes(kubernetes.get(NODES + node), volumes);
+    String namespace = pod.at("/metadata/namespace").asText();
+    kubernetes.deleteAtOnce(
+        "/api/v1/namespaces/" + namespace + "/pods/" + name(pod), pod.at("/metadata/uid").asText());
+    LOG.warn(
+        "Node {} is lost. It is shut out of {}, and pod {}/{} is deleted",
+        node,
+        volumes,
+        namespace,
+        name(pod));
+  }
+
+  /** Kubernetes attaches a volume elsewhere only when the node no longer lists it. */
+  private void releaseVolumes(JsonNode node, List<String> volumes) {
+    ObjectNode changes = Json.MAPPER.createObjectNode();
+    node.at("/status/volumesInUse")
+        .valueStream()
+        .filter(used -> volumes.stream().noneMatch(volume -> used.asText().equals(IN_USE + volume)))
+        .forEach(changes.putObject("status").putArray("volumesInUse")::add);
+    kubernetes.patch(NODES + name(node) + "/status", node, changes);
+  }
+
+  /** A node has cleaned up when it uses no volume that it was shut out of. */
+  private void untaintIfClean(JsonNode node) {
+    if (isTainted(node)
+        && isReady(node)
+        && node.at("/status/volumesInUse")
+            .valueStream()
+            .map(JsonNode::asText)
+            .filter(used -> used.startsWith(IN_USE))
+            .allMatch(
+                used ->
+                    attachments.hostsOf(used.substring(IN_USE.length())).contains(name(node)))) {
+      setTaints(node, taints(node).filter(taint -> !isOurs(taint)));
+      LOG.info("Node {} has cleaned up, and takes pods again", name(node));
+    }
+  }
+
+  private void setTaints(JsonNode node, Stream<JsonNode> taints) {
+    ObjectNode changes = Json.MAPPER.createObjectNode();
+    taints.forEach(changes.putObject("spec").putArray("taints")::add);
+    kubernetes.patch(NODES + name(node), node, changes);
+  }
+
+  private boolean attempt(Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (Refusal refusal) {
+      complain(String.valueOf(refusal.getMessage()));
+      return false;
+    }
+  }
+
+  private void complain(String complaint) {
+    if (!complaint.equals(lastComplaint)) {
+      LOG.warn("Failover waits: {}", complaint);
+      lastComplaint = complaint;
+    }
+  }
+
+  private static boolean isReady(JsonNode node) {
+    return node.at("/status/conditions")
+        .valueStream()
+        .anyMatch(
+            condition ->
+                condition.path("type").asText().equals("Ready")
+                    && condition.path("status").asText().equals("True"));
+  }
+
+  private static boolean isTainted(JsonNode node) {
+    return taints(node).anyMatch(Failover::isOurs);
+  }
+
+  private static boolean isOurs(JsonNode taint) {
+    return taint.path("key").asText().equals(TAINT);
+  }
+
+  private static Stream<JsonNode> taints(JsonNode node) {
+    return node.at("/spec/taints").valueStream();
+  }
+
+  private static String name(JsonNode object) {
+    return object.at("/metadata/name").asText();
+  }
+}

@@ -1,0 +1,95 @@
+package io.sandrift.deploy.csi.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.text.Words;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The few requests to Kubernetes' API that failover needs. Its client libraries are larger than all
+ * of Sandrift's other ones.
+ */
+public final class Kubernetes {
+
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final URI server;
+  private final Path tokenFile;
+  private final HttpClient http;
+
+  /**
+   * @param tokenFile read for each request, because Kubernetes renews it
+   */
+  public Kubernetes(URI server, Path tokenFile, SSLContext tls) {
+    this.server = server;
+    this.tokenFile = tokenFile;
+    this.http =
+        HttpClient.newBuilder()
+            .sslContext(tls)
+            .connectTimeout(LIMIT)
+            .version(HttpClient.Version.HTTP_1_1)
+            .build();
+  }
+
+  JsonNode get(String path) {
+    return send("GET", path, "application/json", "");
+  }
+
+  List<JsonNode> list(String path) {
+    return get(path).path("items").valueStream().toList();
+  }
+
+  /** Changes an object, unless it has changed since it was read. */
+  void patch(String path, JsonNode read, ObjectNode changes) {
+    changes.putObject("metadata").set("resourceVersion", read.at("/metadata/resourceVersion"));
+    send("PATCH", path, "application/merge-patch+json", changes.toString());
+  }
+
+  /** Deletes an object without grace, and never a successor of the same name. */
+  void deleteAtOnce(String path, String uid) {
+    ObjectNode options = Json.MAPPER.createObjectNode().put("gracePeriodSeconds", 0);
+    options.putObject("preconditions").put("uid", uid);
+    send("DELETE", path, "application/json", options.toString());
+  }
+
+  private JsonNode send(String method, String path, String type, String body) {
+    try {
+      HttpRequest request =
+          HttpRequest.newBuilder(server.resolve(path))
+              .timeout(LIMIT)
+              .header("Authorization", "Bearer " + Files.readString(tokenFile).strip())
+              .header("Content-Type", type)
+              .method(method, HttpRequest.BodyPublishers.ofString(body))
+              .build();
+      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+      if (answer.statusCode() >= 300) {
+        throw Refusal.unavailable(
+            "Kubernetes answers "
+                + method
+                + " "
+                + path
+                + " with "
+                + answer.statusCode()
+                + ": "
+                + Words.shortened(answer.body(), 300));
+      }
+      return Json.MAPPER.readTree(answer.body());
+    } catch (IOException e) {
+      throw Refusal.unavailable("Kubernetes doesn't answer at " + server + ": " + e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Refusal.unavailable("the driver is stopping");
+    }
+  }
+}

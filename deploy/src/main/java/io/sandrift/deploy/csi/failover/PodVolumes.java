@@ -1,0 +1,69 @@
+package io.sandrift.deploy.csi.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sandrift.deploy.csi.wire.Identity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Finds out which of a pod's volumes must be fenced before it may run elsewhere. */
+final class PodVolumes {
+
+  /** These hold nothing that two copies of a pod could damage. */
+  private static final Set<String> LOCAL =
+      Set.of(
+          "name",
+          "configMap",
+          "secret",
+          "projected",
+          "downwardAPI",
+          "emptyDir",
+          "hostPath",
+          "image");
+
+  private PodVolumes() {}
+
+  /**
+   * Returns the ids of the pod's Sandrift volumes; none if it also writes to storage that can't be
+   * fenced.
+   *
+   * @param get reads an object of Kubernetes by its path
+   */
+  static List<String> of(JsonNode pod, Function<String, JsonNode> get) {
+    List<String> ours = new ArrayList<>();
+    for (JsonNode volume : pod.at("/spec/volumes")) {
+      if (volume.properties().stream().allMatch(field -> LOCAL.contains(field.getKey()))) {
+        continue;
+      }
+      JsonNode source =
+          claimOf(pod, volume)
+              .map(
+                  claim ->
+                      get.apply(
+                          "/api/v1/namespaces/"
+                              + pod.at("/metadata/namespace").asText()
+                              + "/persistentvolumeclaims/"
+                              + claim))
+              .map(claim -> claim.at("/spec/volumeName").asText())
+              .filter(name -> !name.isEmpty())
+              .map(name -> get.apply("/api/v1/persistentvolumes/" + name).at("/spec/csi"))
+              .orElse(MissingNode.getInstance());
+      if (source.path("driver").asText().equals(Identity.DRIVER)) {
+        ours.add(source.path("volumeHandle").asText());
+      } else if (!volume.findPath("readOnly").asBoolean()) {
+        return List.of();
+      }
+    }
+    return ours;
+  }
+
+  private static Optional<String> claimOf(JsonNode pod, JsonNode volume) {
+    if (volume.has("ephemeral")) {
+      return Optional.of(pod.at("/metadata/name").asText() + "-" + volume.path("name").asText());
+    }
+    return Optional.ofNullable(volume.at("/persistentVolumeClaim/claimName").textValue());
+  }
+}

@@ -1,0 +1,136 @@
+package io.sandrift.deploy.csi.node;
+
+import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.Names;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.VolumeUse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Makes, mounts and grows file systems. It formats only what the target calls blank. */
+final class FileSystems {
+
+  private static final Duration LONG = Duration.ofMinutes(10);
+  private static final int NOTHING_FOUND = 2;
+
+  /**
+   * Fixed, so that a new image makes nothing that an old kernel can't mount. Linux 5.10 has these.
+   */
+  private static final String XFS_FEATURES =
+      "crc=1,finobt=1,reflink=1,bigtime=1,inobtcount=1,rmapbt=0";
+
+  private final Host host;
+  private final String marks;
+
+  /**
+   * @param marks a directory that outlives the driver
+   */
+  FileSystems(Host host, String marks) {
+    this.host = host;
+    this.marks = marks;
+  }
+
+  /** Mounts a disk's file system, after making it if the disk is blank. */
+  void mount(Disks.Disk disk, Login login, String secret, VolumeUse use, String point) {
+    boolean isReadOnly = use.isReadOnly() || login.readOnly();
+    String type = isBeingFormatted(disk) ? "" : probe(disk);
+    if (type.isEmpty()) {
+      type = use.fileSystem().isEmpty() ? "ext4" : use.fileSystem();
+      if (!isBeingFormatted(disk)) {
+        requireBlank(login, secret, isReadOnly);
+      }
+      format(disk, type);
+    } else if (!VolumeUse.FILE_SYSTEMS.contains(type)
+        || !(use.fileSystem().isEmpty() || use.fileSystem().equals(type))) {
+      throw Refusal.precondition(
+          "the volume holds '"
+              + type
+              + "', and is never formatted anew; use a class with that fstype, or volumeMode Block");
+    }
+    List<String> options = new ArrayList<>(use.mountFlags());
+    options.add(isReadOnly ? type.equals("xfs") ? "ro,norecovery" : "ro,noload" : "defaults");
+    if (type.equals("xfs")) {
+      // A clone has its origin's UUID.
+      options.add("nouuid");
+    }
+    host.run("mkdir", "-p", "--", point);
+    host.run(
+            LONG,
+            List.of("mount", "-t", type, "-o", String.join(",", options), "--", disk.path(), point))
+        .require("mount " + disk.target());
+  }
+
+  /** Grows a mounted file system to its disk's size. */
+  void grow(Disks.Disk disk, Mounts.Mount mount) {
+    if (!mount.isReadOnly()) {
+      host.run(
+              LONG,
+              mount.type().equals("xfs")
+                  ? List.of("xfs_growfs", "-d", mount.point())
+                  : List.of("resize2fs", disk.path()))
+          .require("grow the file system of " + disk.target());
+    }
+  }
+
+  /** Removes the mark of an interrupted mkfs, since the next attachment has another name. */
+  void forget(String key) {
+    host.run("rm", "-rf", "--", marks + "/" + key);
+  }
+
+  /**
+   * Returns the type of the disk's contents; empty if none is recognised, or the disk can't be
+   * read.
+   */
+  private String probe(Disks.Disk disk) {
+    Host.Result found =
+        host.run(
+            LONG,
+            List.of(
+                "blkid",
+                "--probe",
+                "--output",
+                "value",
+                "--match-tag",
+                "TYPE",
+                "--match-tag",
+                "PTTYPE",
+                disk.path()));
+    return found.exitCode() == NOTHING_FOUND
+        ? ""
+        : found.require("probe " + disk.target()).lines().findFirst().orElse("");
+  }
+
+  private static void requireBlank(Login login, String secret, boolean isReadOnly) {
+    if (!TargetQueries.isBlank(login, secret)) {
+      throw Refusal.precondition(
+          "the volume has data, but no file system is recognised, so it isn't formatted; look at it with volumeMode Block, or restore a snapshot");
+    }
+    if (isReadOnly) {
+      throw Refusal.precondition(
+          "the volume is blank and read-only; mount it for writing once, or fill it from a snapshot");
+    }
+  }
+
+  /**
+   * The mark lets the same attachment repeat an interrupted mkfs. It is durably gone before the
+   * first mount, so it never allows formatting over a workload's data.
+   */
+  private void format(Disks.Disk disk, String type) {
+    String directory = marks + "/" + disk.key();
+    host.run("mkdir", "-p", "--", directory + "/" + Names.hash(disk.initiator()));
+    host.run("sync", "--", directory, marks);
+    host.run(
+            LONG,
+            type.equals("xfs")
+                ? List.of("mkfs.xfs", "-q", "-f", "-K", "-m", XFS_FEATURES, disk.path())
+                : List.of("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard", disk.path()))
+        .require("format " + disk.target());
+    forget(disk.key());
+    host.run("sync", "--", marks);
+  }
+
+  private boolean isBeingFormatted(Disks.Disk disk) {
+    return host.list(marks + "/" + disk.key()).contains(Names.hash(disk.initiator()));
+  }
+}

@@ -1,0 +1,50 @@
+package io.sandrift.deploy.csi.node;
+
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The machine whose disks and mounts the driver manages. All access to it goes through here.
+ * Failures are {@link Refusal}s.
+ */
+public interface Host {
+
+  /** The end of a program. */
+  record Result(int exitCode, String output, String errors) {
+
+    /** Returns the output of a program that has succeeded. */
+    public String require(String action) {
+      if (exitCode != 0) {
+        throw Refusal.unavailable(
+            "could not "
+                + action
+                + " (exit code "
+                + exitCode
+                + "): "
+                + Words.shortened(errors.strip(), 500));
+      }
+      return output;
+    }
+  }
+
+  /** Runs a program of the driver's image, and gives it up after the limit. */
+  Result run(Duration limit, List<String> command);
+
+  /** Runs the machine's own client of one of its daemons, where that daemon runs. */
+  Result runBeside(String daemon, Duration limit, List<String> command);
+
+  /** Returns a file's stripped text; empty if there is no such file. */
+  Optional<String> read(String path);
+
+  /** Returns the names in a directory; none if there is no such directory. */
+  List<String> list(String directory);
+
+  /** Runs a quick program that must succeed, and returns its output. */
+  default String run(String... command) {
+    return run(Duration.ofSeconds(30), List.of(command))
+        .require("run " + String.join(" ", command));
+  }
+}

@@ -1,0 +1,113 @@
+package io.sandrift.deploy.csi.node;
+
+import io.sandrift.deploy.csi.wire.Refusal;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The machine that the driver runs on, perhaps in a container that shares its processes. */
+public final class LocalHost implements Host {
+
+  private static final List<String> PROGRAM_DIRECTORIES =
+      List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
+
+  /** The output goes to files, so that a program which hangs in the kernel holds no thread. */
+  @Override
+  public Result run(Duration limit, List<String> command) {
+    try {
+      Path output = Files.createTempFile("sandrift-csi", ".out");
+      Path errors = Files.createTempFile("sandrift-csi", ".err");
+      try {
+        ProcessBuilder builder =
+            new ProcessBuilder(command)
+                .redirectOutput(output.toFile())
+                .redirectError(errors.toFile());
+        builder.environment().put("LC_ALL", "C");
+        Process process = builder.start();
+        process.getOutputStream().close();
+        if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+          process.destroyForcibly();
+          throw Refusal.unavailable(
+              command.get(0)
+                  + " has not finished in "
+                  + limit.toSeconds()
+                  + " s; check that the node reaches the Sandrift servers");
+        }
+        return new Result(process.exitValue(), text(output), text(errors));
+      } finally {
+        Files.delete(output);
+        Files.delete(errors);
+      }
+    } catch (IOException e) {
+      throw Refusal.precondition(command.get(0) + " can't be run: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Refusal.unavailable("the driver is stopping");
+    }
+  }
+
+  /**
+   * A daemon that starts on demand may not run yet; its client then runs beside the first process.
+   */
+  @Override
+  public Result runBeside(String daemon, Duration limit, List<String> command) {
+    String pid =
+        list("/proc").stream()
+            .filter(
+                name ->
+                    Character.isDigit(name.charAt(0))
+                        && read("/proc/" + name + "/comm").filter(daemon::equals).isPresent())
+            .findFirst()
+            .orElse("1");
+    Optional<String> program =
+        PROGRAM_DIRECTORIES.stream()
+            .map(directory -> directory + "/" + command.get(0))
+            .filter(
+                path ->
+                    Files.exists(
+                        Path.of("/proc/" + pid + "/root" + path), LinkOption.NOFOLLOW_LINKS))
+            .findFirst();
+    if (program.isEmpty()) {
+      return new Result(
+          127,
+          "",
+          "the node has no "
+              + command.get(0)
+              + "; install it there, and give the driver's pod hostPID");
+    }
+    List<String> entering =
+        new ArrayList<>(
+            List.of("nsenter", "--target", pid, "--mount", "--net", "--", program.get()));
+    entering.addAll(command.subList(1, command.size()));
+    return run(limit, entering);
+  }
+
+  /** Files of sysfs and procfs also fail while their device or process goes away. */
+  @Override
+  public Optional<String> read(String path) {
+    try {
+      return Optional.of(text(Path.of(path)).strip());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public List<String> list(String directory) {
+    String[] names = new File(directory).list();
+    return names == null ? List.of() : Stream.of(names).sorted().toList();
+  }
+
+  private static String text(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+}

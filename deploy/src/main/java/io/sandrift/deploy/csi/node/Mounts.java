@@ -1,0 +1,90 @@
+package io.sandrift.deploy.csi.node;
+
+import io.sandrift.deploy.csi.wire.Refusal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The node's mounts. They are read from the kernel's table, because looking at a dead disk's mount
+ * point can hang.
+ */
+final class Mounts {
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+  private static final Duration UNMOUNT_LIMIT = Duration.ofSeconds(50);
+
+  /**
+   * @param number the file system's device, as major:minor
+   * @param root what is mounted, within that file system
+   */
+  record Mount(String number, String root, String point, boolean isReadOnly, String type) {}
+
+  private final Host host;
+
+  Mounts(Host host) {
+    this.host = host;
+  }
+
+  /** The topmost mount at a path. */
+  Optional<Mount> at(String path) {
+    String point =
+        host.run("realpath", "--canonicalize-missing", "--", path.replaceAll("/[^/]*/*$", "/"))
+                .strip()
+                .replaceAll("/$", "")
+            + "/"
+            + Path.of(path).getFileName();
+    return all().filter(mount -> mount.point().equals(point)).reduce((lower, upper) -> upper);
+  }
+
+  /** Whether the mount shows this disk, as a file system or as a device file. */
+  boolean shows(Mount mount, Disks.Disk disk) {
+    return mount.root().equals("/" + disk.device())
+        || host.read("/sys/class/block/" + disk.device() + "/dev")
+            .filter(mount.number()::equals)
+            .isPresent();
+  }
+
+  boolean isMounted(Disks.Disk disk) {
+    return all().anyMatch(mount -> shows(mount, disk));
+  }
+
+  void bind(String source, String target, boolean isReadOnly) {
+    host.run("mount", "-o", isReadOnly ? "bind,ro" : "bind", "--", source, target);
+  }
+
+  void unmount(String path) {
+    while (at(path).isPresent()) {
+      host.run(UNMOUNT_LIMIT, List.of("umount", "--", path)).require("unmount " + path);
+    }
+  }
+
+  private Stream<Mount> all() {
+    return host.read("/proc/self/mountinfo")
+        .orElseThrow(() -> Refusal.unavailable("the table of mounts can't be read"))
+        .lines()
+        .map(Mounts::parse);
+  }
+
+  static Mount parse(String line) {
+    List<String> fields = List.of(line.split(" "));
+    return new Mount(
+        fields.get(2),
+        unescaped(fields.get(3)),
+        unescaped(fields.get(4)).replaceAll("//deleted$", ""),
+        fields.get(5).matches("ro(,.*)?"),
+        fields.get(fields.indexOf("-") + 1));
+  }
+
+  private static String unescaped(String text) {
+    return ESCAPE
+        .matcher(text)
+        .replaceAll(
+            code ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
+  }
+}

@@ -1,0 +1,283 @@
+package io.sandrift.deploy.csi.node;
+
+import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.wire.Calls;
+import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.Endpoint;
+import io.sandrift.deploy.csi.wire.Identity;
+import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.Refusal;
+import io.sandrift.deploy.csi.wire.VolumeUse;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers kubelet's calls on one node. */
+public final class NodeService {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeService.class);
+
+  private static final int STAGE = 1;
+  private static final int STATS = 2;
+  private static final int EXPAND = 3;
+  private static final int SINGLE_NODE_MULTI_WRITER = 5;
+  private static final int BYTES = 1;
+  private static final int INODES = 2;
+  private static final int SECTOR_BYTES = 512;
+
+  private final String name;
+  private final Host host;
+  private final Disks disks;
+  private final Mounts mounts;
+  private final FileSystems fileSystems;
+  private final Optional<ChapKey> key;
+
+  /**
+   * @param name the node's, in Kubernetes
+   * @param stateDirectory outlives the driver
+   */
+  public NodeService(
+      String name, Host host, Disks disks, String stateDirectory, Optional<ChapKey> key) {
+    this.name = name;
+    this.host = host;
+    this.disks = disks;
+    this.mounts = new Mounts(host);
+    this.fileSystems = new FileSystems(host, stateDirectory + "/formatting");
+    this.key = key;
+  }
+
+  public void serve(Endpoint endpoint) {
+    endpoint
+        .read(
+            Calls.NODE_CAPABILITIES,
+            none -> Identity.capabilities(STAGE, STATS, EXPAND, SINGLE_NODE_MULTI_WRITER))
+        .read(
+            Calls.NODE_INFO,
+            none -> Csi.NodeInfo.newBuilder().setNodeId(Identity.nodeId(name)).build())
+        .change(Calls.STAGE, request -> keyOf(request.getVolumeId()), this::stage)
+        .change(Calls.UNSTAGE, request -> keyOf(request.getVolumeId()), this::unstage)
+        .change(Calls.PUBLISH, Csi.NodePublishRequest::getTargetPath, this::publish)
+        .change(Calls.UNPUBLISH, Csi.NodePathRequest::getPath, this::unpublish)
+        .change(Calls.NODE_EXPAND, request -> keyOf(request.getVolumeId()), this::expand)
+        .read(Calls.STATS, this::stats);
+  }
+
+  /** Ends the sessions of fenced disks. Their I/O would wait for a day, and so would their pods. */
+  public void cutOffFenced(Endpoint endpoint) {
+    for (Disks.Disk disk : disks.all()) {
+      if (!disk.isUp()) {
+        try {
+          endpoint.alone(disk.key(), () -> cutOffIfFenced(disk.key()));
+        } catch (Refusal refusal) {
+          LOG.info(
+              "The session to {} is looked at again later: {}",
+              disk.target(),
+              refusal.getMessage());
+        }
+      }
+    }
+  }
+
+  /** A disk that is only unreachable keeps its session: its cached writes must still arrive. */
+  private boolean cutOffIfFenced(String diskKey) {
+    Optional<Disks.Disk> fenced =
+        disks.find(diskKey).filter(disk -> !disk.isUp() && TargetQueries.isFenced(disk));
+    fenced.ifPresent(
+        disk -> {
+          LOG.warn("This node was detached from {}; its waiting I/O fails now", disk.target());
+          disks.cutOff(disk);
+        });
+    return fenced.isPresent();
+  }
+
+  private Csi.Empty stage(Csi.NodeStageRequest request) {
+    String diskKey = keyOf(request.getVolumeId());
+    String point = path(request.getStagingTargetPath(), "staging path");
+    VolumeUse use = VolumeUse.of(request.getVolumeCapability());
+    Login login = Login.of(request.getPublishContextMap());
+    String secret = secret(request.getVolumeId(), login);
+    // The cache and mount of an earlier attachment are out of date.
+    disks
+        .find(diskKey)
+        .filter(earlier -> !earlier.initiator().equals(login.initiator()))
+        .ifPresent(
+            earlier -> {
+              if (!TargetQueries.isFenced(earlier)) {
+                throw Refusal.precondition(
+                    "this node still uses the volume as "
+                        + earlier.initiator()
+                        + ", which isn't known to be fenced");
+              }
+              disks.cutOff(earlier);
+            });
+    if (disks.find(diskKey).isEmpty()) {
+      mounts.unmount(point);
+    }
+    Disks.Disk disk = disks.connect(diskKey, login, secret);
+    if (!use.isBlock()) {
+      if (mounts.at(point).filter(mount -> mounts.shows(mount, disk)).isEmpty()) {
+        mounts.unmount(point);
+        fileSystems.mount(disk, login, secret, use, point);
+      }
+      // A clone may be larger than its origin.
+      fileSystems.grow(disk, staged(disk, point));
+    }
+    return Identity.EMPTY;
+  }
+
+  private Csi.Empty unstage(Csi.NodePathRequest request) {
+    String diskKey = keyOf(request.getVolumeId());
+    String point = path(request.getPath(), "staging path");
+    cutOffIfFenced(diskKey);
+    mounts.unmount(point);
+    if (disks.find(diskKey).filter(mounts::isMounted).isPresent()) {
+      throw Refusal.precondition(
+          "volume '" + request.getVolumeId() + "' is still mounted elsewhere on this node");
+    }
+    disks.disconnect(diskKey);
+    fileSystems.forget(diskKey);
+    return Identity.EMPTY;
+  }
+
+  private Csi.Empty publish(Csi.NodePublishRequest request) {
+    String diskKey = keyOf(request.getVolumeId());
+    String target = path(request.getTargetPath(), "target path");
+    VolumeUse use = VolumeUse.of(request.getVolumeCapability());
+    String point = path(request.getStagingTargetPath(), "staging path");
+    Disks.Disk disk =
+        disks
+            .find(diskKey)
+            .orElseThrow(
+                () ->
+                    Refusal.precondition(
+                        "volume '" + request.getVolumeId() + "' is not staged at this node"));
+    // Without this check, a pod could write into the empty directory on the node's own disk.
+    boolean isReadOnly =
+        request.getReadonly()
+            || use.isReadOnly()
+            || (!use.isBlock() && staged(disk, point).isReadOnly());
+    String source = use.isBlock() ? disk.path() : staged(disk, point).point();
+    Optional<Mounts.Mount> present = mounts.at(target).filter(mount -> mounts.shows(mount, disk));
+    if (present.isEmpty()) {
+      mounts.unmount(target);
+      host.run(
+          "mkdir",
+          "-p",
+          "--",
+          use.isBlock() ? String.valueOf(Path.of(target).getParent()) : target);
+      if (use.isBlock()) {
+        host.run("touch", "--", target);
+      }
+      mounts.bind(source, target, isReadOnly);
+    } else if (present.get().isReadOnly() != isReadOnly) {
+      throw Refusal.exists(target + " is published in another mode");
+    }
+    return Identity.EMPTY;
+  }
+
+  private Csi.Empty unpublish(Csi.NodePathRequest request) {
+    keyOf(request.getVolumeId());
+    String target = path(request.getPath(), "target path");
+    mounts.unmount(target);
+    host.run("rm", "--force", "--dir", "--", target);
+    return Identity.EMPTY;
+  }
+
+  private Csi.NodeExpandResponse expand(Csi.NodeExpandRequest request) {
+    Disks.Disk disk = mountedAt(request.getVolumeId(), request.getVolumePath());
+    disks.rescan(disk);
+    Waiting.until(
+        "the disk to grow", () -> sizeOf(disk) >= request.getCapacityRange().getRequiredBytes());
+    // The pod's own mount may be read-only.
+    mounts
+        .at(
+            request.getStagingTargetPath().isEmpty()
+                ? request.getVolumePath()
+                : request.getStagingTargetPath())
+        .filter(mount -> mount.root().equals("/") && mounts.shows(mount, disk))
+        .ifPresent(mount -> fileSystems.grow(disk, mount));
+    return Csi.NodeExpandResponse.newBuilder().setCapacityBytes(sizeOf(disk)).build();
+  }
+
+  private Csi.VolumeStats stats(Csi.NodePathRequest request) {
+    Disks.Disk disk = mountedAt(request.getVolumeId(), request.getPath());
+    if (mounts.at(request.getPath()).filter(mount -> mount.root().equals("/")).isEmpty()) {
+      return Csi.VolumeStats.newBuilder()
+          .addUsage(Csi.VolumeUsage.newBuilder().setUnit(BYTES).setTotal(sizeOf(disk)))
+          .build();
+    }
+    long[] numbers =
+        Stream.of(
+                host.run(
+                        "stat",
+                        "--file-system",
+                        "--format=%S %b %f %a %c %d",
+                        "--",
+                        request.getPath())
+                    .strip()
+                    .split(" "))
+            .mapToLong(Long::parseLong)
+            .toArray();
+    long block = numbers[0];
+    return Csi.VolumeStats.newBuilder()
+        .addUsage(usage(BYTES, block * numbers[1], block * numbers[2], block * numbers[3]))
+        .addUsage(usage(INODES, numbers[4], numbers[5], numbers[5]))
+        .build();
+  }
+
+  private static Csi.VolumeUsage usage(int unit, long total, long free, long available) {
+    return Csi.VolumeUsage.newBuilder()
+        .setUnit(unit)
+        .setTotal(total)
+        .setUsed(total - free)
+        .setAvailable(available)
+        .build();
+  }
+
+  private Disks.Disk mountedAt(String volume, String path) {
+    String diskKey = keyOf(volume);
+    Refusal.require(path, "volume path");
+    return disks
+        .find(diskKey)
+        .filter(
+            disk ->
+                path.startsWith("/")
+                    && mounts.at(path).filter(mount -> mounts.shows(mount, disk)).isPresent())
+        .orElseThrow(() -> Refusal.notFound("volume '" + volume + "' is not mounted at " + path));
+  }
+
+  private Mounts.Mount staged(Disks.Disk disk, String point) {
+    return mounts
+        .at(point)
+        .filter(mount -> mounts.shows(mount, disk))
+        .orElseThrow(() -> Refusal.precondition(disk.target() + " is not mounted at " + point));
+  }
+
+  private long sizeOf(Disks.Disk disk) {
+    return SECTOR_BYTES
+        * host.read("/sys/class/block/" + disk.device() + "/size").map(Long::parseLong).orElse(0L);
+  }
+
+  private String secret(String volume, Login login) {
+    return login.chapUser().isEmpty()
+        ? ""
+        : key.orElseThrow(
+                () ->
+                    Refusal.precondition(
+                        "the controller uses CHAP, and this node has no key; give both the same --chap-key-file"))
+            .secret(volume, name);
+  }
+
+  private static String keyOf(String volume) {
+    return Disks.keyOf(Refusal.require(volume, "volume id"));
+  }
+
+  private static String path(String path, String field) {
+    if (!Refusal.require(path, field).matches("/.*[^/].*")) {
+      throw Refusal.invalid("the " + field + " is not absolute");
+    }
+    return path;
+  }
+}

@@ -1,0 +1,250 @@
+package io.sandrift.deploy.csi.node;
+
+import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.deploy.csi.wire.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Disks by the kernel's initiator, through the node's own iscsiadm and multipathd. Each volume has
+ * an iface of its own, which carries its attachment's initiator name. Nothing is discovered, and
+ * nothing logs in at boot.
+ */
+public final class OpenIscsi implements Disks {
+
+  private static final Logger LOG = LoggerFactory.getLogger(OpenIscsi.class);
+  private static final Duration LIMIT = Duration.ofSeconds(45);
+  private static final int MOST_PATHS = 4;
+  private static final int NO_SUCH_RECORD = 21;
+
+  /** Without multipath, I/O waits for the cluster instead of failing. A fence ends the wait. */
+  private static final String RECONNECT_SECONDS = "86400";
+
+  private final Host host;
+  private final IscsiSessions sessions;
+
+  public OpenIscsi(Host host) {
+    this.host = host;
+    this.sessions = new IscsiSessions(host);
+  }
+
+  /** Returns what the node lacks for using volumes. */
+  public Optional<String> problem() {
+    Host.Result version = iscsiadm("--version");
+    return version.exitCode() == 0 ? Optional.empty() : Optional.of(version.errors().strip());
+  }
+
+  public boolean hasMultipath() {
+    return multipathd("show", "daemon").exitCode() == 0;
+  }
+
+  @Override
+  public Disk connect(String key, Login login, String secret) {
+    boolean usesMap = login.multipath() && hasMultipath();
+    if (login.multipath() && !usesMap) {
+      throw Refusal.precondition(
+          "the volume is multipath, and multipathd doesn't run on this node; start it, or use a class without multipath");
+    }
+    logIn(key, login, secret, usesMap ? MOST_PATHS : 1);
+    Waiting.until(
+        "the disk of " + login.target() + " to appear",
+        () ->
+            of(key).stream()
+                .noneMatch(session -> session.isUp() && sessions.wwid(session.device()).isEmpty()));
+    for (IscsiSessions.Session session : of(key)) {
+      String wwid = sessions.wwid(session.device());
+      if (session.isUp() && !wwid.equals(login.wwid())) {
+        disconnect(key);
+        throw Refusal.precondition(
+            "target "
+                + login.target()
+                + " shows the disk "
+                + wwid
+                + ", and not "
+                + login.wwid()
+                + "; check that its portal belongs to this cluster");
+      }
+    }
+    if (usesMap) {
+      of(key).forEach(session -> multipathd("add", "path", session.device()));
+      Waiting.until("multipathd to make a map of " + login.wwid(), () -> map(of(key)).isPresent());
+    }
+    return find(key)
+        .orElseThrow(() -> Refusal.unavailable("the session to " + login.target() + " has ended"));
+  }
+
+  @Override
+  public Optional<Disk> find(String key) {
+    List<IscsiSessions.Session> paths = of(key);
+    return paths.isEmpty() ? Optional.empty() : Optional.of(disk(paths));
+  }
+
+  @Override
+  public List<Disk> all() {
+    return sessions.matching(iface -> iface.matches("sandrift-[0-9a-f]{20}")).stream()
+        .collect(Collectors.groupingBy(IscsiSessions.Session::iface))
+        .values()
+        .stream()
+        .map(this::disk)
+        .toList();
+  }
+
+  @Override
+  public void rescan(Disk disk) {
+    List<IscsiSessions.Session> paths = of(disk.key());
+    paths.forEach(
+        path ->
+            iscsiadm("-m", "session", "-r", path.number(), "--rescan")
+                .require("rescan " + disk.target()));
+    map(paths)
+        .ifPresent(
+            map -> multipathd("resize", "map", map).require("resize the multipath map " + map));
+  }
+
+  @Override
+  public void cutOff(Disk disk) {
+    List<IscsiSessions.Session> paths = of(disk.key());
+    Optional<String> map = map(paths);
+    map.ifPresent(name -> multipathd("disablequeueing", "map", name));
+    paths.forEach(this::logOut);
+  }
+
+  @Override
+  public void disconnect(String key) {
+    List<IscsiSessions.Session> paths = of(key);
+    find(key)
+        .filter(disk -> !disk.device().isEmpty())
+        .ifPresent(disk -> host.run("blockdev", "--flushbufs", disk.path()));
+    map(paths)
+        .ifPresent(
+            map -> {
+              multipathd("disablequeueing", "map", map);
+              multipathd("del", "map", map).require("remove the multipath map " + map);
+            });
+    paths.forEach(this::logOut);
+    // The first removes the node records of this iface, whatever their targets.
+    tolerant(
+        iscsiadm("-m", "node", "-I", key, "-o", "delete"), "remove the node records of " + key);
+    iscsiadm("-m", "iface", "-I", key, "-o", "delete");
+  }
+
+  private void logIn(String key, Login login, String secret, int paths) {
+    List<String> present = of(key).stream().map(IscsiSessions.Session::portal).toList();
+    if (present.isEmpty()) {
+      // An earlier attachment's records would keep the iface's former name.
+      disconnect(key);
+      iscsiadm("-m", "iface", "-I", key, "-o", "new").require("create an iSCSI iface");
+      iscsiadm(
+              "-m",
+              "iface",
+              "-I",
+              key,
+              "-o",
+              "update",
+              "-n",
+              "iface.initiatorname",
+              "-v",
+              login.initiator())
+          .require("name an iSCSI iface");
+    }
+    int count = present.size();
+    Optional<Refusal> failure = Optional.empty();
+    for (String portal : login.portals()) {
+      if (count < paths && !present.contains(portal)) {
+        try {
+          logIn(
+              List.of("-m", "node", "-T", login.target(), "-p", portal, "-I", key), login, secret);
+          count++;
+        } catch (Refusal refusal) {
+          LOG.warn("No login at {}: {}", portal, refusal.getMessage());
+          failure = Optional.of(refusal);
+        }
+      }
+    }
+    if (count == 0) {
+      throw failure.orElseGet(() -> Refusal.invalid("the publish context names no portal"));
+    }
+  }
+
+  private void logIn(List<String> node, Login login, String secret) {
+    List<String> settings = new ArrayList<>(List.of("-o", "update"));
+    BiConsumer<String, String> set =
+        (name, value) -> settings.addAll(List.of("-n", name, "-v", value));
+    set.accept("node.startup", "manual");
+    set.accept("node.session.initial_login_retry_max", "2");
+    set.accept(
+        "node.session.timeo.replacement_timeout", login.multipath() ? "15" : RECONNECT_SECONDS);
+    set.accept("node.conn[0].timeo.noop_out_interval", "5");
+    set.accept("node.session.auth.authmethod", secret.isEmpty() ? "None" : "CHAP");
+    if (!secret.isEmpty()) {
+      set.accept("node.session.auth.username", login.chapUser());
+      set.accept("node.session.auth.password", secret);
+    }
+    iscsiadm(node, List.of("-o", "new")).require("create the node record of " + login.target());
+    iscsiadm(node, settings).require("set the node record of " + login.target());
+    iscsiadm(node, List.of("--login")).require("log in to " + login.target());
+  }
+
+  private void logOut(IscsiSessions.Session session) {
+    tolerant(
+        iscsiadm("-m", "session", "-r", session.number(), "--logout"),
+        "log out of " + session.target());
+  }
+
+  /** A map may also hold a single path, which can't be mounted then. */
+  private Disk disk(List<IscsiSessions.Session> paths) {
+    IscsiSessions.Session first = paths.get(0);
+    String device =
+        paths.stream()
+            .flatMap(path -> sessions.mapOf(path.device()).stream())
+            .findAny()
+            .orElse(first.device());
+    return new Disk(
+        first.iface(),
+        first.initiator(),
+        first.target(),
+        paths.stream().map(IscsiSessions.Session::portal).toList(),
+        device,
+        paths.stream().anyMatch(IscsiSessions.Session::isUp));
+  }
+
+  private Optional<String> map(List<IscsiSessions.Session> paths) {
+    return paths.stream()
+        .flatMap(path -> sessions.mapOf(path.device()).stream())
+        .findAny()
+        .map(sessions::nameOfMap);
+  }
+
+  private List<IscsiSessions.Session> of(String key) {
+    return sessions.matching(key::equals);
+  }
+
+  private static void tolerant(Host.Result result, String action) {
+    if (result.exitCode() != NO_SUCH_RECORD) {
+      result.require(action);
+    }
+  }
+
+  private Host.Result iscsiadm(String... arguments) {
+    return iscsiadm(List.of(), List.of(arguments));
+  }
+
+  private Host.Result iscsiadm(List<String> record, List<String> arguments) {
+    return host.runBeside(
+        "iscsid",
+        LIMIT,
+        Stream.of(List.of("iscsiadm"), record, arguments).flatMap(List::stream).toList());
+  }
+
+  private Host.Result multipathd(String... arguments) {
+    return host.runBeside(
+        "multipathd", LIMIT, Stream.concat(Stream.of("multipathd"), Stream.of(arguments)).toList());
+  }
+}

@@ -1,0 +1,67 @@
+package io.sandrift.deploy.csi.wire;
+
+import io.sandrift.deploy.csi.proto.Csi;
+import java.util.List;
+import java.util.Optional;
+
+/** The driver's name and capabilities. */
+public final class Identity {
+
+  public static final String DRIVER = "csi.sandrift.io";
+  public static final Csi.Empty EMPTY = Csi.Empty.getDefaultInstance();
+
+  private static final int CONTROLLER = 1;
+  private static final int GROUP_CONTROLLER = 3;
+  private static final int SNAPSHOT_METADATA = 4;
+  private static final int ONLINE_EXPANSION = 1;
+
+  /** Marks the node ids that this driver has given out. */
+  private static final String NODE_PREFIX = "node/";
+
+  private Identity() {}
+
+  /** The probe asks nobody: a restart of the driver wouldn't bring an absent cluster back. */
+  public static void serve(Endpoint endpoint, String version) {
+    Csi.GetPluginCapabilitiesResponse.Builder all = Csi.GetPluginCapabilitiesResponse.newBuilder();
+    for (int service : List.of(CONTROLLER, GROUP_CONTROLLER, SNAPSHOT_METADATA)) {
+      all.addCapabilities(Csi.PluginCapability.newBuilder().setService(kind(service)));
+    }
+    Csi.GetPluginCapabilitiesResponse capabilities =
+        all.addCapabilities(
+                Csi.PluginCapability.newBuilder().setVolumeExpansion(kind(ONLINE_EXPANSION)))
+            .build();
+    endpoint
+        .read(
+            Calls.PLUGIN_INFO,
+            none ->
+                Csi.GetPluginInfoResponse.newBuilder()
+                    .setName(DRIVER)
+                    .setVendorVersion(version)
+                    .build())
+        .read(Calls.PLUGIN_CAPABILITIES, none -> capabilities)
+        .read(Calls.PROBE, none -> EMPTY);
+  }
+
+  public static Csi.Capabilities capabilities(int... types) {
+    Csi.Capabilities.Builder all = Csi.Capabilities.newBuilder();
+    for (int type : types) {
+      all.addCapabilities(Csi.Capability.newBuilder().setRpc(kind(type)));
+    }
+    return all.build();
+  }
+
+  public static String nodeId(String host) {
+    return NODE_PREFIX + host;
+  }
+
+  /** Returns the host's name; empty if no node of this driver has that id. */
+  public static Optional<String> hostOf(String nodeId) {
+    return nodeId.startsWith(NODE_PREFIX)
+        ? Optional.of(nodeId.substring(NODE_PREFIX.length()))
+        : Optional.empty();
+  }
+
+  private static Csi.Kind kind(int type) {
+    return Csi.Kind.newBuilder().setType(type).build();
+  }
+}

@@ -1,0 +1,50 @@
+package io.sandrift.deploy.csi.wire;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Fits the names that Kubernetes asks for to Sandrift's. */
+public final class Names {
+
+  private static final Pattern FORM = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?");
+  private static final int MOST_CHARACTERS = 63;
+  private static final int HASH_BYTES = 10;
+
+  private Names() {}
+
+  /** Whether a volume or a snapshot can have this name. */
+  public static boolean isValid(String name) {
+    return FORM.matcher(name).matches();
+  }
+
+  /** Returns prefix and name. A name that doesn't fit is shortened, and gets a hash. */
+  public static String fitted(String prefix, String name) {
+    if (isValid(prefix + name)) {
+      return prefix + name;
+    }
+    String readable =
+        prefix + name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-", "");
+    String hash = hash(name);
+    return readable.isEmpty()
+        ? hash
+        : readable.substring(0, Math.min(readable.length(), MOST_CHARACTERS - hash.length() - 1))
+            + "-"
+            + hash;
+  }
+
+  public static String hash(String name) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)),
+              0,
+              HASH_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

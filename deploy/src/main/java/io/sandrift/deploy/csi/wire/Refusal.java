@@ -1,0 +1,53 @@
+package io.sandrift.deploy.csi.wire;
+
+import io.grpc.Status;
+
+/** A call fails. Users read the message in the events of their claim or pod. */
+public final class Refusal extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final Status.Code code;
+
+  public Refusal(Status.Code code, String message) {
+    super(message);
+    this.code = code;
+  }
+
+  public static Refusal invalid(String message) {
+    return new Refusal(Status.Code.INVALID_ARGUMENT, message);
+  }
+
+  public static Refusal notFound(String message) {
+    return new Refusal(Status.Code.NOT_FOUND, message);
+  }
+
+  public static Refusal exists(String message) {
+    return new Refusal(Status.Code.ALREADY_EXISTS, message);
+  }
+
+  public static Refusal outOfRange(String message) {
+    return new Refusal(Status.Code.OUT_OF_RANGE, message);
+  }
+
+  /** Something must change before a repeat can succeed. */
+  public static Refusal precondition(String message) {
+    return new Refusal(Status.Code.FAILED_PRECONDITION, message);
+  }
+
+  /** A repeat may succeed. */
+  public static Refusal unavailable(String message) {
+    return new Refusal(Status.Code.UNAVAILABLE, message);
+  }
+
+  /** Returns a field of a request, unless it is empty. */
+  public static String require(String value, String field) {
+    if (value.isEmpty()) {
+      throw invalid("the request has no " + field);
+    }
+    return value;
+  }
+
+  public Status.Code code() {
+    return code;
+  }
+}

@@ -1,0 +1,52 @@
+package io.sandrift.deploy.csi.wire;
+
+import io.sandrift.deploy.csi.proto.Csi;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * How a workload wants to use a volume.
+ *
+ * @param fileSystem empty for a raw block device, or to accept the one that exists
+ * @param isShared whether several nodes use it at once
+ */
+public record VolumeUse(
+    boolean isBlock,
+    String fileSystem,
+    List<String> mountFlags,
+    boolean isShared,
+    boolean isReadOnly) {
+
+  public static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
+
+  private static final int SINGLE_NODE_READER = 2;
+  private static final int MULTI_NODE_READER = 3;
+  private static final int MULTI_NODE_MULTI_WRITER = 5;
+  private static final int LAST_MODE = 7;
+
+  /**
+   * @throws Refusal if the capability is incomplete, or the driver doesn't offer it
+   */
+  public static VolumeUse of(Csi.VolumeCapability capability) {
+    int mode = capability.getAccessMode().getMode();
+    if (mode < 1 || mode > LAST_MODE || capability.hasBlock() == capability.hasMount()) {
+      throw Refusal.invalid("the request has no complete volume capability");
+    }
+    VolumeUse use =
+        new VolumeUse(
+            capability.hasBlock(),
+            capability.getMount().getFsType().toLowerCase(Locale.ROOT),
+            capability.getMount().getMountFlagsList(),
+            mode >= MULTI_NODE_READER && mode <= MULTI_NODE_MULTI_WRITER,
+            mode == SINGLE_NODE_READER || mode == MULTI_NODE_READER);
+    if (!use.isBlock && use.isShared && !use.isReadOnly) {
+      throw Refusal.invalid(
+          "ext4 and XFS break if several nodes mount them and one writes; use ReadWriteOnce, ReadOnlyMany, or volumeMode Block");
+    }
+    if (!use.fileSystem.isEmpty() && !FILE_SYSTEMS.contains(use.fileSystem)) {
+      throw Refusal.invalid("file system '" + use.fileSystem + "' is neither ext4 nor xfs");
+    }
+    return use;
+  }
+}

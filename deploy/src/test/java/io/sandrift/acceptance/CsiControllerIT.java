@@ -1,0 +1,299 @@
+package io.sandrift.acceptance;
+
+import static io.sandrift.acceptance.CsiClient.WRITER;
+import static io.sandrift.acceptance.CsiClient.WRITERS;
+import static io.sandrift.acceptance.CsiClient.attachment;
+import static io.sandrift.acceptance.CsiClient.block;
+import static io.sandrift.acceptance.CsiClient.claim;
+import static io.sandrift.acceptance.CsiClient.fromSnapshot;
+import static io.sandrift.acceptance.CsiClient.mount;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.Status.Code;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.deploy.csi.proto.Csi;
+import io.sandrift.deploy.csi.wire.Calls;
+import io.sandrift.deploy.csi.wire.ChapKey;
+import io.sandrift.deploy.csi.wire.Login;
+import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.task.Worker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The CSI controller, called over its socket, against a real server. */
+class CsiControllerIT {
+
+  private static final long MIB = 1 << 20;
+
+  @TempDir static Path directory;
+  private static CsiCluster cluster;
+  private static CsiClient csi;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = new CsiCluster(directory);
+    csi = cluster.controller;
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void aClaimBecomesAClosedVolumeWithItsClassAndLabels() throws Exception {
+    String id =
+        csi.create(
+            claim("pvc-1", MIB + 1, block(WRITER))
+                .putParameters("maxIops", "5k")
+                .putParameters("csi.storage.k8s.io/pvc/name", "data"));
+
+    JsonNode volume = cluster.get("/v1/volumes/" + id);
+    assertThat(id).isEqualTo("k8s-pvc-1");
+    assertThat(List.of(volume.path("sizeBytes").asLong(), volume.path("maxIops").asLong()))
+        .containsExactly(2 * MIB, 5000L);
+    assertThat(volume.path("labels").path("csi.sandrift.io/claim").asText()).isEqualTo("data");
+    assertThat(cluster.get("/v1/volumes/" + id + "/access").path("open").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void aWrongClaimIsRefusedWithItsCause() {
+    csi.create(claim("taken", MIB, block(WRITER)));
+    csi.refuses(
+        Calls.CREATE_VOLUME,
+        claim("taken", 8 * MIB, block(WRITER)).build(),
+        Code.ALREADY_EXISTS,
+        "another size");
+    csi.refuses(
+        Calls.CREATE_VOLUME,
+        claim("typo", MIB, block(WRITER)).putParameters("replica", "2").build(),
+        Code.INVALID_ARGUMENT,
+        "replicas");
+    csi.refuses(
+        Calls.CREATE_VOLUME,
+        claim("many", MIB, mount("ext4", WRITERS)).build(),
+        Code.INVALID_ARGUMENT,
+        "ReadWriteOnce");
+    csi.refuses(
+        Calls.CREATE_VOLUME,
+        claim("huge", 200L << 30, block(WRITER)).build(),
+        Code.RESOURCE_EXHAUSTED,
+        "quota");
+    csi.refuses(
+        Calls.CREATE_VOLUME,
+        claim("lost", MIB, block(WRITER))
+            .setVolumeContentSource(fromSnapshot("k8s-taken:none"))
+            .build(),
+        Code.NOT_FOUND,
+        "none");
+  }
+
+  @Test
+  void anAttachedVolumeIsNeitherSharedNorDeleted() {
+    String id = csi.create(claim("held", MIB, block(WRITER)));
+    csi.attach(id, "a", block(WRITER));
+    Csi.VolumeRequest request = Csi.VolumeRequest.newBuilder().setVolumeId(id).build();
+
+    assertThat(csi.call(Calls.GET_VOLUME, request).getStatus().getPublishedNodeIdsList())
+        .containsExactly("node/a");
+    csi.refuses(Calls.ATTACH, attachment(id, "b", block(WRITER)), Code.FAILED_PRECONDITION, "'a'");
+    csi.refuses(Calls.DELETE_VOLUME, request, Code.FAILED_PRECONDITION, "attached");
+    csi.detach(id, "a");
+    csi.delete(id);
+    csi.refuses(Calls.GET_VOLUME, request, Code.NOT_FOUND, id);
+  }
+
+  @Test
+  void aSnapshotIsRestoredAfterItsVolumeIsDeleted() throws Exception {
+    String id = csi.create(claim("origin", 4 * MIB, block(WRITER)));
+    write(id, MIB);
+    String snapshot = csi.snapshot(id, "Snapshot_1");
+    csi.delete(id);
+
+    String restored =
+        csi.create(
+            claim("restored", MIB, block(WRITER)).setVolumeContentSource(fromSnapshot(snapshot)));
+    csi.twice(
+        Calls.DELETE_SNAPSHOT, Csi.SnapshotRequest.newBuilder().setSnapshotId(snapshot).build());
+
+    assertThat(allocated(csi.snapshot(restored, "later"))).containsExactly(MIB);
+  }
+
+  @Test
+  void aVolumeIsClonedWithItsData() throws Exception {
+    String id = csi.create(claim("parent", 4 * MIB, block(WRITER)));
+    write(id, 2 * MIB);
+    String clone =
+        csi.create(
+            claim("child", 8 * MIB, block(WRITER))
+                .setVolumeContentSource(
+                    Csi.VolumeContentSource.newBuilder()
+                        .setVolume(Csi.VolumeSource.newBuilder().setVolumeId(id))));
+    assertThat(allocated(csi.snapshot(clone, "of-child"))).containsExactly(2 * MIB);
+  }
+
+  @Test
+  void changedBlocksAreThoseWrittenBetweenTwoSnapshots() throws Exception {
+    String id = csi.create(claim("delta", 4 * MIB, block(WRITER)));
+    write(id, 0);
+    String base = csi.snapshot(id, "base");
+    write(id, 3 * MIB);
+    Csi.DeltaRequest request =
+        Csi.DeltaRequest.newBuilder()
+            .setBaseSnapshotId(base)
+            .setTargetSnapshotId(csi.snapshot(id, "target"))
+            .build();
+    assertThat(offsets(csi.stream(Calls.CHANGED_BLOCKS, request))).containsExactly(3 * MIB);
+  }
+
+  @Test
+  void aSnapshotsNameBelongsToOneVolume() {
+    csi.snapshot(csi.create(claim("first", MIB, block(WRITER))), "only");
+    Csi.CreateSnapshotRequest second =
+        Csi.CreateSnapshotRequest.newBuilder()
+            .setSourceVolumeId(csi.create(claim("second", MIB, block(WRITER))))
+            .setName("only")
+            .build();
+    csi.refuses(Calls.CREATE_SNAPSHOT, second, Code.ALREADY_EXISTS, "k8s-first:only");
+  }
+
+  @Test
+  void aGroupIsTakenAndDeletedTogether() {
+    Csi.CreateGroupRequest request =
+        Csi.CreateGroupRequest.newBuilder()
+            .setName("group")
+            .addSourceVolumeIds(csi.create(claim("db", MIB, block(WRITER))))
+            .addSourceVolumeIds(csi.create(claim("log", MIB, block(WRITER))))
+            .build();
+    assertThat(csi.twice(Calls.CREATE_GROUP, request).getGroupSnapshot().getSnapshotsList())
+        .extracting(Csi.Snapshot::getSnapshotId)
+        .containsExactly("k8s-db:group", "k8s-log:group");
+
+    Csi.GroupRequest group = Csi.GroupRequest.newBuilder().setGroupSnapshotId("group").build();
+    csi.twice(Calls.DELETE_GROUP, group);
+    csi.refuses(Calls.GET_GROUP, group, Code.NOT_FOUND, "group");
+  }
+
+  @Test
+  void limitsChangeWhileAVolumeExists() throws Exception {
+    String id = csi.create(claim("limited", MIB, block(WRITER)));
+    csi.twice(
+        Calls.MODIFY_VOLUME,
+        Csi.ModifyVolumeRequest.newBuilder()
+            .setVolumeId(id)
+            .putAttributes("maxBytesPerSecond", "1MiB/s")
+            .build());
+    assertThat(cluster.get("/v1/volumes/" + id).path("maxBytesPerSecond").asLong()).isEqualTo(MIB);
+  }
+
+  @Test
+  void pagesOfTheListAddUpToTheWhole() {
+    IntStream.range(0, 3).forEach(i -> csi.create(claim("page-" + i, MIB, block(WRITER))));
+    List<Csi.VolumeEntry> paged = new ArrayList<>();
+    String token = "";
+    do {
+      Csi.ListVolumesResponse page =
+          csi.call(
+              Calls.LIST_VOLUMES,
+              Csi.ListVolumesRequest.newBuilder().setMaxEntries(2).setStartingToken(token).build());
+      paged.addAll(page.getEntriesList());
+      token = page.getNextToken();
+    } while (!token.isEmpty());
+    assertThat(paged)
+        .hasSizeGreaterThan(2)
+        .isEqualTo(
+            csi.call(Calls.LIST_VOLUMES, Csi.ListVolumesRequest.getDefaultInstance())
+                .getEntriesList());
+  }
+
+  @Test
+  void capacityStaysWithinTheQuota() {
+    assertThat(
+            csi.call(Calls.CAPACITY, Csi.GetCapacityRequest.getDefaultInstance())
+                .getAvailableCapacity())
+        .isBetween(1L, 100L << 30);
+  }
+
+  @Test
+  @Tag("long")
+  void claimsThatAKillInterruptsAreMadeOnce() throws Exception {
+    List<Csi.CreateVolumeRequest> claims =
+        IntStream.range(0, 40)
+            .mapToObj(i -> claim("burst-" + i, MIB, block(WRITER)).build())
+            .toList();
+    try (Worker callers = new Worker("callers", 10)) {
+      List<CompletableFuture<Csi.CreateVolumeResponse>> made =
+          claims.stream()
+              .map(
+                  each ->
+                      callers.submit(
+                          () ->
+                              await()
+                                  .pollInSameThread()
+                                  .atMost(Duration.ofMinutes(3))
+                                  .ignoreExceptions()
+                                  .until(
+                                      () -> csi.call(Calls.CREATE_VOLUME, each), Objects::nonNull)))
+              .toList();
+      made.get(0).join();
+      cluster.killAndRestart();
+      made.forEach(CompletableFuture::join);
+    }
+    assertThat(cluster.get("/v1/volumes?search=k8s-burst-").path("volumes")).hasSize(claims.size());
+  }
+
+  private static List<Long> allocated(String snapshot) {
+    return offsets(
+        csi.stream(
+            Calls.ALLOCATED_BLOCKS,
+            Csi.AllocatedRequest.newBuilder().setSnapshotId(snapshot).build()));
+  }
+
+  private static List<Long> offsets(List<Csi.BlocksResponse> parts) {
+    return parts.stream()
+        .flatMap(part -> part.getBlockMetadataList().stream())
+        .map(Csi.BlockRange::getByteOffset)
+        .toList();
+  }
+
+  private static void write(String volume, long offset) throws IOException {
+    Login login = Login.of(csi.attach(volume, "writer", block(WRITER)));
+    String user = login.chapUser() + "%" + new ChapKey(CsiCluster.KEY).secret(volume, "writer");
+    try (Initiator initiator =
+            new Initiator(
+                InitiatorOptions.DEFAULT.withInitiatorName(new IscsiName(login.initiator())));
+        BlockDevice disk =
+            initiator.open(
+                DeviceUrl.parse(
+                    "iscsi://"
+                        + user
+                        + "@"
+                        + login.portals().get(0)
+                        + "/"
+                        + login.target()
+                        + "/0"))) {
+      disk.write(offset, ByteBuffer.wrap("x".repeat(4096).getBytes(StandardCharsets.US_ASCII)));
+    }
+    csi.detach(volume, "writer");
+  }
+}
