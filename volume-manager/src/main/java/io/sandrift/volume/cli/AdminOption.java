@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +70,9 @@ public final class AdminOption {
 
   /** The servers that the user named, separated by commas. Nobody is asked yet. */
   public List<AdminClient> connectAll() {
-    return address == null ? List.of(client(null)) : Stream.of(address.split(",")).map(this::client).toList();
+    return address == null
+        ? List.of(client(null))
+        : Stream.of(address.split(",")).map(this::client).toList();
   }
 
   private @Nullable String token() {

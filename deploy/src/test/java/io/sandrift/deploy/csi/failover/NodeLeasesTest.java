@@ -1,10 +1,11 @@
 package io.sandrift.deploy.csi.failover;
 
-import java.util.List;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+
 class NodeLeasesTest {
 
   private static final long OVERDUE = NodeLeases.OVERDUE.toNanos();
@@ -26,6 +27,11 @@ class NodeLeasesTest {
 
   @Test
   void moreThanAThirdOfTheNodesAreTooMany() {
-    assertThat(List.of(NodeLeases.areTooMany(1, 2), NodeLeases.areTooMany(2, 6), NodeLeases.areTooMany(2, 5))).containsExactly(false, false, true);
+    assertThat(
+            List.of(
+                NodeLeases.areTooMany(1, 2),
+                NodeLeases.areTooMany(2, 6),
+                NodeLeases.areTooMany(2, 5)))
+        .containsExactly(false, false, true);
   }
 }

@@ -1,23 +1,26 @@
 package io.sandrift.deploy.csi.failover;
 
-import java.io.IOException;
-import io.sandrift.load.json.Json;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.load.json.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+
 class PodVolumesTest {
 
   private static final String OURS = "{'name':'a','persistentVolumeClaim':{'claimName':'ours'}}";
-  private static final Map<String, String> OBJECTS = Map.of(
-      "/api/v1/namespaces/n/persistentvolumeclaims/ours", "{'spec':{'volumeName':'one'}}",
-      "/api/v1/namespaces/n/persistentvolumeclaims/p-scratch", "{'spec':{'volumeName':'one'}}",
-      "/api/v1/namespaces/n/persistentvolumeclaims/theirs", "{'spec':{'volumeName':'two'}}",
-      "/api/v1/persistentvolumes/one", "{'spec':{'csi':{'driver':'csi.sandrift.io','volumeHandle':'k8s-one'}}}",
-      "/api/v1/persistentvolumes/two", "{'spec':{'nfs':{}}}");
+  private static final Map<String, String> OBJECTS =
+      Map.of(
+          "/api/v1/namespaces/n/persistentvolumeclaims/ours", "{'spec':{'volumeName':'one'}}",
+          "/api/v1/namespaces/n/persistentvolumeclaims/p-scratch", "{'spec':{'volumeName':'one'}}",
+          "/api/v1/namespaces/n/persistentvolumeclaims/theirs", "{'spec':{'volumeName':'two'}}",
+          "/api/v1/persistentvolumes/one",
+              "{'spec':{'csi':{'driver':'csi.sandrift.io','volumeHandle':'k8s-one'}}}",
+          "/api/v1/persistentvolumes/two", "{'spec':{'nfs':{}}}");
 
   private static JsonNode json(String text) {
     try {
@@ -28,17 +31,24 @@ class PodVolumesTest {
   }
 
   private static List<String> fenced(String volumes) {
-    return PodVolumes.of(json("{'metadata':{'name':'p','namespace':'n'},'spec':{'volumes':[" + volumes + "]}}"), path -> json(OBJECTS.get(path)));
+    return PodVolumes.of(
+        json("{'metadata':{'name':'p','namespace':'n'},'spec':{'volumes':[" + volumes + "]}}"),
+        path -> json(OBJECTS.get(path)));
   }
 
   @Test
   void localAndReadOnlyVolumesDoNotHoldAPod() {
-    assertThat(fenced(OURS + ",{'name':'b','emptyDir':{}},{'name':'c','persistentVolumeClaim':{'claimName':'theirs','readOnly':true}}")).containsExactly("k8s-one");
+    assertThat(
+            fenced(
+                OURS
+                    + ",{'name':'b','emptyDir':{}},{'name':'c','persistentVolumeClaim':{'claimName':'theirs','readOnly':true}}"))
+        .containsExactly("k8s-one");
   }
 
   @Test
   void aWritableVolumeOfAnotherDriverHoldsAPod() {
-    assertThat(fenced(OURS + ",{'name':'b','persistentVolumeClaim':{'claimName':'theirs'}}")).isEmpty();
+    assertThat(fenced(OURS + ",{'name':'b','persistentVolumeClaim':{'claimName':'theirs'}}"))
+        .isEmpty();
     assertThat(fenced(OURS + ",{'name':'b','nfs':{'server':'nas'}}")).isEmpty();
   }
 
