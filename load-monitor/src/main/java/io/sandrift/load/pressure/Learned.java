@@ -123,6 +123,17 @@ public final class Learned {
     return new Learned(nextKnee, nextP50, nextP99, nextClimbs, nextWindows);
   }
 
+  /**
+   * Returns the estimates with the knee of the other servers, if that is lower and this server has
+   * no evidence of its own yet. Otherwise a new server would look larger than its equals.
+   */
+  public Learned assuming(double othersKnee) {
+    boolean hasEvidence = Arrays.stream(windows).anyMatch(count -> count >= EVIDENCE);
+    return hasEvidence || othersKnee < LEAST_KNEE || othersKnee >= knee
+        ? this
+        : new Learned(othersKnee, unloadedP50, unloadedP99, climbs, windows);
+  }
+
   private static double follow(double known, double seen, boolean mayRise) {
     if (known == 0) {
       return seen;

@@ -1,5 +1,7 @@
 package io.sandrift.load.pressure;
 
+import org.jspecify.annotations.Nullable;
+import io.sandrift.load.sample.Bottleneck;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -24,7 +26,32 @@ public record Pressure(double value, Map<Part, Double> parts) {
     /** Dirty bytes, flush time and stalls of the store. */
     STORAGE,
     /** Processors, as a guard: counts only when nearly all are busy. */
-    CPU
+    CPU,
+    /** Waiting in sockets and on the network to the hosts. */
+    LINK(Bottleneck.LINK),
+    /** Waiting on the network to the other servers. */
+    PEERS(Bottleneck.PEERS),
+    /** Waiting for the disks. */
+    DISK(Bottleneck.DISK),
+    /** Waiting for a processor. */
+    PROCESSOR(Bottleneck.PROCESSOR),
+    /** Commands that fail. */
+    ERRORS(Bottleneck.ERRORS);
+
+    private final @Nullable Bottleneck bottleneck;
+
+    Part() {
+      this.bottleneck = null;
+    }
+
+    Part(Bottleneck bottleneck) {
+      this.bottleneck = bottleneck;
+    }
+
+    /** What clients wait for; null if the part measures use and not waiting. */
+    public @Nullable Bottleneck bottleneck() {
+      return bottleneck;
+    }
   }
 
   /** The pressure of an idle server. */

@@ -1,30 +1,42 @@
 package io.sandrift.load.pressure;
 
+import io.sandrift.load.sample.Waits;
+import io.sandrift.load.sample.Impairment;
+import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.sample.Sample;
 import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * ★ The load score: the largest of the used fractions of a server's resources.
+ * Computes a server's pressure: the largest of these parts.
  *
  * <pre>
- * DEPTH    in flight / knee
+ * DEPTH    (in flight − held by hosts) / knee
  * LATENCY  log(p99 / unloaded p99) / log(latency ratio), at most 1,
  *          × min(1, in flight / (depth share × knee))
  * NETWORK  share of its speed in use
  * STORAGE  the largest of: dirty bytes / limit, flush time / limit, share of time stalled
  * CPU      (share in use − guard) / (1 − guard), 0 below the guard
+ *
+ * LINK, PEERS      wait / 5 ms
+ * DISK, PROCESSOR  wait / 10 ms
+ * ERRORS           share of commands that fail / 1 %
  * </pre>
  *
  * <p>The knee and the unloaded p99 are the server's own, so that a number means the same on any
- * hardware: half of its capacity is 0.5 on a small server and on a large one. DEPTH alone goes
- * beyond 1, because it shows how many commands wait; the other parts only show that a resource is
- * full.
+ * hardware: half of its capacity is 0.5 on a small server and on a large one. The upper parts show how much of a resource is used. But hosts limit their commands in
+ * flight, so a slow server has no more of them than a fast one. The lower parts show how long
+ * commands wait, have no upper limit, and so tell saturated servers apart. An {@link Impairment}
+ * keeps its part up while the server has too few clients to measure it.
  */
 public final class PressureFormula {
 
   public static final PressureFormula DEFAULT = new PressureFormula(PressureScale.DEFAULT);
+
+  private static final double NETWORK_WAIT_MILLIS = 5;
+  private static final double WORK_WAIT_MILLIS = 10;
+  private static final double FAILED_SHARE = 0.01;
 
   private final PressureScale scale;
 
@@ -40,12 +52,32 @@ public final class PressureFormula {
     parts.put(Part.NETWORK, fraction(sample.network()));
     parts.put(Part.STORAGE, storage(sample));
     parts.put(Part.CPU, fraction((sample.cpu() - scale.cpuGuard()) / (1 - scale.cpuGuard())));
+    Impairment impairment = sample.knownWaits().impairment();
+    for (Part part : Part.values()) {
+      Bottleneck cause = part.bottleneck();
+      if (cause != null) {
+        double kept = impairment != null && impairment.cause() == cause ? impairment.pressure() : 0;
+        parts.put(part, Math.max(measured(sample, cause), kept));
+      }
+    }
     double largest = parts.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
     return new Pressure(largest, parts);
   }
 
+  /** The pressure of one bottleneck in this sample's window, whatever was found earlier. */
+  public double measured(Sample sample, Bottleneck cause) {
+    Waits waits = sample.knownWaits();
+    return switch (cause) {
+      case LINK -> waits.linkMillis() / NETWORK_WAIT_MILLIS;
+      case PEERS -> waits.peersMillis() / NETWORK_WAIT_MILLIS;
+      case DISK -> waits.diskMillis() / WORK_WAIT_MILLIS;
+      case PROCESSOR -> waits.processorMillis() / WORK_WAIT_MILLIS;
+      case ERRORS -> waits.failedShare() / FAILED_SHARE;
+    };
+  }
+
   private static double depth(Sample sample) {
-    double depth = sample.inFlight() / sample.knee();
+    double depth = (sample.inFlight() - sample.knownWaits().heldByHosts()) / sample.knee();
     return Double.isFinite(depth) ? Math.max(0, depth) : 0;
   }
 
@@ -55,7 +87,10 @@ public final class PressureFormula {
     }
     double ratio = sample.latencyP99Micros() / sample.unloadedP99Micros();
     double excess = Math.log(ratio) / Math.log(scale.latencyRatio());
-    return fraction(excess) * fraction(depth(sample) / scale.depthShare());
+    // The slowest commands may be those of a slow host.
+    double held = sample.knownWaits().heldByHosts();
+    double own = held > 0 ? fraction(1 - held / sample.inFlight()) : 1;
+    return own * fraction(excess) * fraction(depth(sample) / scale.depthShare());
   }
 
   private double storage(Sample sample) {

@@ -1,5 +1,6 @@
 package io.sandrift.load.sample;
 
+import org.jspecify.annotations.Nullable;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ import java.util.List;
  * @param resources the heaviest resources on this server, heaviest first; bounded
  * @param clients the heaviest sessions on this server, heaviest first; bounded
  * @param guaranteedIops the sum of the minimums of the volumes that have sessions here
+ * @param waits what clients wait for; null if the server is too old to measure it
  */
 public record Sample(
     ServerId server,
@@ -60,14 +62,15 @@ public record Sample(
     long capacityBytes,
     List<ResourceLoad> resources,
     List<SessionLoad> clients,
-    long guaranteedIops) {
+    long guaranteedIops,
+    @Nullable Waits waits) {
 
   public Sample {
     resources = List.copyOf(resources);
     clients = List.copyOf(clients);
   }
 
-  /** Creates a sample without guaranteed IOPS. */
+  /** Creates a sample without guaranteed IOPS and without waits. */
   public Sample(
       ServerId server,
       long sequence,
@@ -118,7 +121,8 @@ public record Sample(
         capacityBytes,
         resources,
         clients,
-        0);
+        0,
+        null);
   }
 
   /** Completed reads and writes per second. */
@@ -133,6 +137,26 @@ public record Sample(
 
   /** The server's own figures, without resources and clients. */
   public Sample totals() {
+    return with(List.of(), List.of(), waits);
+  }
+
+  /** The same sample with other waits. */
+  public Sample with(Waits others) {
+    return with(resources, clients, others);
+  }
+
+  /** The waits; none if the server doesn't measure them. */
+  public Waits knownWaits() {
+    return waits == null ? Waits.NONE : waits;
+  }
+
+  /** The commands that hosts wait for: those in flight, and those on the link. */
+  public double outstanding() {
+    return inFlight + knownWaits().onLink();
+  }
+
+  private Sample with(
+      List<ResourceLoad> newResources, List<SessionLoad> newClients, @Nullable Waits newWaits) {
     return new Sample(
         server,
         sequence,
@@ -156,8 +180,6 @@ public record Sample(
         gcPause,
         usedBytes,
         capacityBytes,
-        List.of(),
-        List.of(),
-        guaranteedIops);
+newResources, newClients, guaranteedIops, newWaits);
   }
 }

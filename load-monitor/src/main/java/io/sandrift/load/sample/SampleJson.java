@@ -1,5 +1,7 @@
 package io.sandrift.load.sample;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -108,7 +110,8 @@ public final class SampleJson {
           node.path("capacityBytes").asLong(),
           resources,
           clients,
-          (long) number(node, "guaranteedIops"));
+          (long) number(node, "guaranteedIops"),
+ node.has("waits") ? waits(node.path("waits")) : null);
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw new SampleFormatException("a sample that can't be: " + e.getMessage(), e);
     }
@@ -148,7 +151,53 @@ public final class SampleJson {
     if (sample.guaranteedIops() > 0) {
       node.put("guaranteedIops", sample.guaranteedIops());
     }
+    Waits waits = sample.waits();
+    if (waits != null) {
+      put(node.putObject("waits"), waits);
+    }
     return node.put("usedBytes", sample.usedBytes()).put("capacityBytes", sample.capacityBytes());
+  }
+
+  private static void put(ObjectNode node, Waits waits) {
+    putUnlessZero(node, "linkMillis", waits.linkMillis());
+    putUnlessZero(node, "peersMillis", waits.peersMillis());
+    putUnlessZero(node, "diskMillis", waits.diskMillis());
+    putUnlessZero(node, "processorMillis", waits.processorMillis());
+    putUnlessZero(node, "failed", waits.failedShare());
+    putUnlessZero(node, "onLink", waits.onLink());
+    putUnlessZero(node, "heldByHosts", waits.heldByHosts());
+    Impairment impairment = waits.impairment();
+    if (impairment != null) {
+      ObjectNode impaired = node.putObject("impaired").put("by", name(impairment.cause()));
+      put(impaired, "pressure", impairment.pressure());
+      put(impaired, "capacity", impairment.capacity());
+    }
+  }
+
+  private static Waits waits(JsonNode node) {
+    return new Waits(
+        number(node, "linkMillis"),
+        number(node, "peersMillis"),
+        number(node, "diskMillis"),
+        number(node, "processorMillis"),
+        number(node, "failed"),
+        number(node, "onLink"),
+        number(node, "heldByHosts"),
+        impairment(node.path("impaired")));
+  }
+
+  /** Returns null also for a cause that only a newer version knows. */
+  private static @Nullable Impairment impairment(JsonNode node) {
+    for (Bottleneck cause : Bottleneck.values()) {
+      if (name(cause).equals(node.path("by").asText())) {
+        return new Impairment(cause, number(node, "pressure"), number(node, "capacity"));
+      }
+    }
+    return null;
+  }
+
+  private static String name(Bottleneck cause) {
+    return cause.name().toLowerCase(Locale.ROOT);
   }
 
   private static ObjectNode resource(ResourceLoad load) {
@@ -170,6 +219,8 @@ public final class SampleJson {
     put(node, "ops", load.operationsPerSecond());
     put(node, "bytes", load.bytesPerSecond());
     put(node, "queue", load.queue());
+    putUnlessZero(node, "linkMillis", load.linkMillis());
+    putUnlessZero(node, "failed", load.failedShare());
     ObjectNode locality = node.putObject("locality");
     load.locality().entrySet().stream()
         .sorted(Map.Entry.<ServerId, Double>comparingByValue().reversed())
@@ -191,7 +242,7 @@ public final class SampleJson {
         number(node, "ops"),
         number(node, "bytes"),
         number(node, "queue"),
-        locality);
+        locality, number(node, "linkMillis"), number(node, "failed"));
   }
 
   private static void fill(ArrayNode array, List<ObjectNode> from, int bytes) {
@@ -217,6 +268,13 @@ public final class SampleJson {
       node.put(name, (long) kept);
     } else {
       node.put(name, kept);
+    }
+  }
+
+  /** Leaves out what has decayed to nearly 0, because samples of large clusters are small. */
+  private static void putUnlessZero(ObjectNode node, String name, double value) {
+    if (value >= 1e-4) {
+      put(node, name, value);
     }
   }
 

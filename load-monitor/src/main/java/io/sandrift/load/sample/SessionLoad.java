@@ -16,6 +16,8 @@ import java.util.Map;
  * @param queue the mean number of commands in flight
  * @param locality for each server, the share of the session's operations whose data are there, 0 to
  *     1; a missing server has 0
+ * @param linkMillis the time that a command spends in sockets and on the link
+ * @param failedShare the share of its commands that fail, 0 to 1
  */
 public record SessionLoad(
     String session,
@@ -25,9 +27,19 @@ public record SessionLoad(
     double operationsPerSecond,
     double bytesPerSecond,
     double queue,
-    Map<ServerId, Double> locality) {
+    Map<ServerId, Double> locality, double linkMillis, double failedShare) {
 
   public SessionLoad {
     locality = Map.copyOf(locality);
+  }
+
+  /** Creates the load of a session that neither waits for its link nor fails. */
+  public SessionLoad(String session, String client, String service, Instant since, double operationsPerSecond, double bytesPerSecond, double queue, Map<ServerId, Double> locality) {
+    this(session, client, service, since, operationsPerSecond, bytesPerSecond, queue, locality, 0, 0);
+  }
+
+  /** The mean number of commands that the host waits for, in the server or on the link. */
+  public double outstanding() {
+    return queue + operationsPerSecond * linkMillis / 1000;
   }
 }

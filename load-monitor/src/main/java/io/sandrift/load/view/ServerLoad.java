@@ -1,5 +1,6 @@
 package io.sandrift.load.view;
 
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
 import io.sandrift.load.sample.Sample;
@@ -55,5 +56,10 @@ public record ServerLoad(
   /** How many sessions it had at its last sample. */
   public int sessions() {
     return sample == null ? 0 : sample.sessions();
+  }
+
+  /** The server's finding that it serves worse than others; null if it has none. */
+  public @Nullable Impairment impairment() {
+    return sample == null ? null : sample.knownWaits().impairment();
   }
 }

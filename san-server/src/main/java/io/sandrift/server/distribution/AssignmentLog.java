@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution;
 
+import java.util.LinkedList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -15,7 +16,8 @@ final class AssignmentLog {
   private final int limit;
 
   /** Newest last. */
-  private final ArrayDeque<Assignment> entries = new ArrayDeque<>();
+  @SuppressWarnings("JdkObsolete") // drops its first entry cheaply, and can replace one
+  private final LinkedList<Assignment> entries = new LinkedList<>();
 
   /** Decisions for sessions that haven't started yet, by session. */
   private final Map<String, Assignment> expected = BoundedMaps.map();
@@ -51,6 +53,14 @@ final class AssignmentLog {
       entries.removeFirst();
     }
     entries.addLast(entry);
+  }
+
+  /** Gives an entry other numbers, unless it has been dropped. */
+  synchronized void renumber(Assignment entry, Map<String, Double> numbers) {
+    int index = entries.lastIndexOf(entry);
+    if (index >= 0) {
+      entries.set(index, new Assignment(entry.atMillis(), entry.kind(), entry.session(), entry.client(), entry.volume(), entry.service(), entry.from(), entry.to(), entry.policy(), entry.by(), entry.reason(), numbers, entry.trace()));
+    }
   }
 
   /**

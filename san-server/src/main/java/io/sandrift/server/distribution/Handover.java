@@ -1,5 +1,7 @@
 package io.sandrift.server.distribution;
 
+import java.util.Optional;
+import io.sandrift.server.distribution.policy.MoveCheck;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Expected;
@@ -53,6 +55,7 @@ final class Handover {
   private final Worker thread;
   private final DistributionLimits limits;
   private final AssignmentLog log;
+  private final MoveGains gains;
   private final Clock clock;
   private final Map<String, Move> moves = new HashMap<>();
   private final Map<String, Instant> failures = BoundedMaps.map();
@@ -66,6 +69,7 @@ final class Handover {
       String volume,
       String service,
       DistributionMessages.Order order,
+      Optional<MoveCheck> check,
       CompletableFuture<DistributionMessages.Moved> outcome) {}
 
   Handover(
@@ -80,6 +84,7 @@ final class Handover {
     this.thread = thread;
     this.limits = limits;
     this.log = log;
+    this.gains = new MoveGains(environment, log, thread, clock);
     this.clock = clock;
   }
 
@@ -134,7 +139,8 @@ final class Handover {
     if (!hasRoom()) {
       return refused(id, moves.size() + " moves are under way; try again");
     }
-    Move move = new Move(session, to, volume, service, order, new CompletableFuture<>());
+    Optional<MoveCheck> check = MoveCheck.begin(id, environment.self(), to, environment.load(), clock.instant());
+    Move move = new Move(session, to, volume, service, order, check, new CompletableFuture<>());
     moves.put(id, move);
     line(move).log("session {} is to move to {}: {}", id, to, order.reason());
     Assignment decision = entry(move, Assignment.Kind.MOVE, order.reason());
@@ -237,7 +243,9 @@ final class Handover {
     }
     if (outcome.ok()) {
       line(move).log("session {} has arrived at {}", id, move.to());
-      log.add(entry(move, Assignment.Kind.MOVE, move.order().reason()));
+      Assignment made = entry(move, Assignment.Kind.MOVE, move.order().reason());
+      log.add(made);
+      move.check().ifPresent(check -> gains.follow(made, check));
     } else {
       failures.put(id, clock.instant());
       environment.expectNoMore(id);

@@ -1,5 +1,15 @@
 package io.sandrift.server.node;
 
+import java.util.HashMap;
+import java.util.Objects;
+import io.sandrift.load.view.ServerLoad;
+import io.sandrift.load.view.SystemLoad;
+import java.util.function.Supplier;
+import io.sandrift.server.net.peer.PeerLinks;
+import io.sandrift.server.monitoring.waits.ServerProbes;
+import io.sandrift.server.monitoring.waits.Probes;
+import io.sandrift.load.sample.Sample;
+import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
@@ -30,6 +40,11 @@ final class MeasuredNode implements MeasuredServer {
   private final VolumeTargets targets;
   private final HostedLineages volumes;
   private final Qos qos;
+  private final Probes probes;
+  private final Supplier<SystemLoad> load;
+
+  /** Each session's commands at the last sample. Confined to {@code load-monitor}. */
+  private Map<Session, Long> lastCommands = Map.of();
 
   MeasuredNode(
       ServerId self,
@@ -37,8 +52,8 @@ final class MeasuredNode implements MeasuredServer {
       TargetPortals portals,
       VolumeTargets targets,
       HostedLineages volumes,
-      Qos qos) {
-
+      Qos qos, PeerLinks peers, Supplier<SystemLoad> load) {
+ this.load = load; this.probes = new ServerProbes(portals.server().eventLoops(), peers, store.times());
     this.self = self;
     this.disks = disks;
     this.portals = portals;
@@ -49,10 +64,17 @@ final class MeasuredNode implements MeasuredServer {
 
   @Override
   public List<MeasuredSession> sessions() {
-    return portals.server().listSessions().stream()
-        .filter(session -> !session.identity().isDiscovery())
-        .map(this::session)
-        .toList();
+    List<MeasuredSession> measured = new ArrayList<>();
+    Map<Session, Long> commands = new HashMap<>();
+    for (Session session : portals.server().listSessions()) {
+      if (!session.identity().isDiscovery()) {
+        long count = session.counters().commands();
+        commands.put(session, count);
+        measured.add(session(session, count != lastCommands.getOrDefault(session, 0L)));
+      }
+    }
+    lastCommands = commands;
+    return measured;
   }
 
   @Override
@@ -81,6 +103,20 @@ final class MeasuredNode implements MeasuredServer {
   }
 
   @Override
+  public Probes probes() {
+    return probes;
+  }
+
+  @Override
+  public List<Sample> otherServers() {
+    return load.get().alive().stream()
+        .filter(server -> !server.server().equals(self))
+        .map(ServerLoad::sample)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  @Override
   public long guaranteedIops() {
     return qos.guaranteedIops();
   }
@@ -98,7 +134,7 @@ final class MeasuredNode implements MeasuredServer {
     return disks.usage().less(volumes.trashBytes());
   }
 
-  private MeasuredSession session(Session session) {
+  private MeasuredSession session(Session session, boolean isActive) {
     SessionCounters counters = session.counters();
     String target = session.identity().targetName();
     Target presented = target == null ? null : portals.targets().find(target);
@@ -113,6 +149,6 @@ final class MeasuredNode implements MeasuredServer {
         counters.underWay(),
         target == null
             ? Map.of()
-            : targets.operations(target, session.identity().nexusId().name(), self));
+            : targets.operations(target, session.identity().nexusId().name(), self), ConnectionCounts.of(session, isActive));
   }
 }

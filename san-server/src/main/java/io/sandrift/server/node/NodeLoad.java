@@ -1,5 +1,6 @@
 package io.sandrift.server.node;
 
+import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.LoadMonitor;
@@ -78,13 +79,14 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       VolumeTargets targets,
       HostedLineages volumes,
       Qos qos,
+ PeerLinks peers,
       Clock clock)
       throws SetupException {
     this.self = self;
     this.clock = clock;
     this.store = disks.first().store();
     this.qos = qos;
-    this.server = new MeasuredNode(self, disks, portals, targets, volumes, qos);
+    this.server = new MeasuredNode(self, disks, portals, targets, volumes, qos, peers, this);
     this.reporter = reporter(settings);
 
     LoadGauges.tell(measurements, portals.server().dataInFlight());

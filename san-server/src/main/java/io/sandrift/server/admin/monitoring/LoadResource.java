@@ -1,5 +1,8 @@
 package io.sandrift.server.admin.monitoring;
 
+import io.sandrift.server.monitoring.alert.LoadFindings;
+import io.sandrift.load.sample.Waits;
+import io.sandrift.load.sample.Impairment;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -123,6 +126,23 @@ public final class LoadResource implements AdminResource {
         .put("gcPause", rounded(sample.gcPause()))
         .put("usedBytes", sample.usedBytes())
         .put("capacityBytes", sample.capacityBytes());
+    Waits waits = sample.waits();
+    if (waits != null) {
+      view.putObject("waits")
+          .put("linkMillis", rounded(waits.linkMillis()))
+          .put("peersMillis", rounded(waits.peersMillis()))
+          .put("diskMillis", rounded(waits.diskMillis()))
+          .put("processorMillis", rounded(waits.processorMillis()))
+          .put("failedShare", rounded(waits.failedShare()))
+          .put("onLink", rounded(waits.onLink()))
+          .put("heldByHosts", rounded(waits.heldByHosts()));
+    }
+    Impairment impairment = server.impairment();
+    if (impairment != null) {
+      view.putObject("impairment")
+          .put("cause", lowerCase(impairment.cause()))
+          .put("summary", LoadFindings.describe(server.server(), impairment));
+    }
     if (hasDetails) {
       ArrayNode resources = view.putArray("resources");
       sample.resources().forEach(resource -> resources.add(resource(resource)));
@@ -179,7 +199,9 @@ public final class LoadResource implements AdminResource {
             .put("since", load.since().toString())
             .put("operationsPerSecond", rounded(load.operationsPerSecond()))
             .put("bytesPerSecond", Math.round(load.bytesPerSecond()))
-            .put("queue", rounded(load.queue()));
+            .put("queue", rounded(load.queue()))
+ .put("linkMillis", rounded(load.linkMillis()))
+ .put("failedShare", rounded(load.failedShare()));
     ObjectNode locality = view.putObject("locality");
     load.locality().forEach((server, share) -> locality.put(server.value(), rounded(share)));
     return view;

@@ -1,5 +1,6 @@
 package io.sandrift.server.admin.sessions;
 
+import io.sandrift.server.distribution.policy.MoveGain;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
@@ -238,6 +239,22 @@ public final class SessionsResource implements AdminResource {
             .put("trace", each.trace() == null ? "" : each.trace());
     ObjectNode numbers = view.putObject("numbers");
     each.numbers().forEach(numbers::put);
+    MoveGain.in(each.numbers())
+        .ifPresent(
+            gain -> {
+              ObjectNode gained = view.putObject("gain").put("hurt", gain.hasHurt());
+              gained.set("before", view(gain.before()));
+              gained.set("after", view(gain.after()));
+            });
     return view;
+  }
+
+  private static ObjectNode view(MoveGain.Service service) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("operationsPerSecond", Math.round(service.operationsPerSecond()))
+        .put("bytesPerSecond", Math.round(service.bytesPerSecond()))
+        .put("latencyMillis", Math.rint(1000 * service.latencyMillis()) / 1000)
+        .put("failedShare", Math.rint(1000 * service.failedShare()) / 1000);
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
  * by more than the noise of its samples. A moved session stays for a while. The cluster has a
  * budget of moves, and each move must gain more than it costs. A server from which moves didn't
- * help is left alone. Moves that are decided but not yet measured count as done, so that stale
+ * help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but not yet measured count as done, so that stale
  * samples don't cause a second move.
  */
 final class AdaptivePolicy implements BalancingPolicy {
@@ -48,14 +48,8 @@ final class AdaptivePolicy implements BalancingPolicy {
   /** A server that has been silent for this long is not evaluated. */
   private static final Duration STALE = Duration.ofSeconds(30);
 
-  /** How long a session isn't moved again after a failed move. */
-  private static final Duration RETRY = Duration.ofSeconds(30);
-
-  /**
-   * Safety factor for the load that a session adds at its destination. A move must therefore gain a
-   * tenth of the load it shifts; swapping two servers' loads gains nothing.
-   */
-  private static final double UNSURE = 1.1;
+  /** From this pressure on, a server that doesn't measure waits may have any. */
+  private static final double NEARLY_FULL = 0.8;
 
   /** Limit on unfinished moves, in seconds of budget. */
   private static final double UNFINISHED_SECONDS = 5;
@@ -67,13 +61,12 @@ final class AdaptivePolicy implements BalancingPolicy {
   private final Map<ServerId, ServerTrack> tracks = new HashMap<>();
   private final MovesUnderWay underWay = new MovesUnderWay();
   private final MoveBudget budget = new MoveBudget();
-
-  /** Until when each session stays where it is, after a move or a failed move. */
-  private final Map<String, Instant> staysUntil = new HashMap<>();
+  private final MoveHistory history;
 
   AdaptivePolicy(AdaptiveRules rules, RandomGenerator random) {
     this.rules = rules;
     this.random = random;
+    this.history = new MoveHistory(rules);
   }
 
   @Override
@@ -150,6 +143,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   @Override
   public List<SessionMove> balance(String service, SystemLoad load, Instant now) {
     List<ServerTrack> servers = observe(service, load, now);
+    history.observe(load, now);
     if (servers.size() < 2) {
       return List.of();
     }
@@ -158,7 +152,9 @@ final class AdaptivePolicy implements BalancingPolicy {
       return List.of();
     }
     boolean allLow = servers.stream().allMatch(each -> each.belief() < rules.low());
-    boolean allHigh = servers.stream().allMatch(each -> each.belief() > rules.high());
+    // Waits tell saturated servers apart, so a difference in them is always worth a move.
+    boolean allHigh =
+        servers.stream().allMatch(each -> each.belief() > rules.high() && !each.hasWaits());
     boolean anyUnequal = false;
     long sessions = 0;
     for (ServerTrack server : servers) {
@@ -181,7 +177,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   public void moved(SessionMove move, boolean succeeded, Instant now) {
     if (succeeded) {
       underWay.succeeded(move.session(), now);
-      stays(move.session(), rules.residence(), now);
+      history.succeeded(move.session(), now);
       return;
     }
     MovesUnderWay.Failed failed = underWay.failed(move.session());
@@ -194,17 +190,8 @@ final class AdaptivePolicy implements BalancingPolicy {
       if (to != null) {
         to.takes(-failed.arriving());
       }
-      stays(move.session(), RETRY, now);
+      history.failed(move.session(), now);
     }
-  }
-
-  private void stays(String session, Duration time, Instant now) {
-    staysUntil
-        .values()
-        .removeIf(
-            until ->
-                !now.isBefore(until)); // Expire entries here too, in case balancing never runs.
-    staysUntil.put(session, now.plus(time));
   }
 
   /** Updates and returns the tracks of the servers to evaluate. */
@@ -239,12 +226,23 @@ final class AdaptivePolicy implements BalancingPolicy {
     return servers;
   }
 
+  /**
+   * The mean pressure. It leaves out stuck servers, because one whose clients wait very long would
+   * make all others look cold.
+   */
   private static double mean(Iterable<ServerTrack> servers) {
+    double mean = mean(servers, false);
+    return mean > 0 ? mean : mean(servers, true);
+  }
+
+  private static double mean(Iterable<ServerTrack> servers, boolean countsStuck) {
     double sum = 0;
     int count = 0;
     for (ServerTrack server : servers) {
-      sum += server.belief();
-      count++;
+      if (countsStuck || !server.isStuck()) {
+        sum += server.belief();
+        count++;
+      }
     }
     return count == 0 ? 0 : sum / count;
   }
@@ -270,6 +268,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       budget.take();
       SessionMove move = found.move(from, mean, rules);
       underWay.begin(move, found.leaving(), found.arriving(), now);
+      history.decided(move, found.session(), now);
       from.gives(found.leaving(), mean, now);
       found.to().takes(found.arriving());
       moves.add(move);
@@ -281,7 +280,7 @@ final class AdaptivePolicy implements BalancingPolicy {
    * Returns the hottest server. If none is hot but some are cold, returns the server with the
    * highest pressure.
    */
-  private static @Nullable ServerTrack source(
+  private @Nullable ServerTrack source(
       List<ServerTrack> servers, Set<ServerTrack> done, double mean, Instant now) {
     boolean anyCold = false;
     for (ServerTrack server : servers) {
@@ -293,7 +292,9 @@ final class AdaptivePolicy implements BalancingPolicy {
           server.temperature() == Temperature.HOT
               ? server.isStillHot(mean)
               : anyCold && server.belief() > mean;
-      if (gives
+      // A server stays hot, and its average high, for a while after its load has ended.
+      boolean isLoaded = Math.min(server.belief(), server.load().pressure().value()) >= rules.low();
+      if (gives && isLoaded
           && !done.contains(server)
           && !server.isHeld(now)
           && !server.isResting(now)
@@ -332,9 +333,10 @@ final class AdaptivePolicy implements BalancingPolicy {
           destination,
           String.format(
               Locale.ROOT,
-              "%s's pressure is %.2f, %s's %.2f, the mean %.2f; the session takes %.3f along",
+              "%s's pressure is %.2f%s, %s's %.2f, the mean %.2f; the session takes %.3f along",
               source,
               from.belief(),
+              from.hasWaits() ? " (" + from.load().pressure().largest().name().toLowerCase(Locale.ROOT) + ")" : "",
               destination,
               to.belief(),
               mean,
@@ -353,26 +355,25 @@ final class AdaptivePolicy implements BalancingPolicy {
     Found best = null;
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
-      if (leaving <= rules.leastBenefit() || !mayMove(session, service, sample, now)) {
+      if (leaving <= rules.leastBenefit() || !mayMove(session, service, from, sample, now)) {
         continue;
       }
       for (ServerTrack to : drawn) {
-        best = better(best, weigh(session, leaving, from, to, mean));
+        best = better(best, weigh(session, leaving, from, to, mean, now));
       }
       for (ServerId local : mostLocal(session.locality(), from.load().server())) {
         ServerTrack to = tracks.get(local);
         if (to != null && !drawn.contains(to) && isDestination(to, from, service)) {
-          best = better(best, weigh(session, leaving, from, to, mean));
+          best = better(best, weigh(session, leaving, from, to, mean, now));
         }
       }
     }
     return best;
   }
 
-  private boolean mayMove(SessionLoad session, String service, Sample sample, Instant now) {
-    Instant until = staysUntil.get(session.session());
+  private boolean mayMove(SessionLoad session, String service, ServerTrack from, Sample sample, Instant now) {
     return session.service().equals(service)
-        && (until == null || !now.isBefore(until))
+        && history.mayLeave(session.session(), from.isImpaired(), now)
         && !underWay.contains(session.session())
         && !session.since().plus(rules.settle()).isAfter(sample.takenAt());
   }
@@ -428,22 +429,24 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   private @Nullable Found weigh(
-      SessionLoad session, double leaving, ServerTrack from, ServerTrack to, double mean) {
+      SessionLoad session, double leaving, ServerTrack from, ServerTrack to, double mean, Instant now) {
     Sample source = from.load().sample();
     Sample destination = to.load().sample();
-    if (source == null || destination == null) {
+    if (source == null || destination == null
+        || !history.mayGo(session.session(), source.server(), destination.server(), now)
+        || (from.hasWaits() && destination.waits() == null && predicted(to) >= NEARLY_FULL)) {
       return null;
     }
     double shareThere = session.locality().getOrDefault(from.load().server(), 0.0);
     double shareHere = session.locality().getOrDefault(to.load().server(), 0.0);
-    double knees = Candidates.bounded(source.knee() / destination.knee());
-    double arriving =
-        leaving * rules.withForwarding(shareHere) / rules.withForwarding(shareThere) * knees;
-    // A server that was never loaded doesn't know its knee, so don't rely on that knee
-    // being larger.
-    double atMost = UNSURE * arriving / Math.min(1, knees);
+    double there = leaving * rules.withForwarding(shareHere) / rules.withForwarding(shareThere);
+    Arrival arrival =
+        from.hasWaits() || to.hasWaits()
+            ? Arrival.byWaits(there, from, to)
+            : Arrival.byKnees(there, source, destination);
+    double arriving = arrival.expected();
     double before = from.belief();
-    double after = Math.max(before - leaving, predicted(to) + atMost);
+    double after = Math.max(before - leaving, predicted(to) + arrival.atMost());
     double benefit = before - after;
     if (benefit <= rules.leastBenefit()) {
       return null;

@@ -1,5 +1,6 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
@@ -49,8 +50,9 @@ final class Candidates {
       if (sample != null) {
         sampled++;
         knees += sample.knee();
-        work += server.pressure().value() * sample.knee();
         sessions += sample.sessions();
+        // An impaired server's pressure doesn't show what its sessions weigh.
+        work += server.impairment() == null ? server.pressure().value() * sample.knee() : 0;
       }
     }
     meanKnee = sampled == 0 ? 1 : knees / sampled;
@@ -76,7 +78,14 @@ final class Candidates {
   /** The server's capacity, where the mean is 1. */
   double capacity(ServerLoad server) {
     Sample sample = server.sample();
-    return sample == null ? 1 : bounded(sample.knee() / meanKnee);
+    Impairment impairment = server.impairment();
+    return (sample == null ? 1 : bounded(sample.knee() / meanKnee))
+        * (impairment == null ? 1 : capacity(impairment));
+  }
+
+  /** The share of its capacity that an impairment leaves a server; above 0. */
+  static double capacity(Impairment impairment) {
+    return Math.max(1 / WIDEST_RATIO, Math.min(1, impairment.capacity()));
   }
 
   /** The server's number of sessions divided by its fair share by capacity; 1 is fair. */

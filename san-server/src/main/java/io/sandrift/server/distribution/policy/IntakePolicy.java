@@ -82,7 +82,7 @@ public final class IntakePolicy implements AllocationPolicy {
     }
     ServerId intake = state.service().equals(request.service()) ? state.intake() : null;
     for (ServerLoad candidate : candidates) {
-      if (candidate.server().equals(intake)) {
+      if (candidate.server().equals(intake) && !keepsClientsWaiting(candidate)) {
         String reason =
             intake + " is the intake of " + request.service() + ", epoch " + state.epoch();
         return Optional.of(given(candidate, request, reason, now));
@@ -102,6 +102,15 @@ public final class IntakePolicy implements AllocationPolicy {
             + instead.server()
             + " has the lowest predicted pressure";
     return Optional.of(given(instead, request, reason, now));
+  }
+
+  /**
+   * An intake above the threshold stays the intake if no server is below it. That must not send all
+   * clients to a server where they wait longer than elsewhere.
+   */
+  private boolean keepsClientsWaiting(ServerLoad intake) {
+    return intake.pressure().largest().bottleneck() != null
+        && intake.pressure().value() > Math.max(1, rules.threshold());
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.sandrift.server.distribution.policy;
 
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.pressure.Pressure.Part;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
@@ -53,6 +55,9 @@ final class ServerTrack {
 
   private static final int LONGEST_HOLD = 16;
 
+  /** Keeps ratios finite. */
+  private static final double LEAST = 1e-6;
+
   /** How long a server is skipped when none of its sessions is worth moving. */
   private static final Duration REST = Duration.ofSeconds(5);
 
@@ -76,6 +81,12 @@ final class ServerTrack {
   private SampleWindow measured;
   private double belief;
   private double spread;
+
+  /** The averages of the samples themselves, without the moves under way. */
+  private double pressure;
+
+  private double outstanding;
+  private boolean isStuck;
   private final Instant knownSince;
   private Temperature temperature = Temperature.NORMAL;
   private int above;
@@ -144,6 +155,14 @@ final class ServerTrack {
     if (sample == null) {
       return;
     }
+    pressure += share * (load.pressure().value() - pressure);
+    outstanding += share * (sample.outstanding() - outstanding);
+    Bottleneck cause = load.pressure().largest().bottleneck();
+    if (cause != null && PressureFormula.DEFAULT.measured(sample, cause) < load.pressure().value() / 2) {
+      // The pressure is that of a remembered impairment, and no move lowers it.
+      weights = Map.of();
+      return;
+    }
     Map<String, Double> next = new HashMap<>();
     for (SessionLoad session : sample.clients()) {
       double now = contribution(session, sample);
@@ -158,7 +177,10 @@ final class ServerTrack {
     Part part = load.pressure().largest();
     double own;
     double all;
-    if (part == Part.NETWORK || part == Part.STORAGE) {
+    if (part.bottleneck() != null) {
+      own = session.outstanding();
+      all = sample.outstanding();
+    } else if (part == Part.NETWORK || part == Part.STORAGE) {
       own = session.bytesPerSecond();
       all = sample.bytesPerSecond();
     } else {
@@ -179,6 +201,7 @@ final class ServerTrack {
     boolean known = !now.isBefore(knownSince.plus(rules.smoothing()));
     above = known && belief > hotAbove ? above + 1 : 0;
     below = known && belief < coldBelow ? below + 1 : 0;
+    isStuck &= belief > mean && hasWaits();
     switch (temperature) {
       case NORMAL -> {
         if (mayBegin && above >= rules.windows() && !isHeld(now)) {
@@ -214,7 +237,8 @@ final class ServerTrack {
     if (running.after.size() >= TRIAL_SAMPLES) {
       trial = null;
       double after = running.after.stream().mapToDouble(Double::doubleValue).average().orElse(0);
-      if (running.moves < TRIAL_MOVES || running.expected < running.noise) {
+      // Sessions leave an impaired server for their own sake, even if its pressure stays.
+      if (running.moves < TRIAL_MOVES || running.expected < running.noise || isImpaired()) {
         return;
       }
       if (running.before - after < HELPED * running.expected) {
@@ -229,12 +253,14 @@ final class ServerTrack {
   }
 
   private void hold(Instant now) {
+    isStuck = hasWaits();
     heldUntil = now.plus(rules.hold().multipliedBy(holds));
   }
 
   /** Skips the server for some windows, because no move from it is worth its cost now. */
   void rest(Instant now) {
     restsUntil = now.plus(REST);
+    isStuck = hasWaits();
   }
 
   boolean isResting(Instant now) {
@@ -262,12 +288,37 @@ final class ServerTrack {
     }
     running.expected += pressure / mean;
     running.moves++;
+    isStuck = false;
     belief = Math.max(0, belief - pressure);
   }
 
   /** Records that a session is coming to this server. A negative value cancels an earlier call. */
   void takes(double pressure) {
     belief = Math.max(0, belief + pressure);
+  }
+
+  /** Whether the largest part of the server's pressure is a wait, which has no upper limit. */
+  boolean hasWaits() {
+    return load.pressure().largest().bottleneck() != null;
+  }
+
+  boolean isImpaired() {
+    return load.impairment() != null;
+  }
+
+  /** Whether the server's clients wait, and moves can't change that. */
+  boolean isStuck() {
+    return isStuck;
+  }
+
+  /** The average number of commands that the server's hosts wait for. */
+  double outstanding() {
+    return outstanding;
+  }
+
+  /** The pressure that one outstanding command causes here; above 0. */
+  double pressurePerCommand() {
+    return Math.max(LEAST, pressure) / Math.max(LEAST, outstanding);
   }
 
   ServerLoad load() {

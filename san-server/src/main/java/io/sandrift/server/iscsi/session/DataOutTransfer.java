@@ -119,7 +119,7 @@ final class DataOutTransfer {
   /** Frees the room of open R2Ts, and discards the sink unless it has answered. */
   void close() {
     session.flow().giveBack(awaited);
-    awaited = 0;
+    await(-awaited);
     if (!hasResponse) {
       execution.sink().discard();
     }
@@ -129,6 +129,11 @@ final class DataOutTransfer {
   int sentPdus() {
     return r2tSn;
   }
+
+  private void await(long bytes) {
+ awaited += bytes;
+ session.counters().addAwaited(bytes);
+}
 
   private long firstBurst() {
     return Math.min(session.parameters().firstBurstLength(), task.command.dataOutLength());
@@ -140,7 +145,7 @@ final class DataOutTransfer {
   private void accept(ByteBuf data, boolean isAskedFor) {
     int length = data.readableBytes();
     if (isAskedFor) {
-      awaited -= length;
+      await(-length);
     }
     long offset = received;
     received += length;
@@ -198,7 +203,7 @@ final class DataOutTransfer {
         break;
       }
       session.flow().take(length);
-      awaited += length;
+      await(length);
       int tag = session.nextTargetTransferTag();
       session
           .transmitter()

@@ -90,6 +90,7 @@ public final class Session {
 
   private final TaskManagement management = new TaskManagement(this, tasks);
   private final SessionCounters counters;
+  private final AnswerEcho echo;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final long sinceMillis = System.currentTimeMillis();
 
@@ -129,6 +130,7 @@ public final class Session {
     this.text = text;
     this.owner = owner;
     this.counters = new SessionCounters(owner.meter());
+    this.echo = new AnswerEcho(lastHeardNanos);
     this.statSn = statSn;
     this.window = new CommandWindow(expCmdSn, limits.commands());
     Digests digests = new Digests(parameters.headerDigest(), parameters.dataDigest());
@@ -211,6 +213,10 @@ public final class Session {
   public SessionCounters counters() {
     return counters;
   }
+
+  public AnswerEcho echo() {
+ return echo;
+}
 
   public Channel channel() {
     return channel;
@@ -488,8 +494,9 @@ public final class Session {
   int takeStatSn(Task task) {
     tasks.remove(task);
     updateWindow();
-    counters.countEnded(
-        CommandKind.of(task.command.operationCode()), clock.nanoTime() - task.beganNanos);
+    long now = clock.nanoTime();
+    counters.countEnded(CommandKind.of(task.command.operationCode()), now - task.beganNanos);
+    echo.answered(statSn, now);
     return statSn++;
   }
 
@@ -526,6 +533,9 @@ public final class Session {
   /** Sends the response that ends the task. */
   void finish(Task task, Response response, Residual residual, int expDataSn) {
     forgetHeld(task);
+    if (response.isStorageFailure()) {
+ counters.countFailure();
+}
     send(task, response, residual, expDataSn, takeStatSn(task));
     ended(task);
   }
@@ -625,6 +635,7 @@ public final class Session {
     // Answers that the host had not seen when it sent this command were still in its queue.
     int unseen = Math.min(limits.commands(), Math.max(0, statSn - pdu.expStatSn()));
     counters.countCommand(1 + tasks.size() + unseen);
+    echo.commanded(pdu.expStatSn(), lastHeardNanos);
     if (tasks.get(pdu.initiatorTaskTag()) != null) {
       updateWindow();
       reject(Reject.TASK_IN_PROGRESS, pdu);

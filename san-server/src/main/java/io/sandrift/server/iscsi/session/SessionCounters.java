@@ -15,6 +15,8 @@ public final class SessionCounters {
   private final LongAdder bytesWritten = new LongAdder();
   private final AtomicLong heldNanos = new AtomicLong();
   private final AtomicLong hostDepths = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong awaitedBytes = new AtomicLong();
   private final AtomicInteger underWay = new AtomicInteger();
 
   /**
@@ -65,6 +67,24 @@ public final class SessionCounters {
   /** The sum, over all commands, of how many the host had under way when it sent each. */
   public long hostDepths() {
     return hostDepths.get();
+  }
+
+  /** Commands that the storage has failed; those that the host got wrong don't count. */
+  public long failures() {
+    return failures.get();
+  }
+
+  /** Bytes that R2Ts have asked for, and that the host hasn't sent yet. */
+  public long awaitedBytes() {
+    return awaitedBytes.get();
+  }
+
+  void countFailure() {
+    failures.lazySet(failures.getPlain() + 1);
+  }
+
+  void addAwaited(long bytes) {
+    awaitedBytes.lazySet(awaitedBytes.getPlain() + bytes);
   }
 
   void countCommand(int hostDepth) {

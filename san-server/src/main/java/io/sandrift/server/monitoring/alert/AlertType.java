@@ -23,6 +23,7 @@ public enum AlertType {
   STORE_FULL("StoreFull", "critical", Duration.ZERO),
   SATURATED("Saturated", "warning", Duration.ofMinutes(10)),
   LATENCY_HIGH("LatencyHigh", "warning", Duration.ofMinutes(10)),
+  SERVER_IMPAIRED("ServerImpaired", "warning", Duration.ofSeconds(20)),
   FLUSH_SLOW("FlushSlow", "warning", Duration.ofMinutes(10)),
 
   DISK_RESTORED("DiskRestored", "warning", Duration.ZERO),

@@ -1,11 +1,13 @@
 package io.sandrift.server.monitoring.alert;
 
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds problems in a server's load, by the thresholds of the Prometheus rules. Pure. */
+/** Finds problems in a server's load, mostly by the thresholds of the Prometheus rules. Pure. */
 public final class LoadFindings {
   private static final double MOST_PRESSURE = 0.9;
   private static final double MOST_P99_MILLIS = 100;
@@ -19,7 +21,10 @@ public final class LoadFindings {
     if (sample == null) {
       return findings;
     }
-    if (load.pressure().value() > MOST_PRESSURE) {
+    Impairment impairment = load.impairment();
+    if (impairment != null) {
+      findings.add(new Finding(AlertType.SERVER_IMPAIRED, describe(load.server(), impairment)));
+    } else if (load.pressure().value() > MOST_PRESSURE) {
       findings.add(
           new Finding(
               AlertType.SATURATED,
@@ -42,5 +47,25 @@ public final class LoadFindings {
                   .formatted(sample.flushMillis(), load.server())));
     }
     return findings;
+  }
+
+  /** Says what is wrong with an impaired server, and what to do. */
+  public static String describe(ServerId server, Impairment impairment) {
+    return switch (impairment.cause()) {
+      case LINK ->
+          "the link of server %s to its hosts is full at %.0f %% of the usual throughput; check its cable and switch port (ethtool, iperf3)"
+              .formatted(server, 100 * impairment.capacity());
+      case PEERS ->
+          "the link of server %s to the other servers is slow or loses packets; check its cable and switch port (ping, ethtool)"
+              .formatted(server);
+      case DISK ->
+          "the disk of server %s is much slower than those of the others; check it (iostat -x, smartctl)"
+              .formatted(server);
+      case PROCESSOR ->
+          "server %s waits for its processors much longer than the others; look for other programs there (top)"
+              .formatted(server);
+      case ERRORS ->
+          "server %s answers commands with errors; check its disk and its log".formatted(server);
+    };
   }
 }

@@ -14,7 +14,7 @@ public enum Cause {
   REBUILD,
   /** A server's disk. */
   DISK,
-  /** The network between two servers. */
+  /** The network between two servers, or between a server and its hosts. */
   NETWORK,
   /** A server is short of processor time. */
   PROCESSOR,

@@ -119,6 +119,23 @@ record CauseTexts(String volume, Limits limits, Traffic traffic) {
         "Check that link for errors, its speed and other traffic (ping, ethtool, iperf3).");
   }
 
+  CauseShare hostLink(String server, Observation.HostLink link) {
+    return new CauseShare(
+        Cause.NETWORK,
+        1,
+        server,
+        "Commands wait %s on the link between %s and its hosts, which carries %s Mbit/s%s."
+            .formatted(
+                millis(link.meanSeconds()),
+                server,
+                Math.round(8 * link.bytesPerSecond() / 1e6),
+                link.isImpaired() ? ", much less than it should" : ""),
+        link.isImpaired()
+            ? "Check that server's cable and switch port (ethtool, iperf3)."
+            : "If that is all that the server's or the host's link carries, use faster links"
+                + " or more servers. If not, check them (ethtool, iperf3).");
+  }
+
   CauseShare processor(Observation server) {
     return new CauseShare(
         Cause.PROCESSOR,

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.diagnosis;
 
+import java.util.Objects;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.Observation.Link;
 import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * Divides a volume's time among the causes. The shares are estimates.
  *
  * <ol>
- *   <li>Measured waits come first: the limit, disks, round trips between servers.
+ *   <li>Measured waits come first: the limit, links to hosts, disks, round trips between servers.
  *   <li>Of the rest, the servers get the time in which the busiest thread on the I/O path ran or
  *       waited for a processor. Latency doesn't show that time, because a busy thread's commands
  *       queue in the socket.
@@ -73,10 +74,12 @@ public final class Diagnosis {
     }
     // With less than one command in flight on average, the volume is idle for the rest of
     // the time.
-    double whole = Math.max(1, traffic.heldSeconds() + traffic.busySeconds());
+    double onLinks = servers.stream().mapToDouble(Diagnosis::onHostLink).sum();
+    double whole = Math.max(1, traffic.heldSeconds() + traffic.busySeconds() + onLinks);
     add(words.limit(), traffic.heldSeconds() / whole);
     double waits = addWaits(whole);
-    double left = 1 - (traffic.heldSeconds() + waits) / whole;
+    addHostLinks(onLinks / whole);
+    double left = 1 - (traffic.heldSeconds() + waits + onLinks) / whole;
     left -= addProcessing(left, (traffic.busySeconds() - waits) / whole);
     add(words.host(), left);
     return ranked();
@@ -95,6 +98,27 @@ public final class Diagnosis {
       }
     }
     return traffic.commands() == 0 ? Optional.of(words.standstill()) : Optional.empty();
+  }
+
+  private static double onHostLink(Observation server) {
+    Observation.HostLink link = server.hostLink();
+    return link == null || link.meanSeconds() <= HEALTHY_TRIP_SECONDS ? 0 : link.waiting();
+  }
+
+  /**
+   * Divides the time on the links to hosts. An impaired link also gets the time on the other links,
+   * which carry the clients that were moved away from it.
+   */
+  private void addHostLinks(double share) {
+    List<Observation> waiting = servers.stream().filter(each -> onHostLink(each) > 0).toList();
+    List<Observation> impaired =
+        waiting.stream().filter(each -> Objects.requireNonNull(each.hostLink()).isImpaired()).toList();
+    List<Observation> blamed = impaired.isEmpty() ? waiting : impaired;
+    double sum = blamed.stream().mapToDouble(Diagnosis::onHostLink).sum();
+    for (Observation server : blamed) {
+      Observation.HostLink link = Objects.requireNonNull(server.hostLink());
+      add(words.hostLink(server.server(), link), share * link.waiting() / sum);
+    }
   }
 
   /** Returns the commands' time that went to disks and networks. */

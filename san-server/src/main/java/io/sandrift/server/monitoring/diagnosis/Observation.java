@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.diagnosis;
 
+import org.jspecify.annotations.Nullable;
 import io.sandrift.server.iscsi.qos.Traffic;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param traffic the traffic of those sessions
  * @param links the links to the servers that this server needs for the volume
  * @param work this server's work, by origin
+ * @param hostLink null from a server that is too old to measure it
  */
 public record Observation(
     String server,
@@ -22,7 +24,18 @@ public record Observation(
     Disk disk,
     List<Link> links,
     Processor processor,
-    Usage work) {
+    Usage work, @Nullable HostLink hostLink) {
+
+  /**
+   * The network between this server and the volume's hosts.
+   *
+   * @param waiting the mean number of the volume's commands that wait there
+   * @param meanSeconds how long one of them waits
+   * @param bytesPerSecond what the server moves over it in the busier direction, for all volumes
+   * @param isImpaired whether it is known to be slower than it should be
+   */
+  public record HostLink(
+      double waiting, double meanSeconds, double bytesPerSecond, boolean isImpaired) {}
 
   /**
    * The use of a resource by origin, in any one unit.

@@ -1,5 +1,8 @@
 package io.sandrift.server.monitoring.diagnosis;
 
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
+import io.sandrift.load.sample.SessionLoad;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
@@ -90,7 +93,26 @@ final class VolumeWatch {
         disk(threads, seconds),
         links(own, seconds),
         processor(threads, done, seconds),
-        usage(work(done, session -> true, 1), work(store.copies)));
+        usage(work(done, session -> true, 1), work(store.copies)),
+ server.sample().map(sample -> hostLink(sample, own)).orElse(null));
+  }
+
+  private static Observation.HostLink hostLink(Sample sample, List<Session> own) {
+    Set<String> ids = own.stream().map(each -> each.identity().id()).collect(Collectors.toSet());
+    double waiting = 0;
+    double commands = 0;
+    for (SessionLoad session : sample.clients()) {
+      if (ids.contains(session.session())) {
+        waiting += session.outstanding() - session.queue();
+        commands += session.operationsPerSecond();
+      }
+    }
+    Impairment impairment = sample.knownWaits().impairment();
+    return new Observation.HostLink(
+        waiting,
+        commands <= 0 ? 0 : waiting / commands,
+        Math.max(sample.readBytesPerSecond(), sample.writtenBytesPerSecond()),
+        impairment != null && impairment.cause() == Bottleneck.LINK);
   }
 
   private Disk disk(Map<String, ThreadTimes> threads, double seconds) {

@@ -1,5 +1,7 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.server.monitoring.waits.Probes;
+import io.sandrift.load.sample.Sample;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.util.List;
@@ -31,5 +33,15 @@ public interface MeasuredServer {
   /** The sum of the minimums of the volumes that have sessions here. */
   default long guaranteedIops() {
     return 0;
+  }
+
+  /** The probes of this server's waits; asked for once. */
+  default Probes probes() {
+    return Probes.NONE;
+  }
+
+  /** The last samples of the other servers that are alive. */
+  default List<Sample> otherServers() {
+    return List.of();
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.load.membership.ServerId;
 import java.time.Instant;
 import java.util.Map;
@@ -27,7 +28,7 @@ public record MeasuredSession(
     long bytes,
     long busyNanos,
     int underWay,
-    Map<ServerId, Long> operationsByOwner) {
+    Map<ServerId, Long> operationsByOwner, ConnectionCounts connection) {
 
   public MeasuredSession {
     operationsByOwner = Map.copyOf(operationsByOwner);

@@ -1,5 +1,10 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.server.monitoring.waits.WaitSampler;
+import io.sandrift.load.sample.Waits;
+import io.sandrift.load.pressure.TypicalServer;
+import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.pressure.Impairments;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.Sampler;
 import io.sandrift.load.pressure.Learned;
@@ -30,16 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerSampler implements Sampler {
 
-  /** A sample lists only the heaviest resources and sessions. */
+  /** A sample lists only the heaviest resources. */
   private static final int MAX_RESOURCES = 64;
-
-  private static final int MAX_CLIENTS = 256;
-
-  private static final Comparator<SessionLoad> BUSIEST_FIRST =
-      Comparator.comparingDouble(SessionLoad::queue)
-          .thenComparingDouble(SessionLoad::operationsPerSecond)
-          .reversed()
-          .thenComparing(SessionLoad::session);
 
   /** Delay after which the operating system has started its own write-back. */
   private static final Duration WRITE_BACK = Duration.ofSeconds(30);
@@ -48,7 +45,7 @@ public final class ServerSampler implements Sampler {
    * The weight of a new window in a sample's smoothed values. Values that drive decisions must not
    * jump.
    */
-  private static final double SMOOTHING = 0.4;
+  static final double SMOOTHING = 0.4;
 
   /** Number of windows without a command after which all smoothed session figures have decayed. */
   static final int QUIET_WINDOWS = 30;
@@ -64,17 +61,19 @@ public final class ServerSampler implements Sampler {
   private final Clock clock;
   private final Machine machine = new Machine();
   private final long networkBits;
+  private final SessionSampler sessions = new SessionSampler();
+  private final WaitSampler waits;
+  private final Impairments impairments;
 
   private Learned learned = Learned.NOTHING;
   private long sequence;
   private Totals totals;
-  private Map<String, MeasuredSession> sessions = new HashMap<>();
   private Map<String, MeasuredResource> resources = new HashMap<>();
-  private Map<String, SessionLoad> sessionLoads = new HashMap<>();
   private Map<String, ResourceLoad> resourceLoads = new HashMap<>();
   private final Deque<Growth> dirtyGrowth = new ArrayDeque<>();
   private final Deque<Double> tails = new ArrayDeque<>();
   private double inFlight;
+  private double heldByHosts;
   private long sessionsVersion;
   private long quietWindows;
   private Commands lastCommands = new Commands(0, 0, 0, List.of());
@@ -110,6 +109,8 @@ public final class ServerSampler implements Sampler {
     this.commands = commands;
     this.options = options;
     this.clock = clock;
+    this.waits = new WaitSampler(server.probes());
+    this.impairments = new Impairments(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
     this.networkBits =
         options.networkBitsPerSecond() > 0
             ? options.networkBitsPerSecond()
@@ -133,14 +134,26 @@ public final class ServerSampler implements Sampler {
     quietWindows =
         version == sessionsVersion && now.busyNanos() == before.busyNanos() ? quietWindows + 1 : 0;
     sessionsVersion = version;
-    if (quietWindows <= QUIET_WINDOWS) {
+    TypicalServer typical = TypicalServer.of(server.otherServers(), PressureFormula.DEFAULT);
+    learned = learned.assuming(typical.knee());
+    boolean isQuiet = quietWindows > QUIET_WINDOWS;
+    if (!isQuiet) {
       lastCommands = measureCommands(before, now, seconds, cpu);
     }
     long flushes = now.store().flushes() - before.store().flushes();
     double read = (now.bytesRead() - before.bytesRead()) / seconds;
     double written = (now.bytesWritten() - before.bytesWritten()) / seconds;
     StoreUsage usage = server.storeUsage();
-    Sample sample =
+    List<ResourceLoad> partitions = resourceLoads(seconds);
+    Waits waited =
+        waits.sample(
+            new WaitSampler.Activity(
+                isQuiet ? List.of() : sessions.all(),
+                heldByHosts,
+                sessions.failures(),
+                partitions.stream().mapToDouble(ResourceLoad::operationsPerSecond).sum()),
+            impairments.current());
+    Sample measured =
         new Sample(
             self,
             ++sequence,
@@ -170,9 +183,10 @@ public final class ServerSampler implements Sampler {
             Math.min(1, (now.gcMillis() - before.gcMillis()) / 1000.0 / seconds),
             usage.allocated(),
             usage.capacity(),
-            resourceLoads(seconds),
+            partitions,
             lastCommands.clients(),
-            server.guaranteedIops());
+            server.guaranteedIops(), waited);
+    Sample sample = measured.with(waited.with(impairments.after(measured, typical)));
     last = sample;
     return sample;
   }
@@ -183,6 +197,9 @@ public final class ServerSampler implements Sampler {
     long operations = now.reads() - before.reads() + now.writes() - before.writes();
     double depth = depth(now.busyNanos() - before.busyNanos(), operations, underWay, seconds);
     inFlight += SMOOTHING * (depth - inFlight);
+    sessions.turn(present, seconds);
+    double held = Math.min(depth, sessions.heldByHosts());
+    heldByHosts = smooth(heldByHosts, held);
     if (underWay > 0) {
       quietWindows = 0;
     }
@@ -192,16 +209,18 @@ public final class ServerSampler implements Sampler {
     if (operations > 0) {
       p50 = times.getValueAtPercentile(50) / NANOS_PER_MICRO;
       p99 = times.getValueAtPercentile(99) / NANOS_PER_MICRO;
-      learned = learned.after(depth, operations, p50, p99, machine.cpuInUse() - cpu);
+      double othersCpu = machine.cpuInUse() - cpu;
+      // Commands that wait for a host say nothing about this server's speed.
+      learned = held >= 1 ? learned : learned.after(depth, operations, p50, p99, othersCpu);
     }
-    return new Commands(present.size(), p50, tail(p99), sessionLoads(present, seconds));
+    return new Commands(present.size(), p50, tail(p99), sessions.busiest());
   }
 
   /**
    * The mean number of commands in flight, by Little's law. If no command completed, the stuck
    * commands are counted instead.
    */
-  private static double depth(long busyNanos, long operations, int underWay, double seconds) {
+  static double depth(long busyNanos, long operations, int underWay, double seconds) {
     double mean = busyNanos / NANOS_PER_SECOND / seconds;
     return operations == 0 ? Math.max(mean, underWay) : mean;
   }
@@ -267,82 +286,6 @@ public final class ServerSampler implements Sampler {
                 .thenComparing(ResourceLoad::resource))
         .limit(MAX_RESOURCES)
         .toList();
-  }
-
-  private List<SessionLoad> sessionLoads(List<MeasuredSession> present, double seconds) {
-    Map<String, MeasuredSession> seen = new HashMap<>();
-    Map<String, SessionLoad> loads = new HashMap<>();
-    for (MeasuredSession now : present) {
-      seen.put(now.session(), now);
-      loads.put(now.session(), load(now, sessions.get(now.session()), seconds));
-    }
-    sessions = seen;
-    sessionLoads = loads;
-    return busiest(loads.values());
-  }
-
-  /** Returns the busiest sessions without sorting all sessions, which may be thousands. */
-  private static List<SessionLoad> busiest(Collection<SessionLoad> all) {
-    NavigableSet<SessionLoad> kept = new TreeSet<>(BUSIEST_FIRST);
-    for (SessionLoad load : all) {
-      if (kept.size() < MAX_CLIENTS) {
-        kept.add(load);
-      } else if (BUSIEST_FIRST.compare(load, kept.last()) < 0) {
-        kept.pollLast();
-        kept.add(load);
-      }
-    }
-    return List.copyOf(kept);
-  }
-
-  private SessionLoad load(MeasuredSession now, @Nullable MeasuredSession before, double seconds) {
-    if (before == null || !before.since().equals(now.since())) {
-      return new SessionLoad(
-          now.session(), now.client(), now.service(), now.since(), 0, 0, 0, Map.of());
-    }
-    SessionLoad earlier = sessionLoads.get(now.session());
-    long ended = now.operations() - before.operations();
-    double ops = rate(ended, seconds);
-    double bytes = rate(now.bytes() - before.bytes(), seconds);
-    double queue = depth(now.busyNanos() - before.busyNanos(), ended, now.underWay(), seconds);
-    return new SessionLoad(
-        now.session(),
-        now.client(),
-        now.service(),
-        now.since(),
-        smooth(earlier == null ? ops : earlier.operationsPerSecond(), ops),
-        smooth(earlier == null ? bytes : earlier.bytesPerSecond(), bytes),
-        smooth(earlier == null ? queue : earlier.queue(), queue),
-        locality(now, before, earlier == null ? Map.of() : earlier.locality()));
-  }
-
-  /**
-   * Each primary's share of the window's requests; the previous shares if there were no requests.
-   */
-  private static Map<ServerId, Double> locality(
-      MeasuredSession now, MeasuredSession before, Map<ServerId, Double> earlier) {
-    if (now.operations() == before.operations() && now.underWay() == 0) {
-      return earlier;
-    }
-    Map<ServerId, Long> grown = new HashMap<>();
-    now.operationsByOwner()
-        .forEach(
-            (owner, count) ->
-                grown.put(
-                    owner,
-                    Math.max(0, count - before.operationsByOwner().getOrDefault(owner, 0L))));
-    long all = grown.values().stream().mapToLong(Long::longValue).sum();
-    if (all == 0) {
-      return earlier;
-    }
-    Map<ServerId, Double> shares = new HashMap<>();
-    grown.forEach(
-        (owner, count) -> {
-          if (count > 0) {
-            shares.put(owner, (double) count / all);
-          }
-        });
-    return shares;
   }
 
   private Totals totals(long nanos) {

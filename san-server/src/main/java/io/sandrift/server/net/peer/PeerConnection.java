@@ -1,5 +1,7 @@
 package io.sandrift.server.net.peer;
 
+import java.util.function.LongConsumer;
+import java.util.concurrent.atomic.LongAdder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -63,6 +65,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private final PeerFrameDecoder decoder;
   private final FrameSender sender;
   private final PendingRequests underWay;
+  private final LongAdder failures;
   private final List<Consumer<Boolean>> waiting = new ArrayList<>();
 
   private final HelloFrame hello;
@@ -75,13 +78,18 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   private long suspectedUntil = lastHeardNanos;
   private boolean isPingUnderWay;
 
+  /** Whether a block request was sent since the last probe. */
+  private boolean isUsed;
+
   private String reason = "";
 
   /**
    * @param lane of {@link Lanes}; empty for none
+   * @param failures counts the requests that the peer's disk fails
    */
   PeerConnection(
-      ServerId peer, String lane, Handshake handshake, PeerLimits limits, Channel channel) {
+      ServerId peer, String lane, Handshake handshake, PeerLimits limits, Channel channel, LongAdder failures) {
+ this.failures = failures;
     this.peer = peer;
     this.handshake = handshake;
     this.limits = limits;
@@ -206,6 +214,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       request.end(IoStatus.UNAVAILABLE);
       return;
     }
+    isUsed = true;
     int id = enter(io);
     int out = request.bytesOut();
     sender.send(
@@ -226,6 +235,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   void call(String topic, ByteBuf request, PendingCall.Listener listener) {
     int id = enter(new PendingCall(listener));
     sender.send(new CallFrame(id, topic, request));
+  }
+
+  /** Times a ping behind the block requests, if there were any since the last probe. */
+  void probe(LongConsumer roundTripNanos) {
+    if (isUsed && isOpen()) {
+      isUsed = false;
+      sender.send(new PingFrame(enter(new PendingProbe(System.nanoTime(), roundTripNanos))));
+    }
   }
 
   private int enter(PendingRequest request) {
@@ -299,6 +316,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       answer.release();
       isPingUnderWay = false;
     } else {
+      if (answer.status() == IoStatus.MEDIUM_ERROR) {
+ failures.increment();
+}
       request.answered(answer);
     }
   }

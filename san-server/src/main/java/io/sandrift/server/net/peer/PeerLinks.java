@@ -1,5 +1,8 @@
 package io.sandrift.server.net.peer;
 
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+import java.util.concurrent.atomic.LongAdder;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -42,6 +45,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Function<ServerId, Optional<InetSocketAddress>> addresses;
   private final PeerAddressResolver names = new PeerAddressResolver();
   private final Map<Way, OfLoop> loops = new ConcurrentHashMap<>();
+  private final LongAdder failures = new LongAdder();
   private volatile boolean isClosed;
 
   /**
@@ -100,6 +104,23 @@ public final class PeerLinks implements AutoCloseable {
   /** Shortens the timeout of block requests to a server that was removed from a replica set. */
   public void suspect(ServerId peer) {
     onEachLoop(its -> its.suspect(peer));
+  }
+
+  /**
+   * Pings over each connection that has carried block requests since the last call.
+   *
+   * @param listener gets each peer and round trip in nanoseconds, on the event loops
+   */
+  public void probe(ObjLongConsumer<ServerId> listener) {
+    onEachLoop(
+        its ->
+            List.copyOf(its.connections.entrySet())
+                .forEach(to -> to.getValue().probe(nanos -> listener.accept(to.getKey(), nanos))));
+  }
+
+  /** How many requests the peers' disks have failed so far. */
+  public long failedRequests() {
+    return failures.sum();
   }
 
   /** Closes all connections, and opens no new ones. */
@@ -211,7 +232,7 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {
-      PeerConnection connection = new PeerConnection(peer, lane, handshake, limits, channel);
+      PeerConnection connection = new PeerConnection(peer, lane, handshake, limits, channel, failures);
       if (security.connecting() != null) {
         SslHandler tls = security.connecting().newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(limits.connectTimeout().toMillis());

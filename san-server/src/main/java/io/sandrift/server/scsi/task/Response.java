@@ -22,4 +22,16 @@ public record Response(ScsiStatus status, byte[] sense) {
   public boolean isSuccess() {
     return status == ScsiStatus.GOOD || status == ScsiStatus.CONDITION_MET;
   }
+
+  /** Whether the storage failed the command, as opposed to refusing it or reporting a change. */
+  public boolean isStorageFailure() {
+    if (sense.length < 3) {
+      return false;
+    }
+    boolean isDescriptorFormat = (sense[0] & 0x7f) >= 0x72;
+    int key = sense[isDescriptorFormat ? 1 : 2] & 0x0f;
+    return key == SenseKey.NOT_READY.wireValue()
+        || key == SenseKey.MEDIUM_ERROR.wireValue()
+        || key == SenseKey.ABORTED_COMMAND.wireValue();
+  }
 }

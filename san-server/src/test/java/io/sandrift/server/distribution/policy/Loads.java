@@ -149,7 +149,7 @@ final class Loads {
             1L << 40,
             List.of(),
             clients,
-            guaranteed);
+            guaranteed, null);
     return new ServerLoad(
         server,
         liveness,

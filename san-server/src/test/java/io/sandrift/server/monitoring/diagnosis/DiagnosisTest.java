@@ -36,6 +36,15 @@ class DiagnosisTest {
   private Usage threadWork = ALONE;
   private Usage serverWork = ALONE;
   private Link link = new Link("b", 500, 0.0002, true, 0);
+  private Observation.HostLink hostLink;
+
+  @Test
+  void aLinkOnWhichCommandsWaitIsBlamedAndNotTheHost() {
+    hostLink = new Observation.HostLink(3.95, 0.1, 2.5e6, true);
+
+    assertMain(Cause.NETWORK, "a", 0.99);
+    assertThat(main(Limits.NONE).summary()).contains("link between a and its hosts", "20 Mbit/s");
+  }
 
   @Test
   void theVolumesOwnLimitIsBlamed() {
@@ -205,7 +214,7 @@ class DiagnosisTest {
             new Disk(disk, 0.004, 8, storeComputing),
             List.of(link),
             new Processor(running, waiting, threadWork, 0.1),
-            serverWork);
+            serverWork, hostLink);
     return Diagnosis.of("db", limits, List.of(seen)).get(0);
   }
 }

@@ -1,5 +1,6 @@
 package io.sandrift.server.monitoring.metrics;
 
+import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -146,7 +147,7 @@ class ServerSamplerTest {
 
   private static MeasuredSession session(String id, long operations, Map<ServerId, Long> owners) {
     return new MeasuredSession(
-        id, "iqn.host", "gold", NOON, operations, operations * 4096, operations * 1000, 0, owners);
+        id, "iqn.host", "gold", NOON, operations, operations * 4096, operations * 1000, 0, owners, ConnectionCounts.NONE);
   }
 
   private static final class FakeServer implements MeasuredServer {

@@ -1,5 +1,6 @@
 package io.sandrift.server.net.peer;
 
+import java.util.concurrent.atomic.LongAdder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -47,7 +48,7 @@ class PeerConnectionTest {
   private final Holding holding = new Holding();
   private final EmbeddedChannel channel = new EmbeddedChannel(holding);
   private final PeerConnection connection =
-      new PeerConnection(PEER, "", new Handshake(SELF, SECRET, PeerVersions.OURS), LIMITS, channel);
+      new PeerConnection(PEER, "", new Handshake(SELF, SECRET, PeerVersions.OURS), LIMITS, channel, new LongAdder());
   private final List<IoStatus> ends = new ArrayList<>();
 
   @BeforeEach

@@ -1,5 +1,6 @@
 package io.sandrift.server.net.peer;
 
+import java.util.concurrent.atomic.LongAdder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -140,7 +141,7 @@ class VersionOneTest {
             "calls",
             new Handshake(ASKING, SECRET, PeerVersions.OURS, () -> nonce(0)),
             PeerLimits.DEFAULT,
-            channel);
+            channel, new LongAdder());
     channel.pipeline().addLast(connection.decoder(), connection);
     channel.pipeline().fireChannelActive();
     List<String> said = new ArrayList<>();

@@ -1,0 +1,170 @@
+package io.sandrift.load.pressure;
+
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
+import io.sandrift.load.sample.Sample;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether one server serves worse than the others, and remembers it. Confined to one
+ * thread.
+ *
+ * <p>Waiting alone is no impairment, because a healthy server under too much load makes clients
+ * wait too. A server is impaired if they wait at work that a typical server handles well.
+ *
+ * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the
+ * server has done more than it could then, or until it expires. One that returns stays longer.
+ */
+public final class Impairments {
+
+  /** Windows in a row that must show the same impairment. */
+  static final int WINDOWS = 5;
+
+  static final Duration MEMORY = Duration.ofMinutes(15);
+  private static final Duration LONGEST_MEMORY = Duration.ofHours(2);
+
+  /** A short burst of another program, or the compiler after a start, soon passes. */
+  static final Duration FIRST_PROCESSOR_MEMORY = Duration.ofMinutes(1);
+
+  /** A disk keeps its requests when sessions leave, so its state needs no memory. */
+  private static final Duration DISK_MEMORY = Duration.ofSeconds(10);
+
+  /** A full link is slow if it carries less than this share of what it should. */
+  private static final double SLOW_LINK = 0.6;
+
+  /** A typical server handles its work well if its pressure is below this share of ours. */
+  private static final double WELL = 0.25;
+
+  /** Work counts as equal down to this share, and as more from its inverse on. */
+  private static final double SAME_WORK = 0.75;
+
+  private final PressureFormula formula;
+  private final double linkBytesPerSecond;
+
+  private @Nullable Bottleneck suspected;
+  private int windows;
+  private @Nullable Impairment found;
+
+  /** The work that the server did while it was impaired. */
+  private double work;
+
+  private Instant expires = Instant.EPOCH;
+  private Duration memory = Duration.ZERO;
+  private @Nullable Bottleneck expired;
+
+  /**
+   * @param linkBytesPerSecond what the administrator says the link carries; 0 if nothing was said
+   */
+  public Impairments(PressureFormula formula, double linkBytesPerSecond) {
+    this.formula = formula;
+    this.linkBytesPerSecond = linkBytesPerSecond;
+  }
+
+  /** The current finding; null if the server is healthy. */
+  public @Nullable Impairment current() {
+    return found;
+  }
+
+  /** Judges the server's next sample, and returns the current finding. */
+  public @Nullable Impairment after(Sample own, TypicalServer typical) {
+    Bottleneck shown = worst(own, typical);
+    windows = shown != null && shown == suspected ? windows + 1 : 1;
+    suspected = shown;
+    Impairment before = found;
+    if (shown != null && (windows >= WINDOWS || (before != null && before.cause() == shown))) {
+      confirm(shown, own, typical);
+    } else if (before != null && isRefuted(before, own)) {
+      found = null;
+      expired = null;
+    } else if (before != null && own.takenAt().isAfter(expires)) {
+      found = null;
+      expired = before.cause();
+    }
+    return found;
+  }
+
+  private @Nullable Bottleneck worst(Sample own, TypicalServer typical) {
+    Bottleneck worst = null;
+    double highest = 1;
+    for (Bottleneck cause : Bottleneck.values()) {
+      double pressure = formula.measured(own, cause);
+      if (pressure > highest && isWorseThanOthers(cause, own, typical)) {
+        worst = cause;
+        highest = pressure;
+      }
+    }
+    return worst;
+  }
+
+  private boolean isWorseThanOthers(Bottleneck cause, Sample own, TypicalServer typical) {
+    if (cause == Bottleneck.LINK) {
+      return work(cause, own) < SLOW_LINK * expectedWork(cause, typical);
+    }
+    double theirs = typical.pressure(cause);
+    return typical.work() > 0
+        && theirs < Math.min(1, WELL * formula.measured(own, cause))
+        && (cause == Bottleneck.ERRORS || typical.work() >= SAME_WORK * work(cause, own));
+  }
+
+  private void confirm(Bottleneck cause, Sample own, TypicalServer typical) {
+    Impairment before = found;
+    double pressure = formula.measured(own, cause);
+    double now = work(cause, own);
+    boolean isNew = before == null || before.cause() != cause;
+    if (isNew) {
+      memory = memoryFor(cause, own.takenAt());
+    }
+    expires = own.takenAt().plus(memory);
+    // While the last clients leave, the smoothed waits fade although nothing has improved.
+    if (before == null
+        || isNew
+        || cause == Bottleneck.DISK
+        || pressure >= before.pressure()
+        || now >= SAME_WORK * work) {
+      work = isNew || pressure >= 2 * (before == null ? 0 : before.pressure()) ? now : mean(now);
+      double capacity =
+          cause == Bottleneck.ERRORS ? 0 : Math.min(1, now / expectedWork(cause, typical));
+      found = new Impairment(cause, pressure, capacity);
+    }
+  }
+
+  private double mean(double now) {
+    return work + 0.2 * (now - work);
+  }
+
+  private Duration memoryFor(Bottleneck cause, Instant now) {
+    if (cause == Bottleneck.DISK) {
+      return DISK_MEMORY;
+    }
+    if (cause == expired && now.isBefore(expires.plus(MEMORY))) {
+      long doubled = Math.max(MEMORY.toSeconds(), 2 * memory.toSeconds());
+      return Duration.ofSeconds(Math.min(LONGEST_MEMORY.toSeconds(), doubled));
+    }
+    return cause == Bottleneck.PROCESSOR ? FIRST_PROCESSOR_MEMORY : MEMORY;
+  }
+
+  private boolean isRefuted(Impairment finding, Sample own) {
+    Bottleneck cause = finding.cause();
+    double pressure = formula.measured(own, cause);
+    if (cause == Bottleneck.ERRORS) {
+      return pressure < WELL && own.operationsPerSecond() >= Learned.MIN_OPERATIONS;
+    }
+    // One good window of a link may be a burst out of the buffers on the way.
+    return SAME_WORK * work(cause, own) > work
+        && (cause == Bottleneck.LINK ? SLOW_LINK * work(cause, own) > work : pressure < 1);
+  }
+
+  private double expectedWork(Bottleneck cause, TypicalServer typical) {
+    return cause == Bottleneck.LINK
+        ? Math.max(linkBytesPerSecond, typical.linkBytesPerSecond())
+        : typical.work();
+  }
+
+  private static double work(Bottleneck cause, Sample sample) {
+    return cause == Bottleneck.LINK
+        ? TypicalServer.linkBytesPerSecond(sample)
+        : TypicalServer.work(sample);
+  }
+}

@@ -1,0 +1,57 @@
+package io.sandrift.load.pressure;
+
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Sample;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The medians of some servers' samples, with which a server compares itself. All are 0 if there is
+ * no such server.
+ *
+ * @param knee of all servers; the other figures are of the servers that serve commands
+ * @param work commands per second, where large commands count as several
+ * @param linkBytesPerSecond in the busier direction
+ * @param pressures the measured pressure of each bottleneck
+ */
+public record TypicalServer(
+    double knee, double work, double linkBytesPerSecond, Map<Bottleneck, Double> pressures) {
+
+  /** Transferring this many bytes is about as much work as one command. */
+  private static final double BYTES_PER_COMMAND = 32 << 10;
+
+  public static TypicalServer of(Collection<Sample> samples, PressureFormula formula) {
+    List<Sample> busy = samples.stream().filter(sample -> work(sample) > 0).toList();
+    Map<Bottleneck, Double> pressures = new EnumMap<>(Bottleneck.class);
+    for (Bottleneck cause : Bottleneck.values()) {
+      pressures.put(cause, median(busy, sample -> formula.measured(sample, cause)));
+    }
+    return new TypicalServer(
+        median(samples, Sample::knee),
+        median(busy, TypicalServer::work),
+        median(busy, TypicalServer::linkBytesPerSecond),
+        pressures);
+  }
+
+  double pressure(Bottleneck cause) {
+    return pressures.getOrDefault(cause, 0.0);
+  }
+
+  static double work(Sample sample) {
+    return sample.operationsPerSecond() + sample.bytesPerSecond() / BYTES_PER_COMMAND;
+  }
+
+  static double linkBytesPerSecond(Sample sample) {
+    return Math.max(sample.readBytesPerSecond(), sample.writtenBytesPerSecond());
+  }
+
+  private static double median(Collection<Sample> samples, ToDoubleFunction<Sample> figure) {
+    double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
+    return sorted.length == 0
+        ? 0
+        : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+  }
+}

@@ -1,0 +1,42 @@
+package io.sandrift.load.sample;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server's clients wait for. Each time is the mean for one request, and counts less while
+ * fewer than one request waits on average.
+ *
+ * @param linkMillis in sockets and on the network between this server and its hosts
+ * @param peersMillis on the network to the other servers
+ * @param diskMillis for this server's disks
+ * @param processorMillis until an event loop runs
+ * @param failedShare the share of commands that this server fails, 0 to 1
+ * @param onLink the mean number of commands that wait on the link, which are not "in flight"
+ * @param heldByHosts how many of the commands in flight wait for their own connection
+ * @param impairment null unless the server serves worse than others
+ */
+public record Waits(
+    double linkMillis,
+    double peersMillis,
+    double diskMillis,
+    double processorMillis,
+    double failedShare,
+    double onLink,
+    double heldByHosts,
+    @Nullable Impairment impairment) {
+
+  /** Nothing waits. */
+  public static final Waits NONE = new Waits(0, 0, 0, 0, 0, 0, 0, null);
+
+  public Waits with(@Nullable Impairment found) {
+    return new Waits(
+        linkMillis,
+        peersMillis,
+        diskMillis,
+        processorMillis,
+        failedShare,
+        onLink,
+        heldByHosts,
+        found);
+  }
+}

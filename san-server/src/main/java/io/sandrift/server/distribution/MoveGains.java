@@ -1,0 +1,39 @@
+package io.sandrift.server.distribution;
+
+import io.sandrift.load.task.Worker;
+import io.sandrift.server.distribution.policy.MoveCheck;
+import io.sandrift.server.distribution.policy.MoveGain;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Adds to the log what each move away from this server gained, whoever asked for the move. Confined
+ * to distribution's thread.
+ */
+final class MoveGains {
+
+  private static final Duration WINDOW = Duration.ofSeconds(1);
+
+  private final DistributionEnvironment environment;
+  private final AssignmentLog log;
+  private final Worker thread;
+  private final Clock clock;
+
+  MoveGains(DistributionEnvironment environment, AssignmentLog log, Worker thread, Clock clock) {
+    this.environment = environment;
+    this.log = log;
+    this.thread = thread;
+    this.clock = clock;
+  }
+
+  /** Follows a session that has arrived, and completes its move's entry when the gain is known. */
+  void follow(Assignment entry, MoveCheck check) {
+    Optional<MoveGain> gain = check.observe(environment.load());
+    if (gain.isPresent()) {
+      log.renumber(entry, gain.get().addedTo(entry.numbers()));
+    } else if (!check.isOverdue(clock.instant())) {
+      thread.after(WINDOW, () -> follow(entry, check));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.sandrift.server.distribution.policy;
+
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.view.SystemLoad;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Says which moves the earlier ones rule out. A moved session stays for a while. After a move that
+ * hurt, its session avoids that destination for a day, and no other session takes the same way for
+ * a time that doubles with each further harm.
+ */
+final class MoveHistory {
+
+  /** How long a session isn't moved again after a failed move. */
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
+  /** A session may leave an impaired server this soon after it was moved there. */
+  private static final Duration ESCAPE = Duration.ofSeconds(15);
+
+  private static final Duration AVOIDED = Duration.ofDays(1);
+  private static final int MOST_DOUBLINGS = 6;
+
+  private record Stay(Instant until, Instant ifImpaired) {}
+
+  private record Placement(String session, ServerId server) {}
+
+  private record Way(ServerId from, ServerId to) {}
+
+  private record Closure(Instant until, int doublings) {}
+
+  private record Checked(Way way, MoveCheck check) {}
+
+  private final AdaptiveRules rules;
+  private final Map<String, Stay> stays = new HashMap<>();
+  private final Map<String, Checked> checks = new HashMap<>();
+  private final Map<Placement, Instant> avoided = new HashMap<>();
+  private final Map<Way, Closure> closed = new HashMap<>();
+
+  MoveHistory(AdaptiveRules rules) {
+    this.rules = rules;
+  }
+
+  /** Begins to check a move that has just been decided. */
+  void decided(SessionMove move, SessionLoad before, Instant now) {
+    checks.put(
+        move.session(),
+        new Checked(new Way(move.from(), move.to()), new MoveCheck(before, move.to(), now)));
+  }
+
+  void succeeded(String session, Instant now) {
+    stay(session, new Stay(now.plus(rules.residence()), now.plus(ESCAPE)), now);
+  }
+
+  void failed(String session, Instant now) {
+    checks.remove(session);
+    stay(session, new Stay(now.plus(RETRY), now.plus(RETRY)), now);
+  }
+
+  private void stay(String session, Stay stay, Instant now) {
+    // Entries expire here, because a server that isn't the master never calls observe.
+    stays.values().removeIf(each -> !now.isBefore(each.until()));
+    stays.put(session, stay);
+  }
+
+  /** Judges the moves whose gain the view completes. */
+  void observe(SystemLoad load, Instant now) {
+    avoided.values().removeIf(until -> !now.isBefore(until));
+    closed.values().removeIf(closure -> !now.isBefore(closure.until().plus(AVOIDED)));
+    checks
+        .entrySet()
+        .removeIf(
+            each -> {
+              Optional<MoveGain> gain = each.getValue().check().observe(load);
+              gain.ifPresent(known -> judge(each.getKey(), each.getValue().way(), known, now));
+              return gain.isPresent() || each.getValue().check().isOverdue(now);
+            });
+  }
+
+  private void judge(String session, Way way, MoveGain gain, Instant now) {
+    Closure last = closed.get(way);
+    boolean isClosed = last != null && now.isBefore(last.until());
+    if (gain.hasHurt()) {
+      avoided.put(new Placement(session, way.to()), now.plus(AVOIDED));
+      if (!isClosed) {
+        int doublings = last == null ? 0 : Math.min(MOST_DOUBLINGS, last.doublings() + 1);
+        Duration time = rules.hold().multipliedBy(2L << doublings);
+        closed.put(way, new Closure(now.plus(time), doublings));
+      }
+    } else if (!isClosed) {
+      closed.remove(way);
+    }
+  }
+
+  boolean mayLeave(String session, boolean isServerImpaired, Instant now) {
+    Stay stay = stays.get(session);
+    return stay == null
+        || !now.isBefore(stay.until())
+        || (isServerImpaired && !now.isBefore(stay.ifImpaired()));
+  }
+
+  /** Whether no move that hurt speaks against this one. */
+  boolean mayGo(String session, ServerId from, ServerId to, Instant now) {
+    Closure closure = closed.isEmpty() ? null : closed.get(new Way(from, to));
+    return (closure == null || !now.isBefore(closure.until()))
+        && (avoided.isEmpty() || !avoided.containsKey(new Placement(session, to)));
+  }
+}

@@ -1,0 +1,45 @@
+package io.sandrift.server.monitoring.waits;
+
+import io.sandrift.server.iscsi.session.AnswerEcho;
+import io.sandrift.server.iscsi.session.Session;
+import io.sandrift.server.iscsi.session.SessionCounters;
+import io.sandrift.server.net.TcpState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cumulative counters and the present state of a session's connection.
+ *
+ * @param tcp null if the system doesn't tell it
+ * @param isBackedUp whether the connection takes no more data for the host now
+ * @param awaitsData whether the host owes data that it was asked for
+ * @param failures commands that the storage has failed
+ */
+public record ConnectionCounts(
+    @Nullable TcpState tcp,
+    boolean isBackedUp,
+    boolean awaitsData,
+    AnswerEcho.Totals echo,
+    long bytesRead,
+    long bytesWritten,
+    long failures) {
+
+  public static final ConnectionCounts NONE =
+      new ConnectionCounts(null, false, false, new AnswerEcho.Totals(0, 0), 0, 0, 0);
+
+  /**
+   * Reads a session's counts, on any thread.
+   *
+   * @param isActive false saves a system call
+   */
+  public static ConnectionCounts of(Session session, boolean isActive) {
+    SessionCounters counters = session.counters();
+    return new ConnectionCounts(
+        isActive ? TcpState.of(session.channel()) : null,
+        !session.channel().isWritable(),
+        counters.awaitedBytes() > 0,
+        session.echo().totals(),
+        counters.bytesRead(),
+        counters.bytesWritten(),
+        counters.failures());
+  }
+}

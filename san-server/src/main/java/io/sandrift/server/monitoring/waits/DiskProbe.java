@@ -1,0 +1,63 @@
+package io.sandrift.server.monitoring.waits;
+
+import io.sandrift.server.block.BlockRequest;
+import io.sandrift.server.store.DiskTimes;
+import io.sandrift.volume.catalog.VolumeId;
+
+/**
+ * Times the store's first requests in each window. Timing all of them would cost a fast server too
+ * much. Safe for all threads.
+ */
+final class DiskProbe implements DiskTimes.Listener {
+
+  private static final int REQUESTS = 256;
+
+  private final DiskTimes times;
+
+  // Guarded by this.
+  private boolean isListening;
+  private long beganNanos;
+  private long endedNanos;
+  private int count;
+  private long nanos;
+
+  /**
+   * @param inStore the mean number of requests in the store meanwhile
+   */
+  record Result(double meanSeconds, double inStore) {}
+
+  DiskProbe(DiskTimes times) {
+    this.times = times;
+  }
+
+  /** Returns what the last window showed, and begins the next. */
+  synchronized Result turn() {
+    long now = System.nanoTime();
+    long listened = Math.max(1, (isListening ? now : endedNanos) - beganNanos);
+    Result result = new Result(count == 0 ? 0 : nanos / 1e9 / count, (double) nanos / listened);
+    beganNanos = now;
+    count = 0;
+    nanos = 0;
+    if (!isListening) {
+      isListening = true;
+      times.add(this);
+    }
+    return result;
+  }
+
+  @Override
+  public synchronized void served(VolumeId lineage, BlockRequest request, long took) {
+    if (isListening) {
+      nanos += Math.min(ServerProbes.LONGEST_NANOS, took);
+      if (++count == REQUESTS) {
+        isListening = false;
+        endedNanos = System.nanoTime();
+        times.remove(this);
+      }
+    }
+  }
+
+  /** No client waits for a rebuild or a move. */
+  @Override
+  public void copied(int bytes, long took) {}
+}

@@ -1,0 +1,32 @@
+package io.sandrift.server.monitoring.waits;
+
+/** Takes spot checks of the waits inside a server and between servers. */
+@FunctionalInterface
+public interface Probes {
+
+  /** Finds no wait. */
+  Probes NONE = isBusy -> new Readings(0, 0, 0, 0, 0);
+
+  /**
+   * The mean waits of one window.
+   *
+   * @param peersSeconds a round trip to the typical other server
+   * @param diskSeconds a request to the store
+   * @param diskRequests the mean number of requests in the store
+   * @param processorSeconds the delay of an event loop
+   * @param peerFailures requests that other servers have failed
+   */
+  record Readings(
+      double peersSeconds,
+      double diskSeconds,
+      double diskRequests,
+      double processorSeconds,
+      long peerFailures) {}
+
+  /**
+   * Ends a window, and begins the next.
+   *
+   * @param isBusy whether the server has work; an idle one isn't probed
+   */
+  Readings turn(boolean isBusy);
+}

@@ -1,0 +1,107 @@
+package io.sandrift.server.monitoring.waits;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.PeerLinks;
+import io.sandrift.server.store.DiskTimes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Probes a running server: times some of the store's requests, pings the peers that it has sent
+ * requests to, and sets timers on the event loops to see how late they fire. The number of probes
+ * doesn't grow with the number of commands.
+ */
+public final class ServerProbes implements Probes {
+
+  private static final int TIMERS = 8;
+  private static final long TIMER_SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(113);
+
+  /** An event loop rounds its sleep up to a millisecond. */
+  private static final long TIMER_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** One standstill, such as a paused process, counts only this much. */
+  static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final Iterable<EventExecutor> loops;
+  private final PeerLinks peers;
+  private final DiskProbe disk;
+  private long peerFailures;
+
+  /** Guarded by this. */
+  private Mean delays = new Mean();
+
+  /** Guarded by this. */
+  private Map<ServerId, Mean> roundTrips = new HashMap<>();
+
+  private static final class Mean {
+    private long nanos;
+    private int count;
+
+    void add(long more) {
+      nanos += Math.max(0, Math.min(LONGEST_NANOS, more));
+      count++;
+    }
+
+    double seconds() {
+      return count == 0 ? 0 : nanos / 1e9 / count;
+    }
+  }
+
+  public ServerProbes(Iterable<EventExecutor> loops, PeerLinks peers, DiskTimes disk) {
+    this.loops = loops;
+    this.peers = peers;
+    this.disk = new DiskProbe(disk);
+  }
+
+  @Override
+  public Readings turn(boolean isBusy) {
+    double delay;
+    double[] trips;
+    synchronized (this) {
+      delay = delays.seconds();
+      trips = roundTrips.values().stream().mapToDouble(Mean::seconds).sorted().toArray();
+      delays = new Mean();
+      roundTrips = new HashMap<>();
+    }
+    DiskProbe.Result requests = disk.turn();
+    long failedBefore = peerFailures;
+    peerFailures = peers.failedRequests();
+    if (isBusy) {
+      loops.forEach(this::setTimers);
+      peers.probe(this::pinged);
+    }
+    // One slow peer is that peer's trouble. A ping also waits for an event loop at each end.
+    double trip = trips.length == 0 ? 0 : trips[(trips.length - 1) / 2];
+    return new Readings(
+        Math.max(0, trip - 2 * delay),
+        Math.max(0, requests.meanSeconds() - delay),
+        requests.inStore(),
+        delay,
+        peerFailures - failedBefore);
+  }
+
+  private void setTimers(EventExecutor loop) {
+    try {
+      for (int timer = 1; timer <= TIMERS; timer++) {
+        long due = System.nanoTime() + timer * TIMER_SPACING_NANOS;
+        loop.schedule(() -> fired(due), timer * TIMER_SPACING_NANOS, TimeUnit.NANOSECONDS);
+      }
+    } catch (RejectedExecutionException stopping) {
+      // Nothing needs to be measured any more.
+    }
+  }
+
+  private void fired(long dueNanos) {
+    long late = System.nanoTime() - dueNanos - TIMER_SLACK_NANOS;
+    synchronized (this) {
+      delays.add(late);
+    }
+  }
+
+  private synchronized void pinged(ServerId peer, long nanos) {
+    roundTrips.computeIfAbsent(peer, any -> new Mean()).add(nanos);
+  }
+}

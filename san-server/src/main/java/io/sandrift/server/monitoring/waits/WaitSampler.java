@@ -1,0 +1,95 @@
+package io.sandrift.server.monitoring.waits;
+
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
+import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.sample.Waits;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a server's {@link Waits} from its sessions and probes. Confined to one thread. */
+public final class WaitSampler {
+
+  /** The weight of a new window. */
+  private static final double SMOOTHING = 0.4;
+
+  /** Failures count in full from this many per second on. */
+  private static final double FREQUENT_FAILURES = 5;
+
+  /** Fewer failures than this share of all are due to windows that end between two counts. */
+  private static final double STRAY_FAILURES = 0.1;
+
+  private final Probes probes;
+  private double peersMillis;
+  private double diskMillis;
+  private double processorMillis;
+
+  /** The share of the failures that began here and not at another server. */
+  private double ownFailures;
+
+  /**
+   * A server's activity in one window.
+   *
+   * @param sessions all of its sessions
+   * @param heldByHosts the commands in flight that wait for their own connection
+   * @param failures the sessions' failed commands
+   * @param requestsPerSecond the requests to its partitions, from here and from other servers
+   */
+  public record Activity(
+      Collection<SessionLoad> sessions,
+      double heldByHosts,
+      long failures,
+      double requestsPerSecond) {}
+
+  public WaitSampler(Probes probes) {
+    this.probes = probes;
+  }
+
+  /**
+   * Ends a window.
+   *
+   * @param known the server's impairment so far, if any
+   */
+  public Waits sample(Activity activity, @Nullable Impairment known) {
+    double commands = 0;
+    double onLink = 0;
+    double failing = 0;
+    for (SessionLoad session : activity.sessions()) {
+      commands += session.operationsPerSecond();
+      onLink += session.outstanding() - session.queue();
+      failing += session.operationsPerSecond() * session.failedShare();
+    }
+    double work = Math.max(commands, activity.requestsPerSecond());
+    Probes.Readings read = probes.turn(work >= 1);
+    peersMillis = smooth(peersMillis, felt(read.peersSeconds(), commands * read.peersSeconds()));
+    diskMillis = smooth(diskMillis, felt(read.diskSeconds(), read.diskRequests()));
+    processorMillis =
+        smooth(processorMillis, felt(read.processorSeconds(), work * read.processorSeconds()));
+    if (activity.failures() > 0) {
+      double own = 1 - (double) read.peerFailures() / activity.failures();
+      ownFailures = own < STRAY_FAILURES ? 0 : own;
+    }
+    Witnesses witnesses = new Witnesses(activity.sessions());
+    Bottleneck cause = known == null ? null : known.cause();
+    return new Waits(
+        felt(witnesses.linkMillis(cause == Bottleneck.LINK) / 1000, onLink),
+        peersMillis,
+        diskMillis,
+        processorMillis,
+        witnesses.failedShare(cause == Bottleneck.ERRORS)
+            * ownFailures
+            * Math.min(1, failing / FREQUENT_FAILURES),
+        onLink,
+        activity.heldByHosts(),
+        null);
+  }
+
+  /** A wait in milliseconds. One slow request now and then is no load, so it counts less. */
+  private static double felt(double seconds, double waiting) {
+    return 1000 * seconds * Math.min(1, waiting);
+  }
+
+  private static double smooth(double earlier, double now) {
+    return earlier + SMOOTHING * (now - earlier);
+  }
+}

@@ -1,0 +1,76 @@
+package io.sandrift.server.monitoring.waits;
+
+import io.sandrift.load.sample.SessionLoad;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Concludes from the sessions to their server. A server's trouble hits all of its hosts, so what
+ * only one host suffers is that host's own trouble. Pure.
+ */
+final class Witnesses {
+
+  /** A session with fewer commands per second tells nothing. */
+  private static final double ACTIVE = 0.5;
+
+  /** TCP shares a link unevenly, so one host may wait this many times as long as the next. */
+  private static final double UNEVEN = 3;
+
+  /** The active sessions of each host; if there is only one host, each session by itself. */
+  private final List<List<SessionLoad>> witnesses;
+
+  Witnesses(Collection<SessionLoad> sessions) {
+    List<SessionLoad> active =
+        sessions.stream().filter(session -> session.operationsPerSecond() >= ACTIVE).toList();
+    Collection<List<SessionLoad>> hosts =
+        active.stream().collect(Collectors.groupingBy(SessionLoad::client)).values();
+    this.witnesses = hosts.size() > 1 ? List.copyOf(hosts) : active.stream().map(List::of).toList();
+  }
+
+  /**
+   * The mean wait of a byte on the server's link.
+   *
+   * @param isKnown whether the link is known to be slow, so that one witness is enough
+   */
+  double linkMillis(boolean isKnown) {
+    double[] waits = sorted(SessionLoad::linkMillis, SessionLoad::bytesPerSecond);
+    if (waits.length < (isKnown ? 1 : 2)) {
+      return 0;
+    }
+    double most = UNEVEN * waits[Math.max(0, waits.length - 2)];
+    return mean(
+        witnesses.stream().flatMap(List::stream).toList(),
+        session -> Math.min(most, session.linkMillis()),
+        SessionLoad::bytesPerSecond);
+  }
+
+  /**
+   * The share of commands that fail for most hosts.
+   *
+   * @param isKnown whether the server is known to fail, so that one witness is enough
+   */
+  double failedShare(boolean isKnown) {
+    double[] shares = sorted(SessionLoad::failedShare, SessionLoad::operationsPerSecond);
+    return shares.length < (isKnown ? 1 : 2) ? 0 : shares[(shares.length - 1) / 2];
+  }
+
+  private double[] sorted(
+      ToDoubleFunction<SessionLoad> figure, ToDoubleFunction<SessionLoad> weight) {
+    return witnesses.stream().mapToDouble(each -> mean(each, figure, weight)).sorted().toArray();
+  }
+
+  private static double mean(
+      List<SessionLoad> sessions,
+      ToDoubleFunction<SessionLoad> figure,
+      ToDoubleFunction<SessionLoad> weight) {
+    double sum = 0;
+    double weights = 0;
+    for (SessionLoad session : sessions) {
+      sum += figure.applyAsDouble(session) * weight.applyAsDouble(session);
+      weights += weight.applyAsDouble(session);
+    }
+    return weights <= 0 ? 0 : sum / weights;
+  }
+}
