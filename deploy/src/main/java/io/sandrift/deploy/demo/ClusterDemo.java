@@ -72,7 +72,10 @@ final class ClusterDemo implements VolumeListener {
     HostPort group = Ports.group(wishes.portal());
     try (AdminForwarder forwarder = new AdminForwarder(Ports.listen(wishes.admin(), "--admin"))) {
       DemoCluster cluster =
-          new DemoCluster(directory, LocalZooKeeper.start(directory.withZooKeeper()));
+          new DemoCluster(
+              directory,
+              LocalZooKeeper.start(directory.withZooKeeper()),
+              wishes.isSkewed() ? SkewedLoad.SERVER_FLAGS : List.of());
       ClusterDemo demo = new ClusterDemo(wishes, group, cluster, out);
       Runtime.getRuntime().addShutdownHook(new Thread(demo::stop, "stop"));
       cluster.start(wishes.servers(), group, wishes.portal(), wishes.admin());
@@ -81,6 +84,7 @@ final class ClusterDemo implements VolumeListener {
       demo.addDisks(directory);
       demo.prepare(new AdminRequests(admin));
       demo.greet(version, directory, admin);
+      demo.tellOfGain();
       cluster.revive(wishes.restartAfter(), demo::tell);
       new CountDownLatch(1).await();
     }
@@ -120,6 +124,13 @@ final class ClusterDemo implements VolumeListener {
       clients = load;
       load.start();
       admin.setPolicy("{\"policy\":\"adaptive\"}");
+    }
+  }
+
+  private void tellOfGain() {
+    SkewedLoad load = clients;
+    if (load != null) {
+      load.report(this::tell);
     }
   }
 

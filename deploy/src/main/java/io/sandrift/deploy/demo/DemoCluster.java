@@ -38,12 +38,15 @@ final class DemoCluster implements AutoCloseable {
   private final Membership membership;
   private final ZooKeeperVolumeCatalog catalog;
   private final List<DemoServer> servers = new CopyOnWriteArrayList<>();
+  private final List<String> moreFlags;
   private volatile boolean isClosed;
 
   /**
    * @param zookeeper closed with this object
+   * @param moreFlags for every server
    */
-  DemoCluster(DemoDirectory directory, LocalZooKeeper zookeeper) {
+  DemoCluster(DemoDirectory directory, LocalZooKeeper zookeeper, List<String> moreFlags) {
+    this.moreFlags = moreFlags;
     this.directory = directory;
     this.zookeeper = zookeeper;
     this.client = zookeeper.ensemble().client(SESSION_TIMEOUT);
@@ -87,6 +90,7 @@ final class DemoCluster implements AutoCloseable {
     flags.addAll(List.of("--portals", portal.toString()));
     flags.addAll(List.of("--portals-group", group.toString(), "--portals-group-mode", "none"));
     flags.addAll(List.of("--admin-address", admin.toString()));
+    flags.addAll(moreFlags);
     return flags;
   }
 

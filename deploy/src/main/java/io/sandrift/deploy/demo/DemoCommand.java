@@ -96,8 +96,8 @@ public final class DemoCommand implements Runnable {
   @Option(
       names = "--skew",
       description =
-          "Also start clients that all come to the first server, and then have them spread: watch"
-              + " it on the dashboard.")
+          "Also start clients that all come to the first server, and give each server a slow link."
+              + " Watch on the dashboard how they are spread, and what they gain.")
   private boolean skew;
 
   @Option(

@@ -5,31 +5,50 @@ import io.sandrift.client.DeviceUrl;
 import io.sandrift.client.Initiator;
 import io.sandrift.client.InitiatorOptions;
 import io.sandrift.iscsi.text.IscsiName;
+import io.sandrift.load.task.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Clients that all log in at one server, so that a demo can show them being spread. Each client
  * reads at random, several blocks at a time, until it is closed.
+ *
+ * <p>The demo's servers share one machine, where a move gains nothing. So each gets a simulated
+ * link, which one server's clients fill.
  */
 final class SkewedLoad implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(SkewedLoad.class);
 
   static final int CLIENTS = 18;
+  private static final int LINK_MBITS = 40;
+  static final List<String> SERVER_FLAGS =
+      List.of("--load-simulated-link", Integer.toString(LINK_MBITS));
+
+  /** The adaptive policy watches for ten seconds before it moves anything. */
+  private static final Duration BEFORE_MOVES = Duration.ofSeconds(2);
+
+  private static final Duration AFTER_MOVES = Duration.ofSeconds(35);
+  private static final Duration MEASURING = Duration.ofSeconds(5);
   private static final int DEPTH = 8;
   private static final int BLOCK_BYTES = 4096;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final List<Initiator> initiators = new ArrayList<>();
   private final List<BlockDevice> devices = new ArrayList<>();
+  private final LongAdder bytesRead = new LongAdder();
+  private final Worker reporter = new Worker("demo-report");
   private volatile boolean isClosed;
 
   /**
@@ -59,6 +78,36 @@ final class SkewedLoad implements AutoCloseable {
     }
   }
 
+  /** Tells what the clients get before and after they are spread. */
+  void report(Consumer<String> out) {
+    measure(
+        BEFORE_MOVES,
+        mbits ->
+            out.accept(
+                "%n%d clients on one server read %d Mbit/s; each server has a simulated link of %d."
+                    .formatted(CLIENTS, mbits, LINK_MBITS)));
+    measure(
+        AFTER_MOVES,
+        mbits ->
+            out.accept(
+                "Now they read %d Mbit/s. The dashboard's Load page shows what each move gained."
+                    .formatted(mbits)));
+  }
+
+  private void measure(Duration delay, LongConsumer mbits) {
+    reporter.after(
+        delay,
+        () -> {
+          long bytes = bytesRead.sum();
+          long began = System.nanoTime();
+          reporter.after(
+              MEASURING,
+              () ->
+                  mbits.accept(
+                      Math.round(8e3 * (bytesRead.sum() - bytes) / (System.nanoTime() - began))));
+        });
+  }
+
   private void read(BlockDevice device) {
     ByteBuffer[] buffers = new ByteBuffer[DEPTH];
     for (int i = 0; i < DEPTH; i++) {
@@ -75,6 +124,7 @@ final class SkewedLoad implements AutoCloseable {
         for (var one : reads) {
           one.get(1, TimeUnit.MINUTES);
         }
+        bytesRead.add((long) DEPTH * BLOCK_BYTES);
         TimeUnit.NANOSECONDS.sleep(PAUSE_NANOS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -91,6 +141,7 @@ final class SkewedLoad implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    reporter.close();
     devices.forEach(BlockDevice::close);
     initiators.forEach(Initiator::close);
   }

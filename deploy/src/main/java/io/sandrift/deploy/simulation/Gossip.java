@@ -2,7 +2,7 @@ package io.sandrift.deploy.simulation;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
-import io.sandrift.load.pressure.Pressure.Part;
+import io.sandrift.load.pressure.PressureFormula;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.Liveness;
 import io.sandrift.load.view.ServerLoad;
@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +31,7 @@ final class Gossip {
     private final Deque<Sample> underWay = new ArrayDeque<>();
     private final Deque<Long> arrivals = new ArrayDeque<>();
     private @Nullable Sample sample;
+    private Pressure pressure = Pressure.NONE;
     private long heardAt;
     private boolean registered;
     private long diedAt = Long.MAX_VALUE;
@@ -59,6 +59,7 @@ final class Gossip {
     heard.registered = true;
     heard.diedAt = Long.MAX_VALUE;
     heard.sample = null;
+    heard.pressure = Pressure.NONE;
     heard.heardAt = now;
     heard.underWay.clear();
     heard.arrivals.clear();
@@ -84,7 +85,9 @@ final class Gossip {
       Heard heard = servers.get(i);
       while (!heard.arrivals.isEmpty() && heard.arrivals.getFirst() <= now) {
         heard.heardAt = heard.arrivals.removeFirst();
-        heard.sample = heard.underWay.removeFirst();
+        Sample sample = heard.underWay.removeFirst();
+        heard.sample = sample;
+        heard.pressure = PressureFormula.DEFAULT.of(sample);
       }
       if (heard.registered && now - heard.diedAt > SESSION_MILLIS) {
         heard.registered = false;
@@ -99,14 +102,13 @@ final class Gossip {
   private ServerLoad load(ServerId id, Heard heard, long now) {
     Sample sample = heard.sample;
     boolean silent = now - heard.heardAt > SUSPECT_MILLIS + delayMillis;
-    double pressure = sample == null ? 0 : sample.inFlight() / sample.knee();
     return new ServerLoad(
         id,
         silent ? Liveness.SUSPECT : Liveness.ALIVE,
         false,
         Set.of(),
         sample,
-        new Pressure(pressure, Map.of(Part.DEPTH, pressure)),
+        heard.pressure,
         0,
         origin.plusMillis(heard.heardAt));
   }

@@ -24,6 +24,7 @@ import java.util.Arrays;
  * @param late clients that were served only more than five seconds after a server had answered them
  * @param failed attempts that were refused by a full queue, or sent to a dead server
  * @param unserved clients without a server at the end
+ * @param satisfaction what the clients got in the last minute
  * @param seconds how long the simulation took, in real seconds
  */
 record Outcome(
@@ -43,6 +44,7 @@ record Outcome(
     int late,
     int failed,
     int unserved,
+    Satisfaction satisfaction,
     double seconds) {
 
   /** Returns a copy with another name, such as a name that includes the parameters. */
@@ -64,6 +66,7 @@ record Outcome(
         late,
         failed,
         unserved,
+        satisfaction,
         seconds);
   }
 

@@ -30,6 +30,7 @@ import java.util.List;
  * @param gossipDelay how old the samples are that deciders see
  * @param gossipLoss share of the samples that are lost
  * @param hasMaster whether a master decides; otherwise each server does, on its own
+ * @param faults the servers that fall sick at 0.6 of the time
  */
 record Scenario(
     long seed,
@@ -47,7 +48,8 @@ record Scenario(
     int groupFailures,
     Duration gossipDelay,
     double gossipLoss,
-    boolean hasMaster) {
+    boolean hasMaster,
+    Faults faults) {
 
   static final Scenario DEFAULT =
       new Scenario(
@@ -66,7 +68,8 @@ record Scenario(
           1,
           Duration.ofSeconds(1),
           0,
-          true);
+          true,
+          Faults.NONE);
 
   Scenario {
     hardware = List.copyOf(hardware);
@@ -110,6 +113,10 @@ record Scenario(
 
   long groupsBackAt() {
     return at(0.55);
+  }
+
+  long sickFrom() {
+    return at(0.6);
   }
 
   long hotFrom() {

@@ -3,6 +3,7 @@ package io.sandrift.deploy.simulation;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.server.distribution.policy.PolicyCatalog;
 import io.sandrift.server.distribution.policy.PolicyKind;
 import io.sandrift.server.distribution.policy.PolicySpec;
@@ -38,7 +39,10 @@ import picocli.CommandLine.Spec;
       "",
       "Clients log in; at a fifth of the time all power fails and comes back; then groups of"
           + " servers die and return; then some volumes become hot. The policies are the ones that"
-          + " servers run. The same seed gives the same result."
+          + " servers run. The same seed gives the same result.",
+      "",
+      "GOT is the share of their demand that clients got in the last minute. SLOWEST is that share"
+          + " for the worst served twentieth, divided by the median."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -52,6 +56,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  sandrift simulate",
       "  sandrift simulate --servers 1000 --clients 100000 --svg policies.svg",
+      "  sandrift simulate --servers 1000 --clients 50000 --sick 0.02",
       "  sandrift simulate --policy adaptive --policy adaptive,enter=1.3,residence=300",
       "  sandrift simulate --gossip-delay 5 --gossip-loss 0.2 -o json"
     })
@@ -141,6 +146,20 @@ public final class SimulateCommand implements Runnable {
   private double gossipLoss = Scenario.DEFAULT.gossipLoss();
 
   @Option(
+      names = "--sick",
+      paramLabel = "SHARE",
+      description = "Of the servers, how many fall sick at 0.6 of the time (default 0).")
+  private double sick;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "KIND",
+      split = ",",
+      description =
+          "What they have: link, peers, disk, processor or errors (default: each in turn).")
+  private List<String> faults = new ArrayList<>();
+
+  @Option(
       names = "--no-master",
       description = "Each server decides on its own, as while there is no master; nothing moves.")
   private boolean noMaster;
@@ -204,7 +223,22 @@ public final class SimulateCommand implements Runnable {
         Math.min(groupFailures, servers),
         seconds(gossipDelay),
         gossipLoss,
-        !noMaster);
+        !noMaster,
+        new Faults(
+            sick,
+            faults.isEmpty()
+                ? Faults.NONE.kinds()
+                : faults.stream().map(SimulateCommand::fault).toList()));
+  }
+
+  private static Bottleneck fault(String name) {
+    for (Bottleneck kind : Bottleneck.values()) {
+      if (kind.name().equalsIgnoreCase(name)) {
+        return kind;
+      }
+    }
+    throw new IllegalArgumentException(
+        "'" + name + "' in --faults is no fault, expected link, peers, disk, processor or errors");
   }
 
   private static Duration seconds(double seconds) {
@@ -249,6 +283,8 @@ public final class SimulateCommand implements Runnable {
             "LATE",
             "FAILED",
             "UNSERVED",
+            "GOT",
+            "SLOWEST",
             "TOOK");
     for (Outcome outcome : outcomes) {
       table.row(
@@ -266,6 +302,8 @@ public final class SimulateCommand implements Runnable {
           Integer.toString(outcome.late()),
           Integer.toString(outcome.failed()),
           Integer.toString(outcome.unserved()),
+          decimal(outcome.satisfaction().throughput()),
+          decimal(outcome.satisfaction().slowestTwentieth()),
           String.format(Locale.ROOT, "%.1f s", outcome.seconds()));
     }
     return table;
@@ -300,6 +338,8 @@ public final class SimulateCommand implements Runnable {
               .put("late", outcome.late())
               .put("failed", outcome.failed())
               .put("unserved", outcome.unserved())
+              .put("throughput", outcome.satisfaction().throughput())
+              .put("slowestTwentieth", outcome.satisfaction().slowestTwentieth())
               .put("tookSeconds", outcome.seconds());
       ArrayNode imbalance = node.putArray("imbalance");
       for (double each : outcome.imbalance()) {

@@ -1,7 +1,13 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.pressure.Impairments;
+import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.pressure.TypicalServer;
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Sample;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated server: its capacity, its login rate, and its clients. */
 final class SimulatedServer {
@@ -35,6 +41,8 @@ final class SimulatedServer {
   private int logins;
   private final double[] last = new double[AVERAGED];
   private int windows;
+  private @Nullable Bottleneck fault;
+  private Impairments impairments = new Impairments(PressureFormula.DEFAULT, 0);
 
   SimulatedServer(int index, double relative, double capacity) {
     this.index = index;
@@ -57,6 +65,24 @@ final class SimulatedServer {
     generation++;
     busyUntil = now;
     windows = 0;
+    impairments = new Impairments(PressureFormula.DEFAULT, 0);
+  }
+
+  void fallSick(Bottleneck cause) {
+    fault = cause;
+  }
+
+  boolean isSick() {
+    return fault != null;
+  }
+
+  Service service(double demand) {
+    return Service.of(fault, demand / capacity);
+  }
+
+  /** Returns the sample with the server's finding about itself, made as a real server makes it. */
+  Sample judged(Sample sample, TypicalServer typical) {
+    return impairments.judge(sample, typical);
   }
 
   /** Kills the server, and returns the clients that it served. */

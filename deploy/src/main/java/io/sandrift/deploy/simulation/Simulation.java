@@ -1,8 +1,12 @@
 package io.sandrift.deploy.simulation;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.pressure.TypicalServer;
+import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
 import io.sandrift.server.distribution.policy.Allocation;
 import io.sandrift.server.distribution.policy.AllocationRequest;
@@ -15,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -42,6 +47,12 @@ final class Simulation {
   /** The period within which all clients first arrive. */
   private static final int ARRIVAL_MILLIS = 30_000;
 
+  /** The commands per second of a client with the average demand. */
+  private static final double OPERATIONS = 1000;
+
+  /** The last windows, in which clients' satisfaction is measured. */
+  private static final int JUDGED_WINDOWS = 60;
+
   private static final int LATE_MILLIS = 5_000;
   private static final long RESIDENCE_MILLIS = 120_000;
 
@@ -66,6 +77,8 @@ final class Simulation {
   private final double[] mean;
   private final int[] served;
   private final int[] movesEach;
+  private final double[] wanted;
+  private final double[] got;
   private int moves;
   private int oscillations;
   private int logins;
@@ -114,7 +127,10 @@ final class Simulation {
     this.mean = new double[windows];
     this.served = new int[windows];
     this.movesEach = new int[windows];
+    this.wanted = new double[scenario.clients()];
+    this.got = new double[scenario.clients()];
     script(world);
+    scriptFaults(world);
   }
 
   /** Runs the simulation. */
@@ -152,6 +168,16 @@ final class Simulation {
         agenda.at(scenario.groupsFailAt(), () -> die(server));
         agenda.at(scenario.groupsBackAt(), () -> boot(server));
       }
+    }
+  }
+
+  private void scriptFaults(SplittableRandom world) {
+    List<SimulatedServer> healthy = new ArrayList<>(servers);
+    List<Bottleneck> kinds = scenario.faults().kinds();
+    for (int i = 0; i < scenario.faults().among(servers.size()); i++) {
+      SimulatedServer server = healthy.remove(world.nextInt(healthy.size()));
+      Bottleneck kind = kinds.get(i % kinds.size());
+      agenda.at(scenario.sickFrom(), () -> server.fallSick(kind));
     }
   }
 
@@ -311,9 +337,14 @@ final class Simulation {
       clients.vary(hot ? scenario.hotVolumes() : 0, scenario.hotFactor());
       load(demand);
       record(window, demand);
+      if (window >= imbalance.length - JUDGED_WINDOWS) {
+        recordSatisfaction(demand);
+      }
+      TypicalServer typical = typical();
       for (SimulatedServer server : servers) {
         if (server.isUp()) {
-          gossip.tell(server.index, sample(server, demand[server.index]), agenda.now());
+          Sample sample = server.judged(sample(server, demand[server.index]), typical);
+          gossip.tell(server.index, sample, agenda.now());
         }
       }
       view = gossip.view(agenda.now());
@@ -322,6 +353,21 @@ final class Simulation {
       }
     }
     return outcome((System.nanoTime() - began) / 1e9);
+  }
+
+  private TypicalServer typical() {
+    return TypicalServer.of(
+        view.alive().stream().map(ServerLoad::sample).filter(Objects::nonNull).toList(),
+        PressureFormula.DEFAULT);
+  }
+
+  private void recordSatisfaction(double[] demand) {
+    for (int client = 0; client < clients.count; client++) {
+      int at = clients.server[client];
+      wanted[client] += clients.demand[client];
+      got[client] +=
+          at < 0 ? 0 : clients.demand[client] * servers.get(at).service(demand[at]).got();
+    }
   }
 
   private void load(double[] demand) {
@@ -345,12 +391,13 @@ final class Simulation {
     int up = 0;
     int count = 0;
     for (SimulatedServer server : servers) {
-      if (server.isUp()) {
+      count += server.count();
+      // A sick server should have less than the others, so it doesn't count for the imbalance.
+      if (server.isUp() && !server.isSick()) {
         double pressure = server.averaged(demand[server.index]);
         sum += pressure;
         max = Math.max(max, pressure);
         up++;
-        count += server.count();
       }
     }
     mean[window] = up == 0 ? 0 : sum / up;
@@ -359,7 +406,9 @@ final class Simulation {
   }
 
   private Sample sample(SimulatedServer server, double demand) {
-    double inFlight = server.pressure(demand) * server.knee();
+    Service service = server.service(demand);
+    double inFlight = server.pressure(demand * service.visible()) * server.knee();
+    double answers = OPERATIONS * service.answered();
     List<SessionLoad> listed = List.of();
     if (decider.balances() && server.count() > 0) {
       // Demands are positive, so their bits sort like their values. The client's index is in
@@ -380,10 +429,12 @@ final class Simulation {
                 clients.hosts[client],
                 SERVICE,
                 ORIGIN.plusMillis(clients.since[client]),
-                clients.demand[client],
-                4096 * clients.demand[client],
+                answers * clients.demand[client],
+                4096 * answers * clients.demand[client] * (1 - service.failed()),
                 share * inFlight,
-                clients.locality(client)));
+                clients.locality(client),
+                service.linkMillis(),
+                service.failed()));
       }
     }
     return new Sample(
@@ -394,9 +445,9 @@ final class Simulation {
         server.count(),
         inFlight,
         server.knee(),
-        demand,
+        answers * demand,
         0,
-        4096 * demand,
+        4096 * answers * demand * (1 - service.failed()),
         0,
         0,
         0,
@@ -410,7 +461,9 @@ final class Simulation {
         0,
         0,
         List.of(),
-        listed);
+        listed,
+        0,
+        service.waits(answers * demand));
   }
 
   private Instant now() {
@@ -446,6 +499,7 @@ final class Simulation {
         late,
         failed,
         clients.count - served[windows - 1],
+        Satisfaction.of(wanted, got),
         seconds);
   }
 }

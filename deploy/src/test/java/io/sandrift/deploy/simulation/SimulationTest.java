@@ -3,6 +3,7 @@ package io.sandrift.deploy.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.server.distribution.policy.PolicySpec;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small clusters for some minutes; virtual time and one seed, so that each run is the same. */
@@ -33,7 +35,8 @@ class SimulationTest {
         groupFailures,
         Duration.ofMillis(Math.round(delaySeconds * 1000)),
         loss,
-        true);
+        true,
+        Faults.NONE);
   }
 
   private static Scenario everything(long seed) {
@@ -117,7 +120,8 @@ class SimulationTest {
             s.groupFailures(),
             s.gossipDelay(),
             s.gossipLoss(),
-            false);
+            false,
+            Faults.NONE);
     Outcome outcome = run(alone, "adaptive");
     assertThat(outcome.unserved()).isZero();
     assertThat(outcome.moves()).isZero();
@@ -149,7 +153,8 @@ class SimulationTest {
             0,
             Duration.ZERO,
             0,
-            true);
+            true,
+            Faults.NONE);
     assertThat(run(least, "adaptive").unserved()).isZero();
   }
 
@@ -159,5 +164,44 @@ class SimulationTest {
         .hasMessageContaining("group failures is 6.0, expected 0.0 to 5.0");
     assertThatThrownBy(() -> scenario(1, true, 0, 0, 61, 0)).hasMessageContaining("gossip delay");
     assertThatThrownBy(() -> scenario(1, true, 0, 0, 0, 1)).hasMessageContaining("gossip loss");
+  }
+
+  private static Scenario sick(int servers, int minutes, Faults faults) {
+    return new Scenario(
+        11,
+        servers,
+        20 * servers,
+        Duration.ofMinutes(minutes),
+        List.of(1.0),
+        0.6,
+        0.1,
+        0,
+        1,
+        false,
+        Duration.ZERO,
+        1,
+        0,
+        Duration.ofSeconds(1),
+        0,
+        true,
+        faults);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Bottleneck.class)
+  @Tag("S2")
+  void adaptiveRelievesASickServerWhoseClientsRoundRobinLeavesWaiting(Bottleneck fault) {
+    Scenario scenario = sick(20, 6, new Faults(0.05, List.of(fault)));
+    assertThat(run(scenario, "round-robin").satisfaction().slowestTwentieth()).isLessThan(0.6);
+    assertThat(run(scenario, "adaptive").satisfaction().slowestTwentieth()).isGreaterThan(0.9);
+  }
+
+  @Test
+  @Tag("S2")
+  @Tag("long")
+  void theSlowestTwentiethAreServedWellAmongAThousandServersOfWhichTwentyAreSick() {
+    Outcome outcome = run(sick(1000, 5, new Faults(0.02, Faults.NONE.kinds())), "adaptive");
+    assertThat(outcome.satisfaction().slowestTwentieth()).isGreaterThan(0.95);
+    assertThat(outcome.satisfaction().throughput()).isGreaterThan(0.995);
   }
 }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * wait too. A server is impaired if they wait at work that a typical server handles well.
  *
  * <p>The waiting ends when the clients leave, but its cause doesn't. So the finding stays until the
- * server has done more than it could then, or until it expires. One that returns stays longer.
+ * server does as much as then without waits, or until it expires. One that returns stays longer.
  */
 public final class Impairments {
 
-  /** Windows in a row that must show the same impairment. */
-  static final int WINDOWS = 5;
+  /** Windows in a row that must show an impairment, or its end. */
+  public static final int WINDOWS = 5;
 
   static final Duration MEMORY = Duration.ofMinutes(15);
   private static final Duration LONGEST_MEMORY = Duration.ofHours(2);
@@ -40,11 +40,14 @@ public final class Impairments {
   /** Work counts as equal down to this share, and as more from its inverse on. */
   private static final double SAME_WORK = 0.75;
 
+  private static final double NEARLY = 0.95;
+
   private final PressureFormula formula;
   private final double linkBytesPerSecond;
 
   private @Nullable Bottleneck suspected;
   private int windows;
+  private int goodWindows;
   private @Nullable Impairment found;
 
   /** The work that the server did while it was impaired. */
@@ -52,7 +55,10 @@ public final class Impairments {
 
   private Instant expires = Instant.EPOCH;
   private Duration memory = Duration.ZERO;
-  private @Nullable Bottleneck expired;
+  private @Nullable Bottleneck ended;
+
+  /** Whether the finding came back soon after it had ended. */
+  private boolean isRelapse;
 
   /**
    * @param linkBytesPerSecond what the administrator says the link carries; 0 if nothing was said
@@ -67,22 +73,26 @@ public final class Impairments {
     return found;
   }
 
-  /** Judges the server's next sample, and returns the current finding. */
-  public @Nullable Impairment after(Sample own, TypicalServer typical) {
+  /** Judges the server's next sample, and returns it with the current finding. */
+  public Sample judge(Sample own, TypicalServer typical) {
+    update(own, typical);
+    double usualMillis = typical.pressure(Bottleneck.PROCESSOR) * PressureFormula.WORK_WAIT_MILLIS;
+    return own.with(own.knownWaits().with(found, usualMillis));
+  }
+
+  private void update(Sample own, TypicalServer typical) {
     Bottleneck shown = worst(own, typical);
     windows = shown != null && shown == suspected ? windows + 1 : 1;
     suspected = shown;
     Impairment before = found;
+    goodWindows = before != null && isRefuted(before, own) ? goodWindows + 1 : 0;
     if (shown != null && (windows >= WINDOWS || (before != null && before.cause() == shown))) {
       confirm(shown, own, typical);
-    } else if (before != null && isRefuted(before, own)) {
+    } else if (before != null && (goodWindows >= WINDOWS || own.takenAt().isAfter(expires))) {
       found = null;
-      expired = null;
-    } else if (before != null && own.takenAt().isAfter(expires)) {
-      found = null;
-      expired = before.cause();
+      ended = before.cause();
+      expires = own.takenAt();
     }
-    return found;
   }
 
   private @Nullable Bottleneck worst(Sample own, TypicalServer typical) {
@@ -114,16 +124,14 @@ public final class Impairments {
     double now = work(cause, own);
     boolean isNew = before == null || before.cause() != cause;
     if (isNew) {
-      memory = memoryFor(cause, own.takenAt());
+      isRelapse = cause == ended && own.takenAt().isBefore(expires.plus(MEMORY));
+      memory = memoryFor(cause);
     }
     expires = own.takenAt().plus(memory);
     // While the last clients leave, the smoothed waits fade although nothing has improved.
-    if (before == null
-        || isNew
-        || cause == Bottleneck.DISK
-        || pressure >= before.pressure()
-        || now >= SAME_WORK * work) {
-      work = isNew || pressure >= 2 * (before == null ? 0 : before.pressure()) ? now : mean(now);
+    double pressureBefore = before == null || isNew ? 0 : before.pressure();
+    if (cause == Bottleneck.DISK || pressure >= pressureBefore || now >= SAME_WORK * work) {
+      work = pressure >= 2 * pressureBefore ? now : mean(now);
       double capacity =
           cause == Bottleneck.ERRORS ? 0 : Math.min(1, now / expectedWork(cause, typical));
       found = new Impairment(cause, pressure, capacity);
@@ -134,11 +142,11 @@ public final class Impairments {
     return work + 0.2 * (now - work);
   }
 
-  private Duration memoryFor(Bottleneck cause, Instant now) {
+  private Duration memoryFor(Bottleneck cause) {
     if (cause == Bottleneck.DISK) {
       return DISK_MEMORY;
     }
-    if (cause == expired && now.isBefore(expires.plus(MEMORY))) {
+    if (isRelapse) {
       long doubled = Math.max(MEMORY.toSeconds(), 2 * memory.toSeconds());
       return Duration.ofSeconds(Math.min(LONGEST_MEMORY.toSeconds(), doubled));
     }
@@ -151,9 +159,12 @@ public final class Impairments {
     if (cause == Bottleneck.ERRORS) {
       return pressure < WELL && own.operationsPerSecond() >= Learned.MIN_OPERATIONS;
     }
-    // One good window of a link may be a burst out of the buffers on the way.
-    return SAME_WORK * work(cause, own) > work
-        && (cause == Bottleneck.LINK ? SLOW_LINK * work(cause, own) > work : pressure < 1);
+    double now = work(cause, own);
+    if (cause == Bottleneck.LINK && SLOW_LINK * now > work) {
+      return true;
+    }
+    // Work just below a real limit causes no waits either, so a relapse needs more proof.
+    return pressure < 1 && now >= (isRelapse ? work / SAME_WORK : NEARLY * work);
   }
 
   private double expectedWork(Bottleneck cause, TypicalServer typical) {

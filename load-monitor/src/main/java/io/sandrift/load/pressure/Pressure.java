@@ -1,10 +1,10 @@
 package io.sandrift.load.pressure;
 
-import org.jspecify.annotations.Nullable;
 import io.sandrift.load.sample.Bottleneck;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How close a server is to its capacity: 0 is idle and 1 is saturated, on any hardware; more than 1

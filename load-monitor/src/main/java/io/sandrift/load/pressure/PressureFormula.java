@@ -1,10 +1,10 @@
 package io.sandrift.load.pressure;
 
-import io.sandrift.load.sample.Waits;
-import io.sandrift.load.sample.Impairment;
-import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.pressure.Pressure.Part;
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
+import io.sandrift.load.sample.Waits;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -25,18 +25,22 @@ import java.util.Map;
  * </pre>
  *
  * <p>The knee and the unloaded p99 are the server's own, so that a number means the same on any
- * hardware: half of its capacity is 0.5 on a small server and on a large one. The upper parts show how much of a resource is used. But hosts limit their commands in
- * flight, so a slow server has no more of them than a fast one. The lower parts show how long
- * commands wait, have no upper limit, and so tell saturated servers apart. An {@link Impairment}
- * keeps its part up while the server has too few clients to measure it.
+ * hardware: half of its capacity is 0.5 on a small server and on a large one. The upper parts show
+ * how much of a resource is used. But hosts limit their commands in flight, so a slow server has no
+ * more of them than a fast one. The lower parts show how long commands wait, have no upper limit,
+ * and so tell saturated servers apart. An {@link Impairment} keeps its part up while the server has
+ * too few clients to measure it.
  */
 public final class PressureFormula {
 
   public static final PressureFormula DEFAULT = new PressureFormula(PressureScale.DEFAULT);
 
   private static final double NETWORK_WAIT_MILLIS = 5;
-  private static final double WORK_WAIT_MILLIS = 10;
+  static final double WORK_WAIT_MILLIS = 10;
   private static final double FAILED_SHARE = 0.01;
+
+  /** From this share of the processors to twice as much, a wait becomes the server's own doing. */
+  private static final double OWN_CPU = 0.4;
 
   private final PressureScale scale;
 
@@ -57,7 +61,8 @@ public final class PressureFormula {
       Bottleneck cause = part.bottleneck();
       if (cause != null) {
         double kept = impairment != null && impairment.cause() == cause ? impairment.pressure() : 0;
-        parts.put(part, Math.max(measured(sample, cause), kept));
+        double now = cause == Bottleneck.PROCESSOR ? processor(sample) : measured(sample, cause);
+        parts.put(part, Math.max(now, kept));
       }
     }
     double largest = parts.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
@@ -74,6 +79,17 @@ public final class PressureFormula {
       case PROCESSOR -> waits.processorMillis() / WORK_WAIT_MILLIS;
       case ERRORS -> waits.failedShare() / FAILED_SHARE;
     };
+  }
+
+  /**
+   * Servers that share a busy machine all wait for its processors, and no move changes that. So
+   * unless the server itself uses them, only what exceeds twice the usual wait counts.
+   */
+  private static double processor(Sample sample) {
+    Waits waits = sample.knownWaits();
+    double own = waits.processorMillis() * fraction(sample.cpu() / OWN_CPU - 1);
+    return Math.max(own, waits.processorMillis() - 2 * waits.usualProcessorMillis())
+        / WORK_WAIT_MILLIS;
   }
 
   private static double depth(Sample sample) {

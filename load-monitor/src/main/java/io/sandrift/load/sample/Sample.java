@@ -1,10 +1,10 @@
 package io.sandrift.load.sample;
 
-import org.jspecify.annotations.Nullable;
 import io.sandrift.load.membership.ServerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One window of one server's load.
@@ -180,6 +180,9 @@ public record Sample(
         gcPause,
         usedBytes,
         capacityBytes,
-newResources, newClients, guaranteedIops, newWaits);
+        newResources,
+        newClients,
+        guaranteedIops,
+        newWaits);
   }
 }

@@ -1,7 +1,5 @@
 package io.sandrift.load.sample;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -18,7 +16,9 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link Sample} as JSON, for gossip and service messages. Numbers keep five significant
@@ -111,7 +111,7 @@ public final class SampleJson {
           resources,
           clients,
           (long) number(node, "guaranteedIops"),
- node.has("waits") ? waits(node.path("waits")) : null);
+          node.has("waits") ? waits(node.path("waits")) : null);
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw new SampleFormatException("a sample that can't be: " + e.getMessage(), e);
     }
@@ -163,6 +163,7 @@ public final class SampleJson {
     putUnlessZero(node, "peersMillis", waits.peersMillis());
     putUnlessZero(node, "diskMillis", waits.diskMillis());
     putUnlessZero(node, "processorMillis", waits.processorMillis());
+    putUnlessZero(node, "usualMillis", waits.usualProcessorMillis());
     putUnlessZero(node, "failed", waits.failedShare());
     putUnlessZero(node, "onLink", waits.onLink());
     putUnlessZero(node, "heldByHosts", waits.heldByHosts());
@@ -183,7 +184,8 @@ public final class SampleJson {
         number(node, "failed"),
         number(node, "onLink"),
         number(node, "heldByHosts"),
-        impairment(node.path("impaired")));
+        impairment(node.path("impaired")),
+        number(node, "usualMillis"));
   }
 
   /** Returns null also for a cause that only a newer version knows. */
@@ -242,7 +244,9 @@ public final class SampleJson {
         number(node, "ops"),
         number(node, "bytes"),
         number(node, "queue"),
-        locality, number(node, "linkMillis"), number(node, "failed"));
+        locality,
+        number(node, "linkMillis"),
+        number(node, "failed"));
   }
 
   private static void fill(ArrayNode array, List<ObjectNode> from, int bytes) {

@@ -27,15 +27,35 @@ public record SessionLoad(
     double operationsPerSecond,
     double bytesPerSecond,
     double queue,
-    Map<ServerId, Double> locality, double linkMillis, double failedShare) {
+    Map<ServerId, Double> locality,
+    double linkMillis,
+    double failedShare) {
 
   public SessionLoad {
     locality = Map.copyOf(locality);
   }
 
   /** Creates the load of a session that neither waits for its link nor fails. */
-  public SessionLoad(String session, String client, String service, Instant since, double operationsPerSecond, double bytesPerSecond, double queue, Map<ServerId, Double> locality) {
-    this(session, client, service, since, operationsPerSecond, bytesPerSecond, queue, locality, 0, 0);
+  public SessionLoad(
+      String session,
+      String client,
+      String service,
+      Instant since,
+      double operationsPerSecond,
+      double bytesPerSecond,
+      double queue,
+      Map<ServerId, Double> locality) {
+    this(
+        session,
+        client,
+        service,
+        since,
+        operationsPerSecond,
+        bytesPerSecond,
+        queue,
+        locality,
+        0,
+        0);
   }
 
   /** The mean number of commands that the host waits for, in the server or on the link. */

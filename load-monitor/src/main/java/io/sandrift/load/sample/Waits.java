@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param onLink the mean number of commands that wait on the link, which are not "in flight"
  * @param heldByHosts how many of the commands in flight wait for their own connection
  * @param impairment null unless the server serves worse than others
+ * @param usualProcessorMillis the processor wait of a typical other server
  */
 public record Waits(
     double linkMillis,
@@ -23,12 +24,36 @@ public record Waits(
     double failedShare,
     double onLink,
     double heldByHosts,
-    @Nullable Impairment impairment) {
+    @Nullable Impairment impairment,
+    double usualProcessorMillis) {
 
   /** Nothing waits. */
   public static final Waits NONE = new Waits(0, 0, 0, 0, 0, 0, 0, null);
 
-  public Waits with(@Nullable Impairment found) {
+  /** Creates waits that haven't been compared with other servers'. */
+  public Waits(
+      double linkMillis,
+      double peersMillis,
+      double diskMillis,
+      double processorMillis,
+      double failedShare,
+      double onLink,
+      double heldByHosts,
+      @Nullable Impairment impairment) {
+    this(
+        linkMillis,
+        peersMillis,
+        diskMillis,
+        processorMillis,
+        failedShare,
+        onLink,
+        heldByHosts,
+        impairment,
+        0);
+  }
+
+  /** Returns the same waits with the results of a comparison with other servers. */
+  public Waits with(@Nullable Impairment found, double usualMillis) {
     return new Waits(
         linkMillis,
         peersMillis,
@@ -37,6 +62,7 @@ public record Waits(
         failedShare,
         onLink,
         heldByHosts,
-        found);
+        found,
+        usualMillis);
   }
 }

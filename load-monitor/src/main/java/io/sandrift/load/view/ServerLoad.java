@@ -1,8 +1,8 @@
 package io.sandrift.load.view;
 
-import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 import java.time.Instant;
 import java.util.Objects;

@@ -114,4 +114,20 @@ class SampleJsonTest {
     assertThat(many.clients()).startsWith(read.clients().toArray(SessionLoad[]::new));
     assertThat(read.sessions()).isEqualTo(clients);
   }
+
+  @Test
+  void waitsAndAnImpairmentArriveAsTheyWereSent() throws Exception {
+    Sample sample =
+        Samples.idle("a")
+            .with(new Waits(1, 2, 3, 4, 0.5, 6, 7, new Impairment(Bottleneck.PEERS, 8, 0.25)));
+    assertThat(SampleJson.decode(SampleJson.encode(sample, 1024))).isEqualTo(sample);
+  }
+
+  @Test
+  void aServerWithoutWaitsIsToldFromOneThatCannotMeasureThem() throws Exception {
+    Sample old = Samples.idle("a");
+    assertThat(SampleJson.decode(SampleJson.encode(old, 1024)).waits()).isNull();
+    assertThat(SampleJson.decode(SampleJson.encode(old.with(Waits.NONE), 1024)).waits())
+        .isEqualTo(Waits.NONE);
+  }
 }

@@ -1,9 +1,8 @@
 package io.sandrift.server.distribution;
 
-import java.util.LinkedList;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 
@@ -59,7 +58,22 @@ final class AssignmentLog {
   synchronized void renumber(Assignment entry, Map<String, Double> numbers) {
     int index = entries.lastIndexOf(entry);
     if (index >= 0) {
-      entries.set(index, new Assignment(entry.atMillis(), entry.kind(), entry.session(), entry.client(), entry.volume(), entry.service(), entry.from(), entry.to(), entry.policy(), entry.by(), entry.reason(), numbers, entry.trace()));
+      entries.set(
+          index,
+          new Assignment(
+              entry.atMillis(),
+              entry.kind(),
+              entry.session(),
+              entry.client(),
+              entry.volume(),
+              entry.service(),
+              entry.from(),
+              entry.to(),
+              entry.policy(),
+              entry.by(),
+              entry.reason(),
+              numbers,
+              entry.trace()));
     }
   }
 

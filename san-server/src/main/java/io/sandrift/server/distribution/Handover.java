@@ -1,10 +1,9 @@
 package io.sandrift.server.distribution;
 
-import java.util.Optional;
-import io.sandrift.server.distribution.policy.MoveCheck;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Worker;
 import io.sandrift.load.view.Expected;
+import io.sandrift.server.distribution.policy.MoveCheck;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.iscsi.session.SessionIdentity;
 import io.sandrift.server.net.Trace;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,7 +139,8 @@ final class Handover {
     if (!hasRoom()) {
       return refused(id, moves.size() + " moves are under way; try again");
     }
-    Optional<MoveCheck> check = MoveCheck.begin(id, environment.self(), to, environment.load(), clock.instant());
+    Optional<MoveCheck> check =
+        MoveCheck.begin(id, environment.self(), to, environment.load(), clock.instant());
     Move move = new Move(session, to, volume, service, order, check, new CompletableFuture<>());
     moves.put(id, move);
     line(move).log("session {} is to move to {}: {}", id, to, order.reason());

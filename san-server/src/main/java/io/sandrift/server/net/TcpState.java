@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param ackedBytes all bytes that the other end has acknowledged
  * @param unackedSegments segments on their way now
  * @param unackedBytes their bytes
- * @param unsentBytes bytes that wait in the socket or in the channel
+ * @param unsentBytes bytes that wait in the socket, and in the channel behind those
  * @param busyMicros the total time in which there were data to deliver
  * @param windowLimitedMicros the part of it in which the other end's receive window was full
  * @param roundTripMicros smoothed
@@ -64,6 +64,7 @@ public record TcpState(
       return null;
     }
     ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
+    long unsent = unsigned(info, NOTSENT_BYTES);
     long acked = info.getLong(BYTES_ACKED);
     long segments = unsigned(info, UNACKED);
     long unacked = info.getLong(BYTES_SENT) - info.getLong(BYTES_RETRANS) - acked;
@@ -71,7 +72,7 @@ public record TcpState(
         acked,
         segments,
         Math.max(0, Math.min(unacked, segments * unsigned(info, SND_MSS))),
-        unsigned(info, NOTSENT_BYTES) + (pending == null ? 0 : pending.totalPendingWriteBytes()),
+        unsent == 0 || pending == null ? unsent : unsent + pending.totalPendingWriteBytes(),
         info.getLong(BUSY_TIME),
         info.getLong(RWND_LIMITED),
         unsigned(info, RTT),

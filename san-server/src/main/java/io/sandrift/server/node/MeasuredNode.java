@@ -1,16 +1,9 @@
 package io.sandrift.server.node;
 
-import java.util.HashMap;
-import java.util.Objects;
+import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;
-import java.util.function.Supplier;
-import io.sandrift.server.net.peer.PeerLinks;
-import io.sandrift.server.monitoring.waits.ServerProbes;
-import io.sandrift.server.monitoring.waits.Probes;
-import io.sandrift.load.sample.Sample;
-import io.sandrift.server.monitoring.waits.ConnectionCounts;
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.block.HostedLineages;
 import io.sandrift.server.block.PartitionActivity;
@@ -23,13 +16,20 @@ import io.sandrift.server.monitoring.metrics.MeasuredResource;
 import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.MeasuredSession;
 import io.sandrift.server.replication.disks.Disks;
+import io.sandrift.server.monitoring.waits.ConnectionCounts;
+import io.sandrift.server.monitoring.waits.Probes;
+import io.sandrift.server.monitoring.waits.ServerProbes;
+import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Shows the sampler this server's sessions, partitions and store. */
 final class MeasuredNode implements MeasuredServer {
@@ -52,8 +52,11 @@ final class MeasuredNode implements MeasuredServer {
       TargetPortals portals,
       VolumeTargets targets,
       HostedLineages volumes,
-      Qos qos, PeerLinks peers, Supplier<SystemLoad> load) {
- this.load = load; this.probes = new ServerProbes(portals.server().eventLoops(), peers, store.times());
+      Qos qos,
+      PeerLinks peers,
+      Supplier<SystemLoad> load) {
+    this.load = load;
+    this.probes = new ServerProbes(portals.server().eventLoops(), peers, disks.first().store().times());
     this.self = self;
     this.disks = disks;
     this.portals = portals;
@@ -149,6 +152,7 @@ final class MeasuredNode implements MeasuredServer {
         counters.underWay(),
         target == null
             ? Map.of()
-            : targets.operations(target, session.identity().nexusId().name(), self), ConnectionCounts.of(session, isActive));
+            : targets.operations(target, session.identity().nexusId().name(), self),
+        ConnectionCounts.of(session, isActive));
   }
 }

@@ -1,6 +1,5 @@
 package io.sandrift.server.node;
 
-import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.LoadMonitor;
@@ -26,6 +25,7 @@ import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.Measurements;
 import io.sandrift.server.monitoring.metrics.SamplerOptions;
 import io.sandrift.server.monitoring.metrics.ServerSampler;
+import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
@@ -65,6 +65,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
   private final @Nullable ServiceReporter reporter;
   private final ServerSampler sampler;
   private final Qos qos;
+  private final @Nullable SimulatedLink link;
   private volatile Availability availability = Availability.EVERYTHING;
   private final CommandMeasure commands = new CommandMeasure(measurements);
   private volatile Supplier<List<NodeIntake>> intakes = List::of;
@@ -79,7 +80,7 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
       VolumeTargets targets,
       HostedLineages volumes,
       Qos qos,
- PeerLinks peers,
+      PeerLinks peers,
       Clock clock)
       throws SetupException {
     this.self = self;
@@ -88,6 +89,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     this.qos = qos;
     this.server = new MeasuredNode(self, disks, portals, targets, volumes, qos, peers, this);
     this.reporter = reporter(settings);
+    long linkBits = settings.get(ServerSettings.LOAD_SIMULATED_LINK) * BITS_PER_MEGABIT;
+    this.link =
+        linkBits == 0 ? null : new SimulatedLink(portals.server()::listSessions, linkBits / 8);
 
     LoadGauges.tell(measurements, portals.server().dataInFlight());
     this.sampler =
@@ -168,6 +172,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     intakes = announced;
     monitor().start();
     nodes().start();
+    if (link != null) {
+      link.start();
+    }
     ServiceReporter toNode = reporter;
     if (toNode != null) {
       toNode.start();
@@ -278,6 +285,9 @@ final class NodeLoad implements AutoCloseable, Supplier<SystemLoad> {
     }
     if (made != null) {
       made.close();
+    }
+    if (link != null) {
+      link.close();
     }
     measurements.close();
   }

@@ -606,6 +606,13 @@ public final class ServerSettings {
           0,
           "Speed of the network that initiators use; 0: the fastest interface's.");
 
+  public static final Setting<Integer> LOAD_SIMULATED_LINK =
+      declare(
+          "load.simulated-link",
+          SettingType.count("Mbit/s", 0, 10_000),
+          0,
+          "For demos and tests: sends to hosts only this fast, in equal shares; 0: no limit.");
+
   public static final Setting<String> MONITOR_ADDRESS =
       declare(
           "monitor.address",

@@ -1,16 +1,15 @@
 package io.sandrift.server.admin.monitoring;
 
-import io.sandrift.server.monitoring.alert.LoadFindings;
-import io.sandrift.load.sample.Waits;
-import io.sandrift.load.sample.Impairment;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.pressure.Pressure;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.ResourceLoad;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.sample.Waits;
 import io.sandrift.load.service.InstanceRating;
 import io.sandrift.load.service.NodeIntake;
 import io.sandrift.load.service.NodeReport;
@@ -21,6 +20,7 @@ import io.sandrift.load.view.TrendPoint;
 import io.sandrift.server.admin.http.AdminResource;
 import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.monitoring.alert.LoadFindings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -200,8 +200,8 @@ public final class LoadResource implements AdminResource {
             .put("operationsPerSecond", rounded(load.operationsPerSecond()))
             .put("bytesPerSecond", Math.round(load.bytesPerSecond()))
             .put("queue", rounded(load.queue()))
- .put("linkMillis", rounded(load.linkMillis()))
- .put("failedShare", rounded(load.failedShare()));
+            .put("linkMillis", rounded(load.linkMillis()))
+            .put("failedShare", rounded(load.failedShare()));
     ObjectNode locality = view.putObject("locality");
     load.locality().forEach((server, share) -> locality.put(server.value(), rounded(share)));
     return view;

@@ -1,6 +1,5 @@
 package io.sandrift.server.admin.sessions;
 
-import io.sandrift.server.distribution.policy.MoveGain;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sandrift.load.membership.ServerId;
@@ -18,6 +17,7 @@ import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.distribution.SessionInfo;
 import io.sandrift.server.distribution.SessionPage;
 import io.sandrift.server.distribution.SessionQuery;
+import io.sandrift.server.distribution.policy.MoveGain;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The policy prefers to do nothing. A server must be hot or cold for several windows in a row,
  * by more than the noise of its samples. A moved session stays for a while. The cluster has a
  * budget of moves, and each move must gain more than it costs. A server from which moves didn't
- * help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but not yet measured count as done, so that stale
- * samples don't cause a second move.
+ * help is left alone, and a move that hurt its session isn't repeated. Moves that are decided but
+ * not yet measured count as done, so that stale samples don't cause a second move.
  */
 final class AdaptivePolicy implements BalancingPolicy {
 
@@ -50,6 +50,9 @@ final class AdaptivePolicy implements BalancingPolicy {
 
   /** From this pressure on, a server that doesn't measure waits may have any. */
   private static final double NEARLY_FULL = 0.8;
+
+  /** A server with less than this many times a session's pressure has two such sessions at most. */
+  private static final double LAST_TWO = 2.5;
 
   /** Limit on unfinished moves, in seconds of budget. */
   private static final double UNFINISHED_SECONDS = 5;
@@ -294,7 +297,8 @@ final class AdaptivePolicy implements BalancingPolicy {
               : anyCold && server.belief() > mean;
       // A server stays hot, and its average high, for a while after its load has ended.
       boolean isLoaded = Math.min(server.belief(), server.load().pressure().value()) >= rules.low();
-      if (gives && isLoaded
+      if (gives
+          && isLoaded
           && !done.contains(server)
           && !server.isHeld(now)
           && !server.isResting(now)
@@ -336,7 +340,9 @@ final class AdaptivePolicy implements BalancingPolicy {
               "%s's pressure is %.2f%s, %s's %.2f, the mean %.2f; the session takes %.3f along",
               source,
               from.belief(),
-              from.hasWaits() ? " (" + from.load().pressure().largest().name().toLowerCase(Locale.ROOT) + ")" : "",
+              from.hasWaits()
+                  ? " (" + from.load().pressure().largest().name().toLowerCase(Locale.ROOT) + ")"
+                  : "",
               destination,
               to.belief(),
               mean,
@@ -351,11 +357,14 @@ final class AdaptivePolicy implements BalancingPolicy {
     if (sample == null) {
       return null;
     }
-    List<ServerTrack> drawn = draw(servers, from, service, mean);
+    List<ServerTrack> drawn = draw(servers, from, service, Math.max(mean, mean(servers, true)));
     Found best = null;
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
-      if (leaving <= rules.leastBenefit() || !mayMove(session, service, from, sample, now)) {
+      boolean isWitness = from.needsWitnesses() && from.belief() < LAST_TWO * leaving;
+      if (isWitness
+          || leaving <= rules.leastBenefit()
+          || !mayMove(session, service, from, sample, now)) {
         continue;
       }
       for (ServerTrack to : drawn) {
@@ -371,7 +380,8 @@ final class AdaptivePolicy implements BalancingPolicy {
     return best;
   }
 
-  private boolean mayMove(SessionLoad session, String service, ServerTrack from, Sample sample, Instant now) {
+  private boolean mayMove(
+      SessionLoad session, String service, ServerTrack from, Sample sample, Instant now) {
     return session.service().equals(service)
         && history.mayLeave(session.session(), from.isImpaired(), now)
         && !underWay.contains(session.session())
@@ -429,10 +439,16 @@ final class AdaptivePolicy implements BalancingPolicy {
   }
 
   private @Nullable Found weigh(
-      SessionLoad session, double leaving, ServerTrack from, ServerTrack to, double mean, Instant now) {
+      SessionLoad session,
+      double leaving,
+      ServerTrack from,
+      ServerTrack to,
+      double mean,
+      Instant now) {
     Sample source = from.load().sample();
     Sample destination = to.load().sample();
-    if (source == null || destination == null
+    if (source == null
+        || destination == null
         || !history.mayGo(session.session(), source.server(), destination.server(), now)
         || (from.hasWaits() && destination.waits() == null && predicted(to) >= NEARLY_FULL)) {
       return null;

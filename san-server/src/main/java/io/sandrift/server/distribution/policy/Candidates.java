@@ -1,7 +1,7 @@
 package io.sandrift.server.distribution.policy;
 
-import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.view.ServerLoad;
 import io.sandrift.load.view.SystemLoad;

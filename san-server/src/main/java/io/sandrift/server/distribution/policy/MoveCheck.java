@@ -20,7 +20,9 @@ public final class MoveCheck {
 
   private static final int SAMPLES = 3;
 
-  /** A session that isn't in enough samples by then has left, failed to move, or does too little. */
+  /**
+   * A session that isn't in enough samples by then has left, failed to move, or does too little.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   private final SessionLoad before;

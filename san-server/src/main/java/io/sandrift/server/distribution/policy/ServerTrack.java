@@ -1,8 +1,9 @@
 package io.sandrift.server.distribution.policy;
 
-import io.sandrift.load.sample.Bottleneck;
-import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.pressure.Impairments;
 import io.sandrift.load.pressure.Pressure.Part;
+import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.load.view.ServerLoad;
@@ -158,7 +159,8 @@ final class ServerTrack {
     pressure += share * (load.pressure().value() - pressure);
     outstanding += share * (sample.outstanding() - outstanding);
     Bottleneck cause = load.pressure().largest().bottleneck();
-    if (cause != null && PressureFormula.DEFAULT.measured(sample, cause) < load.pressure().value() / 2) {
+    if (cause != null
+        && PressureFormula.DEFAULT.measured(sample, cause) < load.pressure().value() / 2) {
       // The pressure is that of a remembered impairment, and no move lowers it.
       weights = Map.of();
       return;
@@ -300,6 +302,14 @@ final class ServerTrack {
   /** Whether the largest part of the server's pressure is a wait, which has no upper limit. */
   boolean hasWaits() {
     return load.pressure().largest().bottleneck() != null;
+  }
+
+  /**
+   * Whether the server may still be finding out that it is impaired. It needs two sessions for
+   * that, and would otherwise look healthy once they have left.
+   */
+  boolean needsWitnesses() {
+    return hasWaits() && !isImpaired() && above < rules.windows() + Impairments.WINDOWS;
   }
 
   boolean isImpaired() {

@@ -131,9 +131,9 @@ final class DataOutTransfer {
   }
 
   private void await(long bytes) {
- awaited += bytes;
- session.counters().addAwaited(bytes);
-}
+    awaited += bytes;
+    session.counters().addAwaited(bytes);
+  }
 
   private long firstBurst() {
     return Math.min(session.parameters().firstBurstLength(), task.command.dataOutLength());

@@ -215,8 +215,8 @@ public final class Session {
   }
 
   public AnswerEcho echo() {
- return echo;
-}
+    return echo;
+  }
 
   public Channel channel() {
     return channel;
@@ -534,8 +534,8 @@ public final class Session {
   void finish(Task task, Response response, Residual residual, int expDataSn) {
     forgetHeld(task);
     if (response.isStorageFailure()) {
- counters.countFailure();
-}
+      counters.countFailure();
+    }
     send(task, response, residual, expDataSn, takeStatSn(task));
     ended(task);
   }

@@ -1,6 +1,5 @@
 package io.sandrift.server.monitoring.diagnosis;
 
-import java.util.Objects;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.monitoring.diagnosis.Observation.Link;
 import io.sandrift.server.monitoring.diagnosis.Observation.Processor;
@@ -13,6 +12,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -112,7 +112,9 @@ public final class Diagnosis {
   private void addHostLinks(double share) {
     List<Observation> waiting = servers.stream().filter(each -> onHostLink(each) > 0).toList();
     List<Observation> impaired =
-        waiting.stream().filter(each -> Objects.requireNonNull(each.hostLink()).isImpaired()).toList();
+        waiting.stream()
+            .filter(each -> Objects.requireNonNull(each.hostLink()).isImpaired())
+            .toList();
     List<Observation> blamed = impaired.isEmpty() ? waiting : impaired;
     double sum = blamed.stream().mapToDouble(Diagnosis::onHostLink).sum();
     for (Observation server : blamed) {

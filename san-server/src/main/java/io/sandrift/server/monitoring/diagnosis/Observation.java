@@ -1,9 +1,9 @@
 package io.sandrift.server.monitoring.diagnosis;
 
-import org.jspecify.annotations.Nullable;
 import io.sandrift.server.iscsi.qos.Traffic;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One server's observations while it watched a volume. Amounts are rates, so a time is in seconds
@@ -24,7 +24,8 @@ public record Observation(
     Disk disk,
     List<Link> links,
     Processor processor,
-    Usage work, @Nullable HostLink hostLink) {
+    Usage work,
+    @Nullable HostLink hostLink) {
 
   /**
    * The network between this server and the volume's hosts.

@@ -1,11 +1,12 @@
 package io.sandrift.server.monitoring.diagnosis;
 
-import io.sandrift.load.sample.Bottleneck;
-import io.sandrift.load.sample.Impairment;
-import io.sandrift.load.sample.SessionLoad;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.load.sample.Bottleneck;
+import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
+import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.monitoring.diagnosis.Observation.Disk;
@@ -94,7 +95,7 @@ final class VolumeWatch {
         links(own, seconds),
         processor(threads, done, seconds),
         usage(work(done, session -> true, 1), work(store.copies)),
- server.sample().map(sample -> hostLink(sample, own)).orElse(null));
+        server.sample().map(sample -> hostLink(sample, own)).orElse(null));
   }
 
   private static Observation.HostLink hostLink(Sample sample, List<Session> own) {

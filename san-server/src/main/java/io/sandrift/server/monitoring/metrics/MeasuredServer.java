@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.metrics;
 
-import io.sandrift.server.monitoring.waits.Probes;
 import io.sandrift.load.sample.Sample;
+import io.sandrift.server.monitoring.waits.Probes;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.sandrift.server.monitoring.metrics;
 
-import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import java.time.Instant;
 import java.util.Map;
 
@@ -28,7 +28,8 @@ public record MeasuredSession(
     long bytes,
     long busyNanos,
     int underWay,
-    Map<ServerId, Long> operationsByOwner, ConnectionCounts connection) {
+    Map<ServerId, Long> operationsByOwner,
+    ConnectionCounts connection) {
 
   public MeasuredSession {
     operationsByOwner = Map.copyOf(operationsByOwner);

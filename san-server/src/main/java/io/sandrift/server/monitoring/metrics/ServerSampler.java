@@ -1,30 +1,27 @@
 package io.sandrift.server.monitoring.metrics;
 
-import io.sandrift.server.monitoring.waits.WaitSampler;
-import io.sandrift.load.sample.Waits;
-import io.sandrift.load.pressure.TypicalServer;
-import io.sandrift.load.pressure.PressureFormula;
-import io.sandrift.load.pressure.Impairments;
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.monitor.Sampler;
+import io.sandrift.load.pressure.Impairments;
 import io.sandrift.load.pressure.Learned;
+import io.sandrift.load.pressure.PressureFormula;
+import io.sandrift.load.pressure.TypicalServer;
 import io.sandrift.load.sample.ResourceLoad;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
+import io.sandrift.load.sample.Waits;
 import io.sandrift.server.iscsi.session.CommandKind;
+import io.sandrift.server.monitoring.waits.WaitSampler;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +107,8 @@ public final class ServerSampler implements Sampler {
     this.options = options;
     this.clock = clock;
     this.waits = new WaitSampler(server.probes());
-    this.impairments = new Impairments(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
+    this.impairments =
+        new Impairments(PressureFormula.DEFAULT, options.networkBitsPerSecond() / 8.0);
     this.networkBits =
         options.networkBitsPerSecond() > 0
             ? options.networkBitsPerSecond()
@@ -185,8 +183,9 @@ public final class ServerSampler implements Sampler {
             usage.capacity(),
             partitions,
             lastCommands.clients(),
-            server.guaranteedIops(), waited);
-    Sample sample = measured.with(waited.with(impairments.after(measured, typical)));
+            server.guaranteedIops(),
+            waited);
+    Sample sample = impairments.judge(measured, typical);
     last = sample;
     return sample;
   }

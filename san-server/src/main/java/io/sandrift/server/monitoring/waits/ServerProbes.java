@@ -73,14 +73,10 @@ public final class ServerProbes implements Probes {
       loops.forEach(this::setTimers);
       peers.probe(this::pinged);
     }
-    // One slow peer is that peer's trouble. A ping also waits for an event loop at each end.
+    // One slow peer is that peer's trouble.
     double trip = trips.length == 0 ? 0 : trips[(trips.length - 1) / 2];
     return new Readings(
-        Math.max(0, trip - 2 * delay),
-        Math.max(0, requests.meanSeconds() - delay),
-        requests.inStore(),
-        delay,
-        peerFailures - failedBefore);
+        trip, requests.meanSeconds(), requests.inStore(), delay, peerFailures - failedBefore);
   }
 
   private void setTimers(EventExecutor loop) {

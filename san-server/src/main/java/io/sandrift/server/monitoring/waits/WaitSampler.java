@@ -19,6 +19,11 @@ public final class WaitSampler {
   /** Fewer failures than this share of all are due to windows that end between two counts. */
   private static final double STRAY_FAILURES = 0.1;
 
+  /** How often a ping, or a request to the disk, waits for a processor on its way. */
+  private static final int TURNS_OF_PING = 3;
+
+  private static final int TURNS_OF_REQUEST = 2;
+
   private final Probes probes;
   private double peersMillis;
   private double diskMillis;
@@ -73,8 +78,8 @@ public final class WaitSampler {
     Bottleneck cause = known == null ? null : known.cause();
     return new Waits(
         felt(witnesses.linkMillis(cause == Bottleneck.LINK) / 1000, onLink),
-        peersMillis,
-        diskMillis,
+        Math.max(0, peersMillis - TURNS_OF_PING * processorMillis),
+        Math.max(0, diskMillis - TURNS_OF_REQUEST * processorMillis),
         processorMillis,
         witnesses.failedShare(cause == Bottleneck.ERRORS)
             * ownFailures

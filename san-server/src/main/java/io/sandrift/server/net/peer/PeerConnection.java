@@ -1,7 +1,5 @@
 package io.sandrift.server.net.peer;
 
-import java.util.function.LongConsumer;
-import java.util.concurrent.atomic.LongAdder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -20,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,8 +88,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
    * @param failures counts the requests that the peer's disk fails
    */
   PeerConnection(
-      ServerId peer, String lane, Handshake handshake, PeerLimits limits, Channel channel, LongAdder failures) {
- this.failures = failures;
+      ServerId peer,
+      String lane,
+      Handshake handshake,
+      PeerLimits limits,
+      Channel channel,
+      LongAdder failures) {
+    this.failures = failures;
     this.peer = peer;
     this.handshake = handshake;
     this.limits = limits;
@@ -317,8 +322,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
       isPingUnderWay = false;
     } else {
       if (answer.status() == IoStatus.MEDIUM_ERROR) {
- failures.increment();
-}
+        failures.increment();
+      }
       request.answered(answer);
     }
   }

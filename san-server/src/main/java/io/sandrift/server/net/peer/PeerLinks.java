@@ -1,8 +1,5 @@
 package io.sandrift.server.net.peer;
 
-import java.util.List;
-import java.util.function.ObjLongConsumer;
-import java.util.concurrent.atomic.LongAdder;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -15,13 +12,16 @@ import io.sandrift.load.membership.ServerId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -232,7 +232,8 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     private PeerConnection prepare(ServerId peer, SocketChannel channel) {
-      PeerConnection connection = new PeerConnection(peer, lane, handshake, limits, channel, failures);
+      PeerConnection connection =
+          new PeerConnection(peer, lane, handshake, limits, channel, failures);
       if (security.connecting() != null) {
         SslHandler tls = security.connecting().newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(limits.connectTimeout().toMillis());

@@ -149,7 +149,8 @@ final class Loads {
             1L << 40,
             List.of(),
             clients,
-            guaranteed, null);
+            guaranteed,
+            null);
     return new ServerLoad(
         server,
         liveness,

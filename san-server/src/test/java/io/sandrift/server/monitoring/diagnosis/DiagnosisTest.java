@@ -214,7 +214,8 @@ class DiagnosisTest {
             new Disk(disk, 0.004, 8, storeComputing),
             List.of(link),
             new Processor(running, waiting, threadWork, 0.1),
-            serverWork, hostLink);
+            serverWork,
+            hostLink);
     return Diagnosis.of("db", limits, List.of(seen)).get(0);
   }
 }

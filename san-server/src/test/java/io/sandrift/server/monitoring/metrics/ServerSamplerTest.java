@@ -1,6 +1,5 @@
 package io.sandrift.server.monitoring.metrics;
 
-import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -8,6 +7,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
 import io.sandrift.server.iscsi.session.CommandKind;
+import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
 import java.time.Clock;
@@ -147,7 +147,16 @@ class ServerSamplerTest {
 
   private static MeasuredSession session(String id, long operations, Map<ServerId, Long> owners) {
     return new MeasuredSession(
-        id, "iqn.host", "gold", NOON, operations, operations * 4096, operations * 1000, 0, owners, ConnectionCounts.NONE);
+        id,
+        "iqn.host",
+        "gold",
+        NOON,
+        operations,
+        operations * 4096,
+        operations * 1000,
+        0,
+        owners,
+        ConnectionCounts.NONE);
   }
 
   private static final class FakeServer implements MeasuredServer {

@@ -1,6 +1,5 @@
 package io.sandrift.server.net.peer;
 
-import java.util.concurrent.atomic.LongAdder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +48,13 @@ class PeerConnectionTest {
   private final Holding holding = new Holding();
   private final EmbeddedChannel channel = new EmbeddedChannel(holding);
   private final PeerConnection connection =
-      new PeerConnection(PEER, "", new Handshake(SELF, SECRET, PeerVersions.OURS), LIMITS, channel, new LongAdder());
+      new PeerConnection(
+          PEER,
+          "",
+          new Handshake(SELF, SECRET, PeerVersions.OURS),
+          LIMITS,
+          channel,
+          new LongAdder());
   private final List<IoStatus> ends = new ArrayList<>();
 
   @BeforeEach
@@ -68,6 +74,18 @@ class PeerConnectionTest {
     holding.isHolding = false;
     channel.close();
     channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void onlyAConnectionThatHasCarriedRequestsIsProbed() {
+    List<Long> roundTrips = new ArrayList<>();
+    connection.probe(roundTrips::add);
+    assertThat(Frames.sentBy(channel)).isEmpty();
+    submit(Operation.READ);
+    connection.probe(roundTrips::add);
+    PingFrame ping = (PingFrame) Frames.sentBy(channel).get(1);
+    Frames.deliver(channel, AnswerFrame.of(ping.id(), IoStatus.OK));
+    assertThat(roundTrips).hasSize(1);
   }
 
   @Test

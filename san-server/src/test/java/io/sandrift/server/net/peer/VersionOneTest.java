@@ -1,6 +1,5 @@
 package io.sandrift.server.net.peer;
 
-import java.util.concurrent.atomic.LongAdder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -28,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -141,7 +141,8 @@ class VersionOneTest {
             "calls",
             new Handshake(ASKING, SECRET, PeerVersions.OURS, () -> nonce(0)),
             PeerLimits.DEFAULT,
-            channel, new LongAdder());
+            channel,
+            new LongAdder());
     channel.pipeline().addLast(connection.decoder(), connection);
     channel.pipeline().fireChannelActive();
     List<String> said = new ArrayList<>();

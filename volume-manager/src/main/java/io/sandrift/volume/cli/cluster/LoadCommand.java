@@ -57,6 +57,7 @@ public final class LoadCommand implements Runnable {
     output.format().print(out, load, () -> LoadViews.servers(load));
     if (output.format() == OutputFormat.table) {
       out.println(LoadViews.system(load));
+      LoadViews.impairments(load).forEach(out::println);
       TextTable nodes = LoadViews.nodes(load);
       if (nodes.size() > 0) {
         out.println();

@@ -90,6 +90,17 @@ final class LoadViews {
         + " (1 is balanced)";
   }
 
+  /** One line for each server that serves worse than the others. */
+  static List<String> impairments(JsonNode load) {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode server : load.path("servers")) {
+      if (server.has("impairment")) {
+        lines.add("Impaired: " + server.path("impairment").path("summary").asText());
+      }
+    }
+    return lines;
+  }
+
   private static String state(JsonNode server) {
     String liveness = server.path("liveness").asText();
     return server.path("draining").asBoolean() ? liveness + ", draining" : liveness;

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** The admin API's sessions as tables. */
 final class SessionViews {
@@ -75,10 +76,32 @@ final class SessionViews {
               + decision.path("policy").asText()
               + ": "
               + decision.path("reason").asText());
+      if (decision.has("gain")) {
+        table.row("", gain(decision.path("gain")));
+      }
       trace(table, decision);
       numbers(table, decision);
     }
     return table;
+  }
+
+  private static String gain(JsonNode gain) {
+    return (gain.path("hurt").asBoolean() ? "hurt: " : "gain: ")
+        + "from "
+        + service(gain.path("before"))
+        + " to "
+        + service(gain.path("after"));
+  }
+
+  private static String service(JsonNode got) {
+    long failed = Math.round(100 * got.path("failedShare").asDouble());
+    return String.format(
+        Locale.ROOT,
+        "%.1f MB/s (%d IOPS, %.2f ms%s)",
+        got.path("bytesPerSecond").asDouble() / 1e6,
+        got.path("operationsPerSecond").asLong(),
+        got.path("latencyMillis").asDouble(),
+        failed == 0 ? "" : ", " + failed + " % errors");
   }
 
   private static void trace(TextTable table, JsonNode decision) {
@@ -91,7 +114,9 @@ final class SessionViews {
   private static void numbers(TextTable table, JsonNode decision) {
     List<String> numbers = new ArrayList<>();
     for (var number : decision.path("numbers").properties()) {
-      numbers.add("%s=%.3f".formatted(number.getKey(), number.getValue().asDouble()));
+      if (!number.getKey().startsWith("before.") && !number.getKey().startsWith("after.")) {
+        numbers.add("%s=%.3f".formatted(number.getKey(), number.getValue().asDouble()));
+      }
     }
     if (!numbers.isEmpty()) {
       table.row("", String.join(" ", numbers));

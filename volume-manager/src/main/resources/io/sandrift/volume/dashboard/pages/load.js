@@ -10,7 +10,7 @@ import { box, make } from "../ui/dom.js";
 import { flying } from "../ui/flying.js";
 import { count, many, ratio, shortName } from "../ui/format.js";
 import { asChoices, filter } from "../ui/table.js";
-import { link, loading, pageHead, panel, row, serverLink, small, stateBadge } from "../ui/widgets.js";
+import { badge, link, loading, pageHead, panel, row, serverLink, small, stateBadge } from "../ui/widgets.js";
 
 const RANGES = { 60: "Last minute", 300: "Last 5 minutes", 600: "Last 10 minutes" };
 const MOST_MARKS = 120;
@@ -46,6 +46,7 @@ function lanesPanel(servers) {
         state !== "alive" && stateBadge(state),
         small(`${many(load.sessions, "session")}, pressure ${ratio(load.pressure)}`),
       ),
+      load.impairment && row(badge("impaired", "warn"), small(load.impairment.summary)),
       row(here.map(mark)),
     );
   }

@@ -1,10 +1,28 @@
 // Decisions on who is served where, each with its reason and its numbers.
 import { box, make } from "../ui/dom.js";
-import { disclosure, empty, facts, loading, moment, row, serverLink, small, stateBadge } from "../ui/widgets.js";
+import { micros, percent, rate } from "../ui/format.js";
+import { badge, disclosure, empty, facts, loading, moment, row, serverLink, small, stateBadge } from "../ui/widgets.js";
 import { sessionLink } from "./sessions.js";
 
-function decision({ at, kind, session, client, volume, serviceClass, from, to, policy, by, reason, numbers }) {
-  const inputs = Object.entries(numbers ?? {}).map(([name, value]) => [name, Number(value).toFixed(3)]);
+/** What the session got before and after its move. */
+function gained({ before, after, hurt }) {
+  const change = (figure, format) => `${format(before[figure])} → ${format(after[figure])}`;
+  const changes = [
+    change("bytesPerSecond", rate),
+    `latency ${change("latencyMillis", (millis) => micros(1000 * millis))}`,
+    before.failedShare + after.failedShare > 0 && `errors ${change("failedShare", percent)}`,
+  ];
+  return row(
+    before.bytesPerSecond > 0 &&
+      badge(`${(after.bytesPerSecond / before.bytesPerSecond).toFixed(1)} × throughput`, hurt ? "warn" : "good"),
+    small(changes.filter(Boolean).join(", ")),
+  );
+}
+
+function decision({ at, kind, session, client, volume, serviceClass, from, to, policy, by, reason, numbers, gain }) {
+  const inputs = Object.entries(numbers ?? {})
+    .filter(([name]) => !/^(before|after)\./.test(name))
+    .map(([name, value]) => [name, Number(value).toFixed(3)]);
   return make(
     "li",
     { "data-key": `${at} ${kind} ${session} ${serviceClass}` },
@@ -17,6 +35,7 @@ function decision({ at, kind, session, client, volume, serviceClass, from, to, p
         from && from !== to && [serverLink(from), "→"],
         to ? serverLink(to) : "nobody",
       ),
+      gain && gained(gain),
       disclosure(reason, facts({ "Decided by": `${policy} at ${by}`, ...Object.fromEntries(inputs) })),
     ),
   );

@@ -10,6 +10,7 @@ export function healthOf({ health, warnings }) {
 
 function serverWarning({ id, state, load }) {
   if (state === "suspect") return [`${id} has not been heard from lately`];
+  if (load?.impairment) return [load.impairment.summary];
   return load?.pressure > 1 ? [`${id} is saturated (${load.limitedBy})`] : [];
 }
 

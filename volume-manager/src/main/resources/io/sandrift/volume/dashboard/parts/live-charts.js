@@ -14,6 +14,11 @@ export const PRESSURE_PARTS = {
   network: "Network in use",
   storage: "Bytes to flush, flush time and stalls",
   cpu: "Processors; counts when nearly all are busy",
+  link: "Waiting on the network to the hosts; 5 ms are 1",
+  peers: "Waiting on the network to other servers; 5 ms are 1",
+  disk: "Waiting for the disks; 10 ms are 1",
+  processor: "Waiting for a processor; 10 ms are 1",
+  errors: "Commands that fail; 1 % is 1",
 };
 
 const UNITS = { "": "Throughput", iops: "IOPS" };
@@ -69,8 +74,8 @@ export function imbalanceChart(points) {
 
 export function partsChart(points, id, tools) {
   const pressure = line(points, "pressure", GREY, (point) => point.servers[id]?.pressure, { isMain: true });
-  const parts = Object.keys(PRESSURE_PARTS).map((part, i) =>
-    line(points, part, COLOURS[i], (point) => point.servers[id]?.parts[part]),
-  );
+  const parts = Object.keys(PRESSURE_PARTS)
+    .filter((part) => points.some((point) => point.servers[id]?.parts[part] >= IDLE_PRESSURE))
+    .map((part, i) => line(points, part, COLOURS[i % COLOURS.length], (point) => point.servers[id]?.parts[part]));
   return panel("What makes up the pressure", tools, chart(timesOf(points), [pressure, ...parts], AXES.ratio));
 }

@@ -1,0 +1,30 @@
+package io.sandrift.deploy.simulation;
+
+import io.sandrift.load.sample.Bottleneck;
+import java.util.List;
+
+/**
+ * The servers that fall sick during a simulation, and stay so.
+ *
+ * @param share of all servers
+ * @param kinds given to the sick servers in turn
+ */
+record Faults(double share, List<Bottleneck> kinds) {
+
+  static final Faults NONE = new Faults(0, List.of(Bottleneck.values()));
+
+  Faults {
+    kinds = List.copyOf(kinds);
+    if (!(share >= 0 && share <= 1)) {
+      throw new IllegalArgumentException("sick is " + share + ", expected 0 to 1");
+    }
+    if (kinds.isEmpty()) {
+      throw new IllegalArgumentException("no fault was given, expected one or more");
+    }
+  }
+
+  /** How many servers fall sick; at least one unless the share is 0. */
+  int among(int servers) {
+    return share == 0 ? 0 : (int) Math.max(1, Math.round(share * servers));
+  }
+}

@@ -1,0 +1,26 @@
+package io.sandrift.deploy.simulation;
+
+import java.util.Arrays;
+
+/**
+ * What the clients got in the last minute of a simulation. Clients want different amounts, so each
+ * is judged by the share of its own demand that it got.
+ *
+ * @param throughput what all clients got, as a share of what they wanted
+ * @param slowestTwentieth the mean share of the worst served 5 %, divided by the median share
+ */
+record Satisfaction(double throughput, double slowestTwentieth) {
+
+  /** Takes each client's total demand, and how much of it was served. */
+  static Satisfaction of(double[] wanted, double[] got) {
+    double[] shares = new double[wanted.length];
+    Arrays.setAll(shares, client -> wanted[client] <= 0 ? 1 : got[client] / wanted[client]);
+    Arrays.sort(shares);
+    double slowest =
+        Arrays.stream(shares, 0, Math.max(1, shares.length / 20)).average().orElseThrow();
+    double median = shares[shares.length / 2];
+    double all = Arrays.stream(wanted).sum();
+    return new Satisfaction(
+        all <= 0 ? 1 : Arrays.stream(got).sum() / all, median <= 0 ? 0 : slowest / median);
+  }
+}
