@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param roundTripMicros smoothed
  * @param leastRoundTripMicros the shortest recent round trip, which has no queueing in it
  * @param outOfOrderPackets all packets that arrived behind a gap, which indicates loss
+ * @param sentSegments all segments with data
+ * @param resentSegments those of them that were sent again
  */
 public record TcpState(
     long ackedBytes,
@@ -33,7 +35,9 @@ public record TcpState(
     long windowLimitedMicros,
     long roundTripMicros,
     long leastRoundTripMicros,
-    long outOfOrderPackets) {
+    long outOfOrderPackets,
+    long sentSegments,
+    long resentSegments) {
 
   /** IPPROTO_TCP, TCP_INFO, and the length of struct tcp_info in Linux 5.4. */
   private static final ChannelOption<ByteBuffer> TCP_INFO =
@@ -43,9 +47,11 @@ public record TcpState(
   private static final int SND_MSS = 16;
   private static final int UNACKED = 24;
   private static final int RTT = 68;
+  private static final int TOTAL_RETRANS = 100;
   private static final int BYTES_ACKED = 120;
   private static final int NOTSENT_BYTES = 144;
   private static final int MIN_RTT = 148;
+  private static final int DATA_SEGS_OUT = 156;
   private static final int BUSY_TIME = 168;
   private static final int RWND_LIMITED = 176;
   private static final int BYTES_SENT = 200;
@@ -77,7 +83,9 @@ public record TcpState(
         info.getLong(RWND_LIMITED),
         unsigned(info, RTT),
         unsigned(info, MIN_RTT),
-        unsigned(info, RCV_OOOPACK));
+        unsigned(info, RCV_OOOPACK),
+        unsigned(info, DATA_SEGS_OUT),
+        unsigned(info, TOTAL_RETRANS));
   }
 
   private static long unsigned(ByteBuffer info, int offset) {

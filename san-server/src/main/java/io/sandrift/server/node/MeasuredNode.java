@@ -15,11 +15,11 @@ import io.sandrift.server.iscsi.session.SessionCounters;
 import io.sandrift.server.monitoring.metrics.MeasuredResource;
 import io.sandrift.server.monitoring.metrics.MeasuredServer;
 import io.sandrift.server.monitoring.metrics.MeasuredSession;
-import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.monitoring.waits.ConnectionCounts;
 import io.sandrift.server.monitoring.waits.Probes;
 import io.sandrift.server.monitoring.waits.ServerProbes;
 import io.sandrift.server.net.peer.PeerLinks;
+import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.store.ExtentStore;
 import io.sandrift.server.store.StoreActivity;
 import io.sandrift.server.store.StoreUsage;
@@ -56,7 +56,8 @@ final class MeasuredNode implements MeasuredServer {
       PeerLinks peers,
       Supplier<SystemLoad> load) {
     this.load = load;
-    this.probes = new ServerProbes(portals.server().eventLoops(), peers, disks.first().store().times());
+    this.probes =
+        new ServerProbes(portals.server().eventLoops(), peers, disks.first().store().times());
     this.self = self;
     this.disks = disks;
     this.portals = portals;

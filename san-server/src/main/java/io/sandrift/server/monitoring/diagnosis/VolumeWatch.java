@@ -6,7 +6,6 @@ import io.sandrift.load.sample.Bottleneck;
 import io.sandrift.load.sample.Impairment;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.sample.SessionLoad;
-import io.sandrift.server.iscsi.qos.Qos;
 import io.sandrift.server.iscsi.qos.Traffic;
 import io.sandrift.server.iscsi.session.Session;
 import io.sandrift.server.monitoring.diagnosis.Observation.Disk;

@@ -5,7 +5,7 @@ package io.sandrift.server.monitoring.waits;
 public interface Probes {
 
   /** Finds no wait. */
-  Probes NONE = isBusy -> new Readings(0, 0, 0, 0, 0);
+  Probes NONE = isBusy -> new Readings(0, 0, 0, 0, 0, 0);
 
   /**
    * The mean waits of one window.
@@ -15,13 +15,15 @@ public interface Probes {
    * @param diskRequests the mean number of requests in the store
    * @param processorSeconds the delay of an event loop
    * @param peerFailures requests that other servers have failed
+   * @param peerLoss the share of packets that are lost on the way to the typical other server
    */
   record Readings(
       double peersSeconds,
       double diskSeconds,
       double diskRequests,
       double processorSeconds,
-      long peerFailures) {}
+      long peerFailures,
+      double peerLoss) {}
 
   /**
    * Ends a window, and begins the next.

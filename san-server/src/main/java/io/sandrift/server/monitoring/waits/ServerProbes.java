@@ -2,12 +2,15 @@ package io.sandrift.server.monitoring.waits;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.net.peer.LinkReading;
 import io.sandrift.server.net.peer.PeerLinks;
 import io.sandrift.server.store.DiskTimes;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Probes a running server: times some of the store's requests, pings the peers that it has sent
@@ -25,6 +28,8 @@ public final class ServerProbes implements Probes {
   /** One standstill, such as a paused process, counts only this much. */
   static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private static final int ENOUGH_SEGMENTS = 50;
+
   private final Iterable<EventExecutor> loops;
   private final PeerLinks peers;
   private final DiskProbe disk;
@@ -34,7 +39,18 @@ public final class ServerProbes implements Probes {
   private Mean delays = new Mean();
 
   /** Guarded by this. */
-  private Map<ServerId, Mean> roundTrips = new HashMap<>();
+  private Map<ServerId, Peer> links = new HashMap<>();
+
+  private static final class Peer {
+    private final Mean roundTrips = new Mean();
+    private long sent;
+    private long resent;
+
+    /** One lost packet among few is no loss rate. */
+    double loss() {
+      return (double) resent / Math.max(ENOUGH_SEGMENTS, sent);
+    }
+  }
 
   private static final class Mean {
     private long nanos;
@@ -59,12 +75,12 @@ public final class ServerProbes implements Probes {
   @Override
   public Readings turn(boolean isBusy) {
     double delay;
-    double[] trips;
+    Collection<Peer> probed;
     synchronized (this) {
       delay = delays.seconds();
-      trips = roundTrips.values().stream().mapToDouble(Mean::seconds).sorted().toArray();
+      probed = links.values();
       delays = new Mean();
-      roundTrips = new HashMap<>();
+      links = new HashMap<>();
     }
     DiskProbe.Result requests = disk.turn();
     long failedBefore = peerFailures;
@@ -73,10 +89,19 @@ public final class ServerProbes implements Probes {
       loops.forEach(this::setTimers);
       peers.probe(this::pinged);
     }
-    // One slow peer is that peer's trouble.
-    double trip = trips.length == 0 ? 0 : trips[(trips.length - 1) / 2];
     return new Readings(
-        trip, requests.meanSeconds(), requests.inStore(), delay, peerFailures - failedBefore);
+        typical(probed, peer -> peer.roundTrips.seconds()),
+        requests.meanSeconds(),
+        requests.inStore(),
+        delay,
+        peerFailures - failedBefore,
+        typical(probed, Peer::loss));
+  }
+
+  /** The lower median, because one slow peer is that peer's trouble. */
+  private static double typical(Collection<Peer> probed, ToDoubleFunction<Peer> figure) {
+    double[] sorted = probed.stream().mapToDouble(figure).sorted().toArray();
+    return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
   }
 
   private void setTimers(EventExecutor loop) {
@@ -97,7 +122,10 @@ public final class ServerProbes implements Probes {
     }
   }
 
-  private synchronized void pinged(ServerId peer, long nanos) {
-    roundTrips.computeIfAbsent(peer, any -> new Mean()).add(nanos);
+  private synchronized void pinged(ServerId id, LinkReading reading) {
+    Peer peer = links.computeIfAbsent(id, any -> new Peer());
+    peer.roundTrips.add(reading.roundTripNanos());
+    peer.sent += reading.sentSegments();
+    peer.resent += reading.resentSegments();
   }
 }

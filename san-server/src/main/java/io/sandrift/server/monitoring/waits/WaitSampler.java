@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Makes a server's {@link Waits} from its sessions and probes. Confined to one thread. */
 public final class WaitSampler {
 
-  /** The weight of a new window. */
-  private static final double SMOOTHING = 0.4;
+  /** A lost packet can stop its connection for TCP's shortest timeout, and so can its answer. */
+  private static final double LOSS_SECONDS = 0.4;
 
   /** Failures count in full from this many per second on. */
   private static final double FREQUENT_FAILURES = 5;
@@ -25,9 +25,10 @@ public final class WaitSampler {
   private static final int TURNS_OF_REQUEST = 2;
 
   private final Probes probes;
-  private double peersMillis;
-  private double diskMillis;
-  private double processorMillis;
+  private final Smoothed roundTrip = new Smoothed();
+  private final Smoothed losses = new Smoothed();
+  private final Smoothed disk = new Smoothed();
+  private final Smoothed processor = new Smoothed();
 
   /** The share of the failures that began here and not at another server. */
   private double ownFailures;
@@ -66,10 +67,12 @@ public final class WaitSampler {
     }
     double work = Math.max(commands, activity.requestsPerSecond());
     Probes.Readings read = probes.turn(work >= 1);
-    peersMillis = smooth(peersMillis, felt(read.peersSeconds(), commands * read.peersSeconds()));
-    diskMillis = smooth(diskMillis, felt(read.diskSeconds(), read.diskRequests()));
-    processorMillis =
-        smooth(processorMillis, felt(read.processorSeconds(), work * read.processorSeconds()));
+    double pingMillis = roundTrip.after(felt(read.peersSeconds(), commands * read.peersSeconds()));
+    double lost = LOSS_SECONDS * read.peerLoss();
+    double lossMillis = losses.after(felt(lost, commands * lost));
+    double diskMillis = disk.after(felt(read.diskSeconds(), read.diskRequests()));
+    double processorMillis =
+        processor.after(felt(read.processorSeconds(), work * read.processorSeconds()));
     if (activity.failures() > 0) {
       double own = 1 - (double) read.peerFailures() / activity.failures();
       ownFailures = own < STRAY_FAILURES ? 0 : own;
@@ -78,7 +81,7 @@ public final class WaitSampler {
     Bottleneck cause = known == null ? null : known.cause();
     return new Waits(
         felt(witnesses.linkMillis(cause == Bottleneck.LINK) / 1000, onLink),
-        Math.max(0, peersMillis - TURNS_OF_PING * processorMillis),
+        Math.max(lossMillis, pingMillis - TURNS_OF_PING * processorMillis),
         Math.max(0, diskMillis - TURNS_OF_REQUEST * processorMillis),
         processorMillis,
         witnesses.failedShare(cause == Bottleneck.ERRORS)
@@ -92,9 +95,5 @@ public final class WaitSampler {
   /** A wait in milliseconds. One slow request now and then is no load, so it counts less. */
   private static double felt(double seconds, double waiting) {
     return 1000 * seconds * Math.min(1, waiting);
-  }
-
-  private static double smooth(double earlier, double now) {
-    return earlier + SMOOTHING * (now - earlier);
   }
 }

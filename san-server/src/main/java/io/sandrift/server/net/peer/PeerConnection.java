@@ -12,6 +12,7 @@ import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.block.BlockRequest;
 import io.sandrift.server.block.IoStatus;
+import io.sandrift.server.net.TcpState;
 import io.sandrift.volume.catalog.VolumeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +80,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
   /** Whether a block request was sent since the last probe. */
   private boolean isUsed;
+
+  private @Nullable TcpState probed;
 
   private String reason = "";
 
@@ -243,11 +245,25 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Times a ping behind the block requests, if there were any since the last probe. */
-  void probe(LongConsumer roundTripNanos) {
-    if (isUsed && isOpen()) {
-      isUsed = false;
-      sender.send(new PingFrame(enter(new PendingProbe(System.nanoTime(), roundTripNanos))));
+  void probe(Consumer<LinkReading> listener) {
+    if (!isUsed || !isOpen()) {
+      return;
     }
+    isUsed = false;
+    TcpState before = probed;
+    TcpState now = TcpState.of(channel);
+    probed = now;
+    long sent = before == null || now == null ? 0 : now.sentSegments() - before.sentSegments();
+    long resent =
+        before == null || now == null ? 0 : now.resentSegments() - before.resentSegments();
+    // The kernel's counters wrap around.
+    boolean isValid = sent >= 0 && resent >= 0;
+    PendingProbe ping =
+        new PendingProbe(
+            System.nanoTime(),
+            nanos ->
+                listener.accept(new LinkReading(nanos, isValid ? sent : 0, isValid ? resent : 0)));
+    sender.send(new PingFrame(enter(ping)));
   }
 
   private int enter(PendingRequest request) {

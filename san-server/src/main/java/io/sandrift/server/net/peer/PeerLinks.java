@@ -19,9 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,13 +109,13 @@ public final class PeerLinks implements AutoCloseable {
   /**
    * Pings over each connection that has carried block requests since the last call.
    *
-   * @param listener gets each peer and round trip in nanoseconds, on the event loops
+   * @param listener gets each peer and reading, on the event loops
    */
-  public void probe(ObjLongConsumer<ServerId> listener) {
+  public void probe(BiConsumer<ServerId, LinkReading> listener) {
     onEachLoop(
         its ->
             List.copyOf(its.connections.entrySet())
-                .forEach(to -> to.getValue().probe(nanos -> listener.accept(to.getKey(), nanos))));
+                .forEach(to -> to.getValue().probe(read -> listener.accept(to.getKey(), read))));
   }
 
   /** How many requests the peers' disks have failed so far. */

@@ -89,7 +89,7 @@ class ConnectionWaitTest {
   private ConnectionWait measured() {
     ConnectionCounts before =
         new ConnectionCounts(
-            new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 0),
+            new TcpState(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
             false,
             false,
             new AnswerEcho.Totals(0, 0),
@@ -106,7 +106,9 @@ class ConnectionWaitTest {
             windowLimited,
             roundTrip,
             leastRoundTrip,
-            outOfOrder);
+            outOfOrder,
+            0,
+            0);
     ConnectionCounts now =
         new ConnectionCounts(
             tcp,

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class WaitSamplerTest {
 
   private final List<SessionLoad> sessions = new ArrayList<>();
-  private Probes.Readings readings = new Probes.Readings(0, 0, 0, 0, 0);
+  private Probes.Readings readings = new Probes.Readings(0, 0, 0, 0, 0, 0);
   private Impairment known;
 
   @Test
@@ -63,23 +63,30 @@ class WaitSamplerTest {
   void errorsFromAnotherServerAreNotCountedHere() {
     session("a", 100, 0, 0.5);
     session("b", 100, 0, 0.5);
-    readings = new Probes.Readings(0, 0, 0, 0, 97);
+    readings = new Probes.Readings(0, 0, 0, 0, 97, 0);
     assertThat(waits().failedShare()).isZero();
   }
 
   @Test
   void aWaitForTheProcessorIsNotBlamedOnPeersOrDisks() {
     session("a", 1000, 0, 0);
-    readings = new Probes.Readings(0.1, 0.08, 5, 0.03, 0);
+    readings = new Probes.Readings(0.1, 0.08, 5, 0.03, 0, 0);
     Waits waits = waits();
     assertThat(new double[] {waits.peersMillis(), waits.diskMillis(), waits.processorMillis()})
         .containsExactly(new double[] {10, 20, 30}, within(0.01));
   }
 
   @Test
+  void packetsThatAreLostOnTheWayToPeersCountAsAWait() {
+    session("a", 1000, 0, 0);
+    readings = new Probes.Readings(0, 0, 0, 0, 0, 0.05);
+    assertThat(waits().peersMillis()).isCloseTo(20, within(0.01));
+  }
+
+  @Test
   void aSlowRequestNowAndThenIsNoLoad() {
     session("a", 1, 0, 0);
-    readings = new Probes.Readings(0.02, 0.02, 0.02, 0.02, 0);
+    readings = new Probes.Readings(0.02, 0.02, 0.02, 0.02, 0, 0);
     Waits waits = waits();
     assertThat(List.of(waits.peersMillis(), waits.diskMillis(), waits.processorMillis()))
         .allMatch(millis -> millis < 0.5);

@@ -78,7 +78,7 @@ class PeerConnectionTest {
 
   @Test
   void onlyAConnectionThatHasCarriedRequestsIsProbed() {
-    List<Long> roundTrips = new ArrayList<>();
+    List<LinkReading> roundTrips = new ArrayList<>();
     connection.probe(roundTrips::add);
     assertThat(Frames.sentBy(channel)).isEmpty();
     submit(Operation.READ);
