@@ -173,7 +173,15 @@ record VolumeStage(
     NodeLoad load =
         parts.add(
             new NodeLoad(
-                settings, storage.self(), disks.open(), portals, targets, online, qos, clock));
+                settings,
+                storage.self(),
+                disks.open(),
+                portals,
+                targets,
+                online,
+                qos,
+                cluster.peers().links(),
+                clock));
 
     parts.add(replication).start();
     UnresponsiveServers unresponsive =
