@@ -80,6 +80,22 @@ class DashboardAdminIT {
   }
 
   @Test
+  void aUserWithAPrefixIsToldThatTheDashboardIsNotForIt() throws Exception {
+    String token =
+        Json.MAPPER
+            .readTree(run("user create k8s --role admin --prefix k8s- -o json"))
+            .path("token")
+            .asText();
+    dashboard.open("/");
+    browser.script("sessionStorage.setItem('sandrift.token', '" + token + "'); location.reload()");
+    try {
+      dashboard.awaitText("#page", "only volumes that begin with k8s-");
+    } finally {
+      browser.script("sessionStorage.clear(); location.reload()");
+    }
+  }
+
+  @Test
   void aChapUserIsTiedToAnInitiator() throws Exception {
     String host = "iqn.2026-11.com.example:one";
     dashboard.open("/volumes/db/access");

@@ -13,7 +13,7 @@ import { recoveryPage } from "./pages/recovery.js";
 import { repartitionPage } from "./pages/repartition.js";
 import { serverPage, serversPage } from "./pages/servers.js";
 import { sessionPage, sessionsPage } from "./pages/sessions.js";
-import { signInPage } from "./pages/sign-in.js";
+import { prefixPage, signInPage } from "./pages/sign-in.js";
 import { trashPage } from "./pages/trash.js";
 import { trendsPage } from "./pages/trends.js";
 import { usersPage } from "./pages/users.js";
@@ -45,6 +45,7 @@ const NAME = /^\w[\w.-]*$/;
 function content() {
   if (connection.needsToken) return signInPage();
   if (!connection.me) return loading();
+  if (connection.me.prefix) return prefixPage(connection.me);
   const [first = "", name, tab] = route().parts;
   const section = SECTIONS.get(first);
   if (section && !hasRole(section.role)) return notAllowed(section);

@@ -16,6 +16,7 @@ class RedactionTest {
       strings = {
         "read a known secret",
         "user sdt_known0123456789012345678901234567890",
+        "join sandrift1-known012345678901234567890123",
         "Authorization: Bearer known01234567890123456789",
         "iscsi://ann%known@pass@10.0.0.1/iqn/0",
         "https://s3/bucket?X-Amz-Signature=known&b=1",

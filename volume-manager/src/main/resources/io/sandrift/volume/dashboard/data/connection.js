@@ -40,6 +40,7 @@ export async function connect() {
   if (document.hidden) return;
   try {
     Object.assign(connection, { me: await get("/v1/whoami"), needsToken: false });
+    if (connection.me.prefix) return redraw();
     stamps = {};
     refreshAll();
     redraw();

@@ -21,6 +21,14 @@ async function onsubmit(event) {
   }
 }
 
+/** The dashboard shows the whole cluster, which a user with a prefix may not see. */
+export const prefixPage = ({ name, prefix }) =>
+  box(
+    "panel sign-in stack",
+    make("h1", {}, "This token is for commands and programs"),
+    soft(`User ${name} may use only volumes that begin with ${prefix}. Sign out, and use a token without a prefix.`),
+  );
+
 export const signInPage = () =>
   make(
     "form",

@@ -1,6 +1,7 @@
 // The cluster's health in words.
 import { make } from "../ui/dom.js";
-import { notice, prose, soft } from "../ui/widgets.js";
+import { many } from "../ui/format.js";
+import { disclosure, notice, prose, soft } from "../ui/widgets.js";
 
 export function healthOf({ health, warnings }) {
   if (health === "failing") return { tone: "bad", title: "Some data can't be reached or written" };
@@ -27,6 +28,7 @@ export function healthNotice(cluster, servers) {
   const warnings = [...(cluster.warnings ?? []), ...servers.flatMap(serverWarning)];
   const { tone, title } = healthOf({ ...cluster, warnings });
   const lines = [...(cluster.causes ?? cluster.problems), ...warnings];
+  const notes = cluster.notes.map((note) => soft("Note: ", prose(note)));
   return make(
     "div",
     { id: "health", role: "status", "data-health": cluster.health },
@@ -39,7 +41,7 @@ export function healthNotice(cluster, servers) {
           {},
           lines.map((line) => make("li", {}, prose(line))),
         ),
-      cluster.notes.map((note) => soft("Note: ", prose(note))),
+      lines.length > 0 && notes.length > 0 ? disclosure(many(notes.length, "note"), notes) : notes,
     ),
   );
 }

@@ -35,8 +35,9 @@ function copies({ state, lastEnded, comparison = {} }) {
 const COLUMNS = [
   column("Server", ({ server }) => serverLink(server)),
   column("Scrub", progress, { kind: "text" }),
-  column("Checksums", checksums),
-  column("Copies", copies),
+  column("Checksums", checksums, { kind: "wide" }),
+  column("Copies", copies, { kind: "wide" }),
+  column("Found", (server) => row(checksums(server), copies(server)), { kind: "narrow" }),
 ];
 
 const place = ({ names, offset, length }) => [

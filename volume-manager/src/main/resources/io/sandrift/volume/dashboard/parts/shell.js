@@ -1,6 +1,6 @@
 // What surrounds every page: the navigation, and notices that what is shown may be old.
 import { hasToken, setToken } from "../data/api.js";
-import { readCluster } from "../data/cluster.js";
+import { awaitsRecovery, readCluster } from "../data/cluster.js";
 import { connect, connection, hasRole } from "../data/connection.js";
 import { redraw, troubles } from "../data/queries.js";
 import { route } from "../data/route.js";
@@ -24,17 +24,18 @@ function signOut() {
 }
 
 function connectionBadge() {
+  const hasNoStream = connection.needsToken || (connection.me && (connection.me.prefix || awaitsRecovery()));
   const [words, tone] = connection.isLive
     ? ["live", "good"]
     : connection.silentSince
       ? ["reconnecting", "bad"]
       : ["connecting", ""];
-  return make("span", { id: "live", class: `badge ${tone}`, hidden: connection.needsToken }, words);
+  return make("span", { id: "live", class: `badge ${tone}`, hidden: Boolean(hasNoStream) }, words);
 }
 
 export function sidebar(sections) {
   const { me } = connection;
-  const cluster = me && readCluster();
+  const cluster = me && !me.prefix && readCluster();
   const health = cluster && healthOf(cluster);
   const counts = cluster && { volumes: cluster.volumeTotal, servers: cluster.servers.length };
   const entry = ([name, { title }]) =>
