@@ -48,7 +48,7 @@ public record Interval(long minutes) {
   }
 
   /** When the period began that a moment is in. */
-  Instant periodOf(Instant moment) {
+  public Instant periodOf(Instant moment) {
     return A_MONDAY.plus(
         length().multipliedBy(Duration.between(A_MONDAY, moment).dividedBy(length())));
   }

@@ -101,13 +101,11 @@ final class IndexSurvey {
 
   private ChangedRanges page(AskChanges ask, @Nullable View since, View to) {
     VolumeId id = new VolumeId(ask.share().lineage());
-    long unitLimit =
-        survey(ask.share(), (store, units) -> store.unitLimit()).stream().reduce(0L, Math::max);
     int unitBytes = lineages.get(id).layout().unitBytes();
 
     long deadline = System.nanoTime() + PAGE_TIME.toNanos();
     List<ChangedRanges.Range> ranges = new ArrayList<>();
-    for (long unit = ask.offset() / unitBytes; unit < unitLimit; ) {
+    for (long unit = nextAllocated(ask.share(), ask.offset() / unitBytes); unit >= 0; ) {
       long end = unit + STEP_BYTES / unitBytes;
       long first = unit;
       survey(
@@ -128,10 +126,18 @@ final class IndexSurvey {
         ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
         return new ChangedRanges(ranges, end * unitBytes);
       }
-      unit = end;
+      unit = nextAllocated(ask.share(), end);
     }
     ranges.sort(Comparator.comparingLong(ChangedRanges.Range::offset));
     return new ChangedRanges(ranges, -1);
+  }
+
+  /** The first unit from this one on that any disk has something of, or -1. */
+  private long nextAllocated(Share share, long from) {
+    return survey(share, (store, units) -> store.nextAllocated(from)).stream()
+        .filter(unit -> unit >= 0)
+        .min(Long::compare)
+        .orElse(-1L);
   }
 
   private static void requireBoth(AskChanges ask, Map<Long, View> views) {

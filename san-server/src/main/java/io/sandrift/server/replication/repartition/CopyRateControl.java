@@ -15,10 +15,10 @@ import java.util.function.LongSupplier;
  * servers rest at the same clock times, so that servers copying to one destination don't count each
  * other's traffic as baseline load. Used by one thread.
  */
-final class CopyRateControl {
+public final class CopyRateControl {
 
   /** The latency that clients see. Thread-safe. */
-  interface Foreground {
+  public interface Foreground {
 
     /** Used when the latency is unknown. */
     Foreground UNKNOWN = () -> 1;
@@ -101,7 +101,7 @@ final class CopyRateControl {
   /**
    * @param clock agrees with those of the other servers to a second or so
    */
-  CopyRateControl(Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
+  public CopyRateControl(Foreground foreground, LongSupplier nanoTime, InstantSource clock) {
     this(foreground, nanoTime, clock, false);
   }
 
@@ -125,7 +125,7 @@ final class CopyRateControl {
   }
 
   /** Sets the limit, in bytes each second; 0 for none. */
-  void limit(double bytesPerSecond) {
+  public void limit(double bytesPerSecond) {
     limit = bytesPerSecond <= 0 ? MOST_RATE : bytesPerSecond;
   }
 
@@ -171,7 +171,7 @@ final class CopyRateControl {
   }
 
   /** As {@link #due}, for concurrent copies: a rest started by one applies to all. */
-  long dueOfSeveral(int bytes) {
+  public long dueOfSeveral(int bytes) {
     long restLeft = restEndsNanos - nanoTime.getAsLong();
     return restLeft > 0 ? restLeft : due(bytes);
   }

@@ -1,0 +1,117 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.BlockDevice;
+import io.sandrift.client.DeviceUrl;
+import io.sandrift.client.Initiator;
+import io.sandrift.client.InitiatorOptions;
+import io.sandrift.load.json.Json;
+import io.sandrift.server.node.Node;
+import io.sandrift.server.node.Running;
+import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.settings.SettingsReader;
+import io.sandrift.volume.catalog.VolumeName;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Random;
+
+/**
+ * A cluster of one server inside the test's process, and a host that reads and writes its volumes.
+ */
+final class BackupSite implements AutoCloseable {
+
+  static final int MIB = 1 << 20;
+
+  private final Node node;
+  private final Running running;
+  private final Initiator host = new Initiator(InitiatorOptions.DEFAULT);
+
+  BackupSite(Path data) throws Exception {
+    node =
+        new Node(
+            new SettingsReader()
+                .flag(ServerSettings.DATA_DIR, data.toString())
+                .flag(ServerSettings.SERVER_ID, "one")
+                .flag(ServerSettings.PORTALS, "127.0.0.1:0")
+                .flag(ServerSettings.ADMIN_ADDRESS, "127.0.0.1:0")
+                .flag(ServerSettings.ACCESS_OPEN, "true")
+                .conclude(),
+            "test",
+            volume -> {});
+    running = node.start();
+  }
+
+  String run(String command) {
+    return run(0, command);
+  }
+
+  String run(int exitCode, String command) {
+    return Sandrift.runHere(running.self().admin(), exitCode, command);
+  }
+
+  JsonNode json(String command) throws IOException {
+    String output = run(command + " -o json");
+    return Json.MAPPER.readTree(output.substring(output.indexOf('{')));
+  }
+
+  void eventually(String command, String pattern) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(300))
+        .untilAsserted(() -> assertThat(run(command)).containsPattern(pattern));
+  }
+
+  BlockDevice open(String volume) throws IOException {
+    return host.open(
+        DeviceUrl.parse(
+            "iscsi://"
+                + running.self().portals().get(0)
+                + "/"
+                + VolumeName.TARGET_PREFIX
+                + volume
+                + "/0"));
+  }
+
+  BlockDevice mount(String volume) {
+    return await()
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> open(volume), Objects::nonNull);
+  }
+
+  void write(String volume, long offset, int length, long seed) throws IOException {
+    byte[] bytes = new byte[length];
+    new Random(seed).nextBytes(bytes);
+    try (BlockDevice device = mount(volume)) {
+      device.write(offset, ByteBuffer.wrap(bytes));
+    }
+  }
+
+  byte[] content(String volume) throws IOException {
+    try (BlockDevice device = mount(volume)) {
+      ByteBuffer all = ByteBuffer.allocate((int) device.sizeBytes());
+      device.read(0, all);
+      return all.array();
+    }
+  }
+
+  void assertHolds(String volume, byte[] expected) throws IOException {
+    assertThat(Arrays.mismatch(content(volume), expected))
+        .as("first wrong byte of " + volume)
+        .isEqualTo(-1);
+  }
+
+  @Override
+  public void close() {
+    host.close();
+    node.close();
+  }
+}

@@ -1,0 +1,225 @@
+package io.sandrift.acceptance;
+
+import static io.sandrift.acceptance.BackupSite.MIB;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.client.BlockDevice;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups to a directory, as an administrator uses them. */
+class OffsiteBackupIT {
+
+  @TempDir private Path files;
+  private Path nas;
+  private String addTarget;
+  private BackupSite site;
+
+  @BeforeEach
+  void addTargetAndVolume() throws Exception {
+    nas = Files.createDirectory(files.resolve("nas"));
+    addTarget = "backup target add nas file://" + nas + " --key-file " + files.resolve("nas.key");
+    site = new BackupSite(files.resolve("first"));
+    assertThat(site.run(addTarget)).contains("keep a copy outside the cluster");
+    site.run("volume create db --size 6MiB --partitions 2 --max-iops 5000 --label team=web");
+    site.write("db", MIB - 512, 2 * MIB, 1);
+  }
+
+  @AfterEach
+  void stop() {
+    site.close();
+  }
+
+  private String backUp(String volume) throws IOException {
+    return site.json("backup create " + volume + " --to nas").path("backup").asText();
+  }
+
+  private List<Path> objects() throws IOException {
+    try (Stream<Path> all = Files.walk(nas.resolve("data"))) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  @Test
+  void aNewClusterRestoresFromTheUrlAndTheKey() throws Exception {
+    String first = backUp("db");
+    byte[] before = site.content("db");
+    site.run("volume resize db --size 8196KiB");
+    site.write("db", 4 * MIB, 4096, 2);
+    try (BlockDevice db = site.mount("db")) {
+      db.unmap(MIB, MIB);
+    }
+    JsonNode second = site.json("backup create db --to nas");
+    byte[] after = site.content("db");
+    assertThat(second.path("readBytes").asLong()).isEqualTo(2 * MIB);
+    assertThat(site.json("snapshot list db").path("snapshots")).hasSize(1);
+    site.close();
+
+    site = new BackupSite(files.resolve("second"));
+    assertThat(site.run(addTarget)).contains("read only", "--take-over");
+    site.run("backup restore nas db");
+    site.run("backup restore nas db --as older --backup " + first);
+    site.run("access open older");
+
+    site.assertHolds("db", after);
+    site.assertHolds("older", before);
+    assertThat(site.run("volume show db")).contains("5000", "team=web");
+  }
+
+  @Test
+  @Tag("long")
+  void theManualsScriptRestoresWithoutSandrift() throws Exception {
+    Tool.require("python3", "python3-cryptography python3-zstandard");
+    site.run("volume create odd --size 1030KiB");
+    site.write("odd", MIB, 4096, 3);
+    String id = backUp("db odd");
+    for (String volume : List.of("db", "odd")) {
+      Path image = files.resolve(volume + ".img");
+      Tool.run(
+              Duration.ofMinutes(1),
+              "/usr/bin/python3",
+              "../docs/restore-backup.py",
+              nas.toString(),
+              files.resolve("nas.key").toString(),
+              id,
+              volume,
+              image.toString())
+          .expectSuccess();
+      site.assertHolds(volume, Files.readAllBytes(image));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void damageIsNamedSkippedOnRequestAndMendedByTheNextBackup() throws Exception {
+    String id = backUp("db");
+    byte[] whole = site.content("db");
+    Path largest =
+        objects().stream()
+            .max(Comparator.comparingLong(file -> file.toFile().length()))
+            .orElseThrow();
+    Files.write(largest, new byte[] {1}, StandardOpenOption.WRITE);
+
+    assertThat(site.run(1, "backup verify nas")).contains("damaged: " + id);
+    assertThat(site.run("backup list nas")).contains("damaged: bytes 1048576 to 2097151");
+    site.eventually("cluster alerts", "BackupVerificationFailed");
+    assertThat(site.run(1, "backup restore nas db --as copy")).contains("--skip-damaged");
+    site.run("access open copy");
+    assertThatThrownBy(() -> site.open("copy")).isInstanceOf(IOException.class);
+    assertThat(site.run("backup restore nas db --as copy --skip-damaged"))
+        .contains("bytes 1048576 to 2097151");
+    site.run("access open copy");
+    byte[] rest = whole.clone();
+    Arrays.fill(rest, MIB, 2 * MIB, (byte) 0);
+    site.assertHolds("copy", rest);
+
+    backUp("db");
+    site.eventually("backup status", "db +nas .* ok");
+    site.run("backup restore nas db --as mended --backup " + id);
+    site.run("access open mended");
+    site.assertHolds("mended", whole);
+  }
+
+  @Test
+  @Tag("long")
+  void aStandbyFollowsAndIsPromotedAfterTheFirstSiteIsGone() throws Exception {
+    String first = backUp("db");
+    try (BackupSite second = new BackupSite(files.resolve("second"))) {
+      second.run(addTarget + " --read-only");
+      second.run("backup follow nas db");
+      assertThatThrownBy(() -> second.open("db")).isInstanceOf(IOException.class);
+      site.write("db", 5 * MIB, 4096, 2);
+      second.eventually("backup status -o json", backUp("db"));
+      second.eventually("snapshot list db --no-sizes", "^NAME.*\n.*\n$");
+
+      site.run("volume resize db --size 8MiB");
+      try (BlockDevice db = site.mount("db")) {
+        db.unmap(MIB, MIB);
+      }
+      String last = backUp("db");
+      byte[] expected = site.content("db");
+      site.close();
+
+      assertThat(second.run("backup promote db")).contains(last).doesNotContain(first);
+      second.assertHolds("db", expected);
+      assertThat(second.json("snapshot list db").path("snapshots")).isEmpty();
+      second.run(4, "backup promote db");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aScheduleCoversItsLabelAndItsFailureIsAnAlert() throws Exception {
+    site.run("volume create other --size 1MiB");
+    site.run("backup schedule --label team=web --to nas --every 1w --keep 2 --verify-every 1w");
+    site.eventually("backup status", "db +nas +1w +\\d+ s ago +\\d+ s ago +ok\nother .* no backup");
+
+    Files.move(nas, files.resolve("unmounted"));
+    site.run("volume create late --size 1MiB --label team=web");
+    site.eventually("cluster alerts", "BackupFailed.*late.*there is no directory");
+    assertThat(site.json("snapshot list late").path("snapshots")).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void deletingEveryBackupEmptiesTheTargetAndAClonesFirstBackupSendsNoPiece() throws Exception {
+    String original = backUp("db");
+    site.run("backup collect nas");
+    site.run("snapshot create db:golden");
+    site.run("volume create twin --from db:golden");
+    JsonNode twin = site.json("backup create twin --to nas");
+    assertThat(twin.path("writtenBytes").asLong()).isLessThan(4096);
+
+    site.run("backup delete nas db " + original + " --yes");
+    site.run("backup collect nas");
+    site.run("backup verify nas twin");
+    site.run("backup delete nas twin " + twin.path("backup").asText() + " --yes");
+    site.run("backup collect nas");
+    assertThat(objects()).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void aThinVolumeOf64TibIsReadOnlyWhereItChanged() throws Exception {
+    site.run("volume create huge --size 64TiB");
+    site.write("huge", (64L << 40) - MIB, MIB, 4);
+    assertThat(site.json("backup create huge --to nas").path("readBytes").asLong()).isEqualTo(MIB);
+    JsonNode unchanged = site.json("backup create huge --to nas");
+    System.out.println("unchanged: " + unchanged);
+    assertThat(unchanged.path("readBytes").asLong() + unchanged.path("writtenBytes").asLong())
+        .isZero();
+  }
+
+  @Test
+  @Tag("long")
+  void mistakesAreExplainedAndNoSecretIsShown() throws Exception {
+    Path otherKey = files.resolve("other.key");
+    assertThat(site.run(4, "backup target add again file://" + nas + " --key-file " + otherKey))
+        .contains("the key is wrong");
+    assertThat(otherKey).doesNotExist();
+    assertThat(site.run(4, "backup target add again file://" + nas + " --no-encryption"))
+        .contains("are encrypted");
+    assertThat(site.run(1, "backup target add gone file://" + nas + "/gone --no-encryption"))
+        .contains("there is no directory");
+    assertThat(site.run(3, "backup restore nas nothing")).contains("no backup of 'nothing'");
+    backUp("db");
+    assertThat(site.run(4, "backup restore nas db")).contains("--as");
+    assertThat(site.run("audit -o json") + site.run("backup status -o json"))
+        .contains("backup-targets")
+        .doesNotContain(Files.readString(files.resolve("nas.key")).strip());
+  }
+}

@@ -1,0 +1,76 @@
+#!/usr/bin/env python3
+"""Restores a Sandrift backup to a raw image, without Sandrift. docs/backup-format.md has the format.
+
+    restore-backup.py DIRECTORY KEY-FILE|- [BACKUP-ID VOLUME IMAGE]
+
+Without the last three it lists the backups. Debian packages: python3-cryptography, python3-zstandard.
+"""
+import hashlib
+import hmac
+import json
+import pathlib
+import sys
+
+import zstandard
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+PIECE = 1 << 20
+target = pathlib.Path(sys.argv[1])
+key = None if sys.argv[2] == "-" else bytes.fromhex(pathlib.Path(sys.argv[2]).read_text())
+marker = json.loads((target / "sandrift.json").read_text())
+
+
+def derived(purpose):
+    return hmac.digest(key, f"{purpose} {marker['id']}".encode(), "sha256")
+
+
+def digest(content):
+    return hmac.digest(derived("hash"), content, "sha256") if key else hashlib.sha256(content).digest()
+
+
+def decoded(name):
+    body = (target / name).read_bytes()
+    if key:
+        body = AESGCM(derived("cipher")).decrypt(body[:12], body[12:], name.encode())
+    return zstandard.decompress(body[1:], PIECE) if body[0] == 1 else body[1:]
+
+
+def checked(name, content, expected):
+    if digest(content) != expected:
+        sys.exit(f"{name} is damaged")
+    return content
+
+
+def write(image, level, first, hexhash, generation):
+    name = f"data/{hexhash[:2]}/{hexhash}-{generation}"
+    content = checked(name, decoded(name), bytes.fromhex(hexhash))
+    if level < 0:
+        image.seek(first * PIECE)
+        image.write(content)
+        return
+    for slot in range(512):
+        entry = content[40 * slot : 40 * slot + 40]
+        if any(entry):
+            write(image, level - 1, first + slot * 512**level, entry[:32].hex(), int.from_bytes(entry[32:], "big"))
+
+
+if marker["format"] != 1 or marker["keyCheck"] != (derived("check").hex() if key else ""):
+    sys.exit("the key is wrong, or the format is unknown")
+for path in sorted(target.glob("backups/*/*")):
+    if "." in path.name or sys.argv[3:4] not in ([], [path.name]):
+        continue
+    name = path.relative_to(target).as_posix()
+    content = decoded(name)
+    root = json.loads(checked(name, content[32:], content[:32]))
+    if name != "backups/{volume}/{id}".format(**root["name"]):
+        sys.exit(f"{name} belongs to another backup")
+    if len(sys.argv) == 3:
+        print(path.name, root["volumeName"], root["sizeBytes"])
+    elif root["volumeName"] == sys.argv[4]:
+        with open(sys.argv[5], "xb") as image:
+            if root["top"]:
+                write(image, 2, 0, root["top"]["hash"], root["top"]["generation"])
+            image.truncate(root["sizeBytes"])
+        sys.exit()
+if len(sys.argv) > 3:
+    sys.exit("there is no such backup")

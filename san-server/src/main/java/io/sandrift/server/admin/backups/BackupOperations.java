@@ -1,0 +1,92 @@
+package io.sandrift.server.admin.backups;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.Operation;
+import io.sandrift.server.admin.http.OperationSource;
+import io.sandrift.server.hosting.backup.BackupJob;
+import io.sandrift.server.hosting.backup.Backups;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.text.Words;
+import java.util.Locale;
+import java.util.Map;
+
+/** Shows backup jobs as operations. */
+public final class BackupOperations implements OperationSource {
+
+  private final Backups backups;
+
+  public BackupOperations(Backups backups) {
+    this.backups = backups;
+  }
+
+  @Override
+  public String kind() {
+    return "backup";
+  }
+
+  @Override
+  public Known list() {
+    return new Known(
+        backups.jobs().stream().map(BackupOperations::view).toList(),
+        JsonNodeFactory.instance.arrayNode());
+  }
+
+  static ObjectNode view(BackupJob job) {
+    BackupJob.Order order = job.order();
+    ObjectNode view =
+        new Operation(
+                job.operation(),
+                order.target(),
+                state(job),
+                job.progress().share(),
+                detail(job),
+                order.by(),
+                order.at(),
+                job.ended(),
+                Map.of("backups", "/v1/backup-targets/" + order.target() + "/backups"))
+            .view()
+            .put("action", order.kind().name().toLowerCase(Locale.ROOT))
+            .put("server", job.leader().replaceFirst("@[0-9]+$", ""))
+            .put("readBytes", job.progress().readBytes())
+            .put("writtenBytes", job.progress().writtenBytes());
+    return order.kind() == BackupJob.Kind.CREATE ? view.put("backup", job.id()) : view;
+  }
+
+  private static Operation.State state(BackupJob job) {
+    if (!job.hasEnded()) {
+      return Operation.State.RUNNING;
+    }
+    if (job.failure().isEmpty()) {
+      return Operation.State.DONE;
+    }
+    return job.failure().equals(BackupJob.CANCELLED)
+        ? Operation.State.CANCELLED
+        : Operation.State.FAILED;
+  }
+
+  private static String detail(BackupJob job) {
+    String volumes = Words.listed(job.parts().stream().map(BackupJob.Part::name).toList());
+    String target = job.order().target();
+    String read = new ByteSize(job.progress().readBytes()) + " read";
+    ByteSize written = new ByteSize(job.progress().writtenBytes());
+    String subject =
+        switch (job.order().kind()) {
+          case CREATE ->
+              "backup %s of %s to %s: %s, %s sent"
+                  .formatted(job.id(), volumes, target, read, written);
+          case RESTORE -> "restore of %s from %s: %s written".formatted(volumes, target, written);
+          case FOLLOW ->
+              "update of standby %s from %s: %s written".formatted(volumes, target, written);
+          case VERIFY ->
+              "verification of %s at %s: %s"
+                  .formatted(volumes.isEmpty() ? "all backups" : volumes, target, read);
+          case COLLECT -> "collection at " + target;
+        };
+    String note = job.failure().isEmpty() ? job.progress().note() : job.failure();
+    if (note.isEmpty() && !job.hasEnded()) {
+      note = job.leader().isEmpty() ? "queued" : Math.round(100 * job.progress().share()) + " %";
+    }
+    return note.isEmpty() ? subject : subject + "; " + note;
+  }
+}

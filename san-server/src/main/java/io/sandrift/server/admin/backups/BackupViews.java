@@ -1,0 +1,139 @@
+package io.sandrift.server.admin.backups;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.hosting.backup.BackupHealth;
+import io.sandrift.server.hosting.backup.BackupIndex;
+import io.sandrift.server.hosting.backup.BackupSchedule;
+import io.sandrift.server.hosting.backup.BackupStatus;
+import io.sandrift.server.hosting.backup.BackupTarget;
+import io.sandrift.server.hosting.backup.Backups;
+import io.sandrift.server.hosting.backup.Coverage;
+import io.sandrift.server.hosting.backup.Standby;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The JSON of targets, schedules, backups and standby volumes. It never has a secret. */
+final class BackupViews {
+
+  private final Backups backups;
+
+  BackupViews(Backups backups) {
+    this.backups = backups;
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  static <T> ArrayNode list(List<T> items, Function<T, ObjectNode> view) {
+    return JsonNodeFactory.instance.arrayNode().addAll(items.stream().map(view).toList());
+  }
+
+  ObjectNode status(Instant now) {
+    ObjectNode view = object();
+    BackupHealth health = backups.health();
+    view.set("targets", list(backups.targets().all(), BackupViews::target));
+    view.set("schedules", list(backups.schedules(), this::schedule));
+    view.set("volumes", list(health.coverages(), coverage -> coverage(coverage, now)));
+    ArrayNode without = view.putArray("withoutBackup");
+    health.withoutBackup().forEach(volume -> without.add(volume.name().value()));
+    view.set("standbys", list(backups.restores().standbys(), this::standby));
+    view.set(
+        "jobs",
+        list(
+            backups.jobs().stream().filter(job -> !job.hasEnded()).toList(),
+            BackupOperations::view));
+    return view;
+  }
+
+  static ObjectNode target(BackupTarget target) {
+    ObjectNode view =
+        object()
+            .put("name", target.name())
+            .put("url", target.location().url())
+            .put("endpoint", target.location().endpoint())
+            .put("encrypted", target.encrypted())
+            .put("writable", target.writable());
+    return target.collectionFailure().isEmpty()
+        ? view
+        : view.put("lastError", target.collectionFailure());
+  }
+
+  ObjectNode schedule(BackupSchedule schedule) {
+    ObjectNode view = object().put("id", schedule.id()).put("target", schedule.target());
+    switch (schedule.scope()) {
+      case VOLUME -> view.put("volume", backups.health().nameOf(schedule.selector()));
+      case CLASS -> view.put("serviceClass", schedule.selector());
+      case LABEL -> view.put("label", schedule.selector());
+    }
+    view.set(
+        "rules",
+        list(
+            schedule.rules(),
+            rule -> object().put("every", rule.every().toString()).put("keep", rule.keep())));
+    Optional.ofNullable(schedule.verifyEvery())
+        .ifPresent(every -> view.put("verifyEvery", every.toString()));
+    return view.put("bytesPerSecond", schedule.bytesPerSecond());
+  }
+
+  private static ObjectNode coverage(Coverage coverage, Instant now) {
+    BackupStatus status = coverage.status();
+    ObjectNode view =
+        object()
+            .put("volume", coverage.volume().name().value())
+            .put("target", status.target())
+            .put("overdue", coverage.isOverdue(now))
+            .put("damaged", status.verified().damaged().size());
+    coverage.every().ifPresent(every -> view.put("every", every.toString()));
+    Optional.ofNullable(status.newest())
+        .ifPresent(newest -> view.put("newest", newest.id()).put("taken", time(newest.taken())));
+    Optional.ofNullable(status.verified().at()).ifPresent(at -> view.put("verified", time(at)));
+    Optional.ofNullable(status.failure())
+        .or(() -> Optional.ofNullable(status.verified().failure()))
+        .ifPresent(failure -> view.put("lastError", failure.reason()));
+    return view;
+  }
+
+  ObjectNode standby(Standby standby) {
+    ObjectNode view =
+        object()
+            .put("volume", backups.health().nameOf(standby.volume().toString()))
+            .put("target", standby.target());
+    Optional.ofNullable(standby.applied())
+        .ifPresent(
+            applied -> view.put("backup", applied.backup()).put("taken", time(applied.taken())));
+    Optional.ofNullable(standby.failure())
+        .ifPresent(failure -> view.put("lastError", failure.reason()));
+    return view;
+  }
+
+  ObjectNode backup(String target, BackupIndex.Entry entry) {
+    BackupName name = entry.name();
+    Root root = entry.root();
+    ObjectNode view = object().put("id", name.id()).put("volumeId", name.volume());
+    if (root == null) {
+      return view.put("volume", name.volume()).put("damage", "its root");
+    }
+    view.put("volume", root.volumeName())
+        .put("taken", time(root.taken()))
+        .put("sizeBytes", root.sizeBytes())
+        .put("scheduled", root.scheduled());
+    BackupStatus status = backups.status(target, name.volume());
+    Optional.ofNullable(status.verified().times().get(name.id()))
+        .ifPresent(at -> view.put("verified", time(at)));
+    PieceRanges damage = status.damageOf(name.id());
+    return damage.hasAny() ? view.put("damage", damage.describe(root.sizeBytes())) : view;
+  }
+
+  private static String time(Instant moment) {
+    return moment.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

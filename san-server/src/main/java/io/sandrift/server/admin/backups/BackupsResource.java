@@ -1,0 +1,327 @@
+package io.sandrift.server.admin.backups;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.server.admin.http.AdminResource;
+import io.sandrift.server.admin.http.AdminRoutes;
+import io.sandrift.server.admin.http.Exchange;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.http.RequestBody;
+import io.sandrift.server.admin.http.Role;
+import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.hosting.backup.BackupException;
+import io.sandrift.server.hosting.backup.BackupIndex;
+import io.sandrift.server.hosting.backup.BackupJob;
+import io.sandrift.server.hosting.backup.BackupSchedule;
+import io.sandrift.server.hosting.backup.Backups;
+import io.sandrift.server.hosting.backup.Restores;
+import io.sandrift.server.hosting.backup.Targets;
+import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.format.WrongKeyException;
+import io.sandrift.volume.backup.retention.RetentionRule;
+import io.sandrift.volume.backup.target.TargetException;
+import io.sandrift.volume.backup.target.TargetLocation;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.LabelSelector;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.catalog.VolumeCatalog;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.schedule.Interval;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * {@code /v1/backups} and {@code /v1/backup-*}. Restores are for admins, because a backup's data
+ * pass no access list.
+ */
+public final class BackupsResource implements AdminResource {
+
+  private static final String TARGET = "/v1/backup-targets/{target}";
+  private static final String RATE = "bytesPerSecond";
+  private static final long LEAST_RATE = 64 << 10;
+
+  private final Backups backups;
+  private final BackupViews views;
+  private final VolumeCatalog catalog;
+  private final ZooKeeperStatus coordination;
+  private final InstantSource clock;
+
+  public BackupsResource(
+      Backups backups, VolumeCatalog catalog, ZooKeeperStatus coordination, InstantSource clock) {
+    this.backups = backups;
+    this.views = new BackupViews(backups);
+    this.catalog = catalog;
+    this.coordination = coordination;
+    this.clock = clock;
+  }
+
+  @Override
+  public void routes(AdminRoutes routes) {
+    routes
+        .link("backups", "/v1/backups")
+        .get("/v1/backups", Role.VIEWER, exchange -> exchange.answer(views.status(clock.instant())))
+        .put(TARGET, Role.ADMIN, guarded(this::addTarget))
+        .delete(TARGET, Role.ADMIN, guarded(this::removeTarget))
+        .get(TARGET + "/backups", Role.VIEWER, guarded(this::list))
+        .post(TARGET + "/backups", Role.OPERATOR, guarded(this::create))
+        .delete(TARGET + "/backups/{volume}/{id}", Role.ADMIN, guarded(this::delete))
+        .post(TARGET + "/restores", Role.ADMIN, guarded(this::restore))
+        .post(TARGET + "/verifications", Role.OPERATOR, guarded(this::verify))
+        .post(TARGET + "/collections", Role.OPERATOR, guarded(this::collect))
+        .post(TARGET + "/schedules", Role.ADMIN, guarded(this::schedule))
+        .delete("/v1/backup-schedules/{id}", Role.ADMIN, guarded(this::removeSchedule))
+        .post("/v1/backup-standbys/{volume}/promotion", Role.ADMIN, guarded(this::promote))
+        .delete("/v1/backup-jobs/{id}", Role.OPERATOR, guarded(this::cancel));
+  }
+
+  private AdminRoutes.Endpoint guarded(AdminRoutes.Endpoint endpoint) {
+    return exchange -> {
+      coordination.require();
+      try {
+        endpoint.answer(exchange);
+      } catch (BackupException e) {
+        throw new Problem(e.reason() == BackupException.Reason.NOT_FOUND ? 404 : 409, told(e));
+      } catch (WrongKeyException e) {
+        throw new Problem(409, "backup-key-wrong", told(e));
+      } catch (TargetException e) {
+        throw new Problem(502, "backup-target-failed", told(e));
+      } catch (DamageException e) {
+        throw new Problem(502, "backup-damaged", told(e) + "; choose another backup with --backup");
+      } catch (IllegalArgumentException e) {
+        throw new Problem(422, told(e));
+      }
+    };
+  }
+
+  private static String told(RuntimeException e) {
+    return String.valueOf(e.getMessage());
+  }
+
+  private void addTarget(Exchange exchange) {
+    RequestBody body =
+        exchange.body(
+            "url",
+            "endpoint",
+            "region",
+            "authority",
+            "accessKeyId",
+            "secretAccessKey",
+            "encryptionSecret",
+            "encrypted",
+            "readOnly",
+            "takeOver");
+    String key = body.text("encryptionSecret", "");
+    if (key.isEmpty() == body.bool("encrypted", true)) {
+      throw new Problem(422, "give either a key in 'encryptionSecret', or 'encrypted': false");
+    }
+    boolean isReadOnly = body.bool("readOnly", false);
+    boolean takesOver = body.bool("takeOver", false);
+    if (isReadOnly && takesOver) {
+      throw new Problem(422, "a target that is taken over isn't read-only; choose one");
+    }
+    Targets.Use writing = takesOver ? Targets.Use.TAKE_OVER : Targets.Use.WRITE_IF_FREE;
+    exchange.answer(
+        BackupViews.target(
+            backups
+                .targets()
+                .add(
+                    exchange.path("target"),
+                    new TargetLocation(
+                        body.text("url"),
+                        body.text("endpoint", ""),
+                        body.text("region", ""),
+                        body.text("authority", "")),
+                    new Targets.Secrets(
+                        body.text("accessKeyId", ""), body.text("secretAccessKey", ""), key),
+                    isReadOnly ? Targets.Use.READ_ONLY : writing)));
+  }
+
+  private void removeTarget(Exchange exchange) {
+    backups.targets().remove(exchange.path("target"));
+    exchange.done();
+  }
+
+  private void list(Exchange exchange) {
+    String target = exchange.path("target");
+    List<BackupIndex.Entry> entries =
+        new ArrayList<>(backups.list(target, exchange.parameter("volume").orElse("")));
+    entries.sort(
+        Comparator.comparing(
+            BackupIndex.Entry::root,
+            Comparator.nullsLast(
+                Comparator.comparing(Root::volumeName).thenComparing(Root.BY_AGE))));
+    exchange.answer(
+        JsonNodeFactory.instance
+            .objectNode()
+            .set("backups", BackupViews.list(entries, entry -> views.backup(target, entry))));
+  }
+
+  private void create(Exchange exchange) {
+    RequestBody body = exchange.body("volumes", RATE);
+    List<Volume> volumes = body.texts("volumes").stream().map(this::volume).toList();
+    accepted(
+        exchange,
+        backups.create(order(BackupJob.Kind.CREATE, exchange, rate(body), false), volumes),
+        List.of());
+  }
+
+  private void delete(Exchange exchange) {
+    backups.delete(
+        order(BackupJob.Kind.COLLECT, exchange, 0, false),
+        exchange.path("volume"),
+        exchange.path("id"));
+    exchange.done();
+  }
+
+  private void restore(Exchange exchange) {
+    RequestBody body = exchange.body("volume", "backup", "as", "standby", "skipDamaged", RATE);
+    boolean isStandby = body.bool("standby", false);
+    boolean skipsDamage = body.bool("skipDamaged", false);
+    if (isStandby && (skipsDamage || body.has("backup"))) {
+      throw new Problem(422, "a standby volume takes the newest backup, and skips no damage");
+    }
+    Restores.Begun begun =
+        backups
+            .restores()
+            .begin(
+                order(
+                    isStandby ? BackupJob.Kind.FOLLOW : BackupJob.Kind.RESTORE,
+                    exchange,
+                    rate(body),
+                    skipsDamage),
+                body.text("volume"),
+                body.text("backup", ""),
+                body.has("as") ? new VolumeName(body.text("as")) : null);
+    accepted(exchange, begun.job(), begun.warnings());
+  }
+
+  private void verify(Exchange exchange) {
+    RequestBody body = exchange.body("volume", "backup", RATE);
+    String volume = body.has("backup") ? body.text("volume") : body.text("volume", "");
+    accepted(
+        exchange,
+        backups.verify(
+            order(BackupJob.Kind.VERIFY, exchange, rate(body), false),
+            volume,
+            body.text("backup", "")),
+        List.of());
+  }
+
+  private void collect(Exchange exchange) {
+    exchange.expectNoFields();
+    accepted(
+        exchange, backups.collect(order(BackupJob.Kind.COLLECT, exchange, 0, false)), List.of());
+  }
+
+  private void schedule(Exchange exchange) {
+    RequestBody body =
+        exchange.body("volume", "serviceClass", "label", "rules", "verifyEvery", RATE);
+    if (Stream.of("volume", "serviceClass", "label").filter(body::has).count() != 1) {
+      throw new Problem(422, "name one of a volume, a service class or a label");
+    }
+    BackupSchedule.Scope scope = BackupSchedule.Scope.LABEL;
+    String selector;
+    if (body.has("volume")) {
+      scope = BackupSchedule.Scope.VOLUME;
+      selector = volume(body.text("volume")).id().toString();
+    } else if (body.has("serviceClass")) {
+      scope = BackupSchedule.Scope.CLASS;
+      selector = VolumeProperties.serviceClass(body.text("serviceClass"));
+    } else {
+      selector = LabelSelector.parse(body.text("label")).toString();
+    }
+    List<RetentionRule> rules = new ArrayList<>();
+    body.raw("rules").forEach(rule -> rules.add(rule(rule)));
+    Interval verifyEvery =
+        body.has("verifyEvery") ? Interval.parse(body.text("verifyEvery")) : null;
+    BackupSchedule schedule =
+        new BackupSchedule(
+            exchange.path("target"),
+            scope,
+            selector,
+            rules,
+            verifyEvery,
+            rate(body),
+            clock.instant());
+    backups.schedule(schedule);
+    exchange.answer(views.schedule(schedule));
+  }
+
+  private static RetentionRule rule(JsonNode element) {
+    if (!(element instanceof ObjectNode object) || !object.has("keep")) {
+      throw new Problem(422, "a rule is an object such as {\"every\":\"1h\",\"keep\":24}");
+    }
+    object
+        .fieldNames()
+        .forEachRemaining(field -> RequestBody.requireKnown(field, Set.of("every", "keep")));
+    RequestBody fields = RequestBody.of(object);
+    return new RetentionRule(Interval.parse(fields.text("every")), fields.int32("keep", 0));
+  }
+
+  private void removeSchedule(Exchange exchange) {
+    backups.removeSchedule(exchange.path("id"));
+    exchange.done();
+  }
+
+  private void promote(Exchange exchange) {
+    exchange.expectNoFields();
+    Volume volume = volume(exchange.path("volume"));
+    backups.restores().standby(volume);
+    Optional<BackupJob> update =
+        exchange.flag("now") ? Optional.empty() : backups.restores().catchUp(volume);
+    if (update.isPresent()) {
+      accepted(exchange, update.get(), List.of());
+    } else {
+      exchange.answer(views.standby(backups.restores().promote(volume)));
+    }
+  }
+
+  private void cancel(Exchange exchange) {
+    backups.cancel(exchange.path("id"));
+    exchange.done();
+  }
+
+  private BackupJob.Order order(
+      BackupJob.Kind kind, Exchange exchange, long rate, boolean skipsDamage) {
+    String user = exchange.caller().name();
+    return new BackupJob.Order(
+        kind,
+        exchange.path("target"),
+        user.isEmpty() ? "anonymous" : user,
+        clock.instant(),
+        rate,
+        skipsDamage);
+  }
+
+  private static long rate(RequestBody body) {
+    long rate = body.amount(RATE, 0);
+    if (rate > 0 && rate < LEAST_RATE) {
+      throw new Problem(422, "a rate is at least " + new ByteSize(LEAST_RATE) + "/s");
+    }
+    return rate;
+  }
+
+  private Volume volume(String name) {
+    return catalog
+        .find(new VolumeName(name))
+        .filter(volume -> !volume.isDeleted())
+        .orElseThrow(
+            () ->
+                new Problem(
+                    404, "there is no volume '" + name + "'; 'sandrift volume list' shows all"));
+  }
+
+  private static void accepted(Exchange exchange, BackupJob job, List<String> warnings) {
+    ObjectNode view = BackupOperations.view(job);
+    warnings.forEach(view.withArray("warnings")::add);
+    exchange.accepted(job.operation(), view);
+  }
+}

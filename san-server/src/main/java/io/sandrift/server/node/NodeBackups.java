@@ -1,0 +1,131 @@
+package io.sandrift.server.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.snapshots.SnapshotRoom;
+import io.sandrift.server.admin.volumes.ReplicaAdmission;
+import io.sandrift.server.hosting.InternalDisks;
+import io.sandrift.server.hosting.backup.BackupHealth;
+import io.sandrift.server.hosting.backup.BackupHost;
+import io.sandrift.server.hosting.backup.Backups;
+import io.sandrift.server.monitoring.alert.AlertType;
+import io.sandrift.server.monitoring.alert.Finding;
+import io.sandrift.server.monitoring.metrics.Measurements;
+import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import io.sandrift.server.node.setup.ClusterSecret;
+import io.sandrift.server.node.setup.SetupException;
+import io.sandrift.server.settings.NodeSettings;
+import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.VolumeProperties;
+import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.text.Words;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Connects backups with the server's volumes, metrics and alerts. */
+final class NodeBackups {
+
+  private NodeBackups() {}
+
+  static Backups start(
+      NodeSettings settings,
+      StorageStage storage,
+      ClusterStage cluster,
+      VolumeStage volumes,
+      SnapshotRoom room,
+      ReplicaAdmission admission,
+      Clock clock,
+      OpenParts parts)
+      throws SetupException {
+    Backups backups =
+        parts.add(
+            new Backups(
+                new BackupHost(
+                    storage.self(),
+                    storage.zookeeper(),
+                    ClusterSecret.find(settings, storage.zookeeper()),
+                    cluster.membership(),
+                    cluster.peers().calls(),
+                    volumes.catalog(),
+                    volumes.mirror(),
+                    volumes.snapshots(),
+                    new InternalDisks(
+                        volumes.hosting(),
+                        volumes.online(),
+                        () -> cluster.portals().server().eventLoops().next()),
+                    volumes.access(),
+                    volumes.imports(),
+                    room::require,
+                    spec -> withPossibleCopies(spec, admission),
+                    () ->
+                        cluster.servers().stream()
+                            .mapToDouble(volumes.load()::slowdown)
+                            .max()
+                            .orElse(1),
+                    clock)));
+    try {
+      backups.start();
+    } catch (CatalogException e) {
+      throw new SetupException(String.valueOf(e.getMessage()), e);
+    }
+    Measurements metrics = volumes.load().measurements();
+    BackupHealth health = backups.health();
+    metrics.tell(ServerMetrics.BACKUP_READ, backups::readBytes);
+    metrics.tell(ServerMetrics.BACKUP_WRITTEN, backups::writtenBytes);
+    metrics.tell(ServerMetrics.BACKUPS_OVERDUE, () -> health.overdue().size());
+    metrics.tell(ServerMetrics.BACKUPS_FAILED, () -> health.failed().size());
+    metrics.tell(ServerMetrics.BACKUPS_UNVERIFIED, () -> health.unverified().size());
+    metrics.tell(ServerMetrics.VOLUMES_WITHOUT_BACKUP, () -> health.withoutBackup().size());
+    return backups;
+  }
+
+  private static VolumeSpec withPossibleCopies(VolumeSpec spec, ReplicaAdmission admission) {
+    try {
+      return admission.admit(spec, true);
+    } catch (Problem refusal) {
+      int fewer = spec.live().replicas() - 1;
+      if (fewer == 0) {
+        throw refusal;
+      }
+      JsonNode change =
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("replicas", fewer)
+              .put("minInSync", Math.min(fewer, spec.live().minInSync()));
+      return withPossibleCopies(VolumeProperties.change(spec, change), admission);
+    }
+  }
+
+  static List<Finding> findings(BackupHealth health) {
+    return Stream.of(
+            finding(AlertType.BACKUP_OVERDUE, "backups are overdue of ", health.overdue()),
+            finding(AlertType.BACKUP_FAILED, "backup jobs have failed for ", health.failed()),
+            finding(
+                AlertType.BACKUP_VERIFICATION_FAILED,
+                "verification has failed for backups of ",
+                health.unverified()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<Finding> finding(
+      AlertType type, String words, List<BackupHealth.Trouble> troubles) {
+    List<String> subjects =
+        troubles.stream().map(BackupHealth.Trouble::subject).distinct().toList();
+    return troubles.stream()
+        .findFirst()
+        .map(
+            first ->
+                new Finding(
+                    type,
+                    words
+                        + Words.listed(subjects)
+                        + " ("
+                        + first.reason()
+                        + "); see 'sandrift backup status'",
+                    subjects.stream().filter(subject -> !subject.contains(" ")).toList()));
+  }
+}

@@ -1,0 +1,136 @@
+package io.sandrift.volume.backup.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.airlift.compress.zstd.ZstdCompressor;
+import io.airlift.compress.zstd.ZstdDecompressor;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes, compresses and encrypts the content of objects, and reverses that. Safe for all threads.
+ */
+final class ObjectCodec {
+
+  private static final byte PLAIN = 0;
+  private static final byte ZSTD = 1;
+  private static final int NONCE_BYTES = 12;
+  private static final int TAG_BYTES = 16;
+  private static final String HMAC = "HmacSHA256";
+
+  private final SecureRandom random = new SecureRandom();
+  private final @Nullable SecretKeySpec hashKey;
+  private final @Nullable SecretKeySpec cipherKey;
+  private final String keyCheck;
+
+  /**
+   * @param key null for a target without encryption
+   */
+  ObjectCodec(String targetId, byte @Nullable [] key) {
+    this.hashKey = key == null ? null : new SecretKeySpec(derive(key, "hash", targetId), HMAC);
+    this.cipherKey = key == null ? null : new SecretKeySpec(derive(key, "cipher", targetId), "AES");
+    this.keyCheck = key == null ? "" : HexFormat.of().formatHex(derive(key, "check", targetId));
+  }
+
+  /** A public value by which a wrong key is recognised; empty without a key. */
+  String keyCheck() {
+    return keyCheck;
+  }
+
+  byte[] hash(byte[] content) {
+    try {
+      return hashKey == null
+          ? MessageDigest.getInstance("SHA-256").digest(content)
+          : hmac(hashKey, content);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
+  byte[] encode(String name, byte[] content) {
+    ZstdCompressor compressor = new ZstdCompressor();
+    byte[] body = new byte[1 + compressor.maxCompressedLength(content.length)];
+    int length = compressor.compress(content, 0, content.length, body, 1, body.length - 1);
+    body[0] = ZSTD;
+    if (length >= content.length) {
+      body[0] = PLAIN;
+      length = content.length;
+      System.arraycopy(content, 0, body, 1, length);
+    }
+    return cipherKey == null ? Arrays.copyOf(body, 1 + length) : encrypt(name, body, 1 + length);
+  }
+
+  /**
+   * @throws DamageException if the bytes aren't an object of that name and at most that length
+   */
+  byte[] decode(String name, byte[] stored, int mostBytes) {
+    byte[] body = cipherKey == null ? stored : decrypt(name, stored);
+    if (body.length == 0 || (body[0] != PLAIN && body[0] != ZSTD)) {
+      throw new DamageException(name, "is damaged");
+    }
+    if (body[0] == PLAIN) {
+      return Arrays.copyOfRange(body, 1, body.length);
+    }
+    try {
+      byte[] content = new byte[mostBytes];
+      int length =
+          new ZstdDecompressor().decompress(body, 1, body.length - 1, content, 0, mostBytes);
+      return length == mostBytes ? content : Arrays.copyOf(content, length);
+    } catch (RuntimeException e) {
+      throw new DamageException(name, "is damaged");
+    }
+  }
+
+  private byte[] encrypt(String name, byte[] body, int length) {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    byte[] stored = Arrays.copyOf(nonce, NONCE_BYTES + length + TAG_BYTES);
+    try {
+      cipher(Cipher.ENCRYPT_MODE, name, stored).doFinal(body, 0, length, stored, NONCE_BYTES);
+      return stored;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has AES-GCM", e);
+    }
+  }
+
+  private byte[] decrypt(String name, byte[] stored) {
+    if (stored.length < NONCE_BYTES + TAG_BYTES) {
+      throw new DamageException(name, "is cut short");
+    }
+    try {
+      return cipher(Cipher.DECRYPT_MODE, name, stored)
+          .doFinal(stored, NONCE_BYTES, stored.length - NONCE_BYTES);
+    } catch (GeneralSecurityException e) {
+      throw new DamageException(name, "is damaged");
+    }
+  }
+
+  private Cipher cipher(int mode, String name, byte[] stored) throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(mode, cipherKey, new GCMParameterSpec(8 * TAG_BYTES, stored, 0, NONCE_BYTES));
+    cipher.updateAAD(name.getBytes(UTF_8));
+    return cipher;
+  }
+
+  private static byte[] derive(byte[] key, String purpose, String targetId) {
+    return hmac(new SecretKeySpec(key, HMAC), (purpose + " " + targetId).getBytes(UTF_8));
+  }
+
+  private static byte[] hmac(SecretKeySpec key, byte[] content) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(key);
+      return mac.doFinal(content);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has HMAC-SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.sandrift.volume.backup.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.backup.target.ObjectStore;
+import io.sandrift.volume.backup.target.TargetException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The backups at one target. Whatever it returns has been checked against its name. Safe for all
+ * threads. Methods block, and throw {@link TargetException} or {@link DamageException}.
+ */
+public final class Repository {
+
+  public static final int FORMAT = 1;
+  public static final int PIECE_BYTES = 1 << 20;
+
+  private static final String MARKER = "sandrift.json";
+  private static final String WRITER = "writer";
+  private static final int HASH_BYTES = 32;
+  private static final int MOST_ROOT_BYTES = 256 << 10;
+
+  /** Runs one request to the target, and may repeat it after a transient failure. */
+  public interface Retry {
+
+    Retry NEVER =
+        new Retry() {
+          @Override
+          public <T> T call(Supplier<T> request) {
+            return request.get();
+          }
+        };
+
+    <T> T call(Supplier<T> request);
+  }
+
+  private record Marker(String id, String keyCheck) {}
+
+  private final ObjectStore store;
+  private final String id;
+  private final ObjectCodec codec;
+  private final Retry retry;
+
+  private Repository(ObjectStore store, String id, ObjectCodec codec, Retry retry) {
+    this.store = store;
+    this.id = id;
+    this.codec = codec;
+    this.retry = retry;
+  }
+
+  /**
+   * Opens the repository in a store; empty if there is none.
+   *
+   * @param key empty for none
+   * @throws WrongKeyException if the repository has another key
+   */
+  public static Optional<Repository> find(ObjectStore store, String key, Retry retry) {
+    byte[] parsed = BackupKey.parse(key);
+    return marker(store, retry)
+        .map(
+            marker -> {
+              ObjectCodec codec = new ObjectCodec(marker.id(), parsed);
+              if (!codec.keyCheck().equals(marker.keyCheck())) {
+                throw new WrongKeyException(keyMismatch(marker, key));
+              }
+              return new Repository(store, marker.id(), codec, retry);
+            });
+  }
+
+  private static String keyMismatch(Marker marker, String key) {
+    if (marker.keyCheck().isEmpty()) {
+      return "the backups there aren't encrypted; say --no-encryption, or choose another place";
+    }
+    return (key.isEmpty() ? "the backups there are encrypted" : "the key is wrong")
+        + "; give --key-file with the key that the target was made with";
+  }
+
+  /** Makes a repository in a store that has none. */
+  public static Repository create(ObjectStore store, String key, Retry retry) {
+    String id = UUID.randomUUID().toString();
+    ObjectCodec codec = new ObjectCodec(id, BackupKey.parse(key));
+    Repository made = new Repository(store, id, codec, retry);
+    // Listing first also finds a missing bucket, which some stores would create with the marker.
+    if (!made.backups().isEmpty()) {
+      throw TargetException.refused(
+          "there are backups, but " + MARKER + " is missing; put it back, or choose another place");
+    }
+    made.put(MARKER, Json.stored(FORMAT, new Marker(id, codec.keyCheck())));
+    return made;
+  }
+
+  private static Optional<Marker> marker(ObjectStore store, Retry retry) {
+    Optional<byte[]> bytes = retry.call(() -> store.get(MARKER));
+    if (bytes.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Marker marker = Json.readStored(bytes.get(), FORMAT, Marker.class);
+      if (marker.id() == null
+          || !marker.id().matches("[0-9a-f-]{36}")
+          || marker.keyCheck() == null) {
+        throw new IOException("a field is missing");
+      }
+      return Optional.of(marker);
+    } catch (IOException e) {
+      throw TargetException.refused("the target's " + MARKER + " can't be read: " + e.getMessage());
+    }
+  }
+
+  /** Identifies the repository wherever it is copied or mounted. */
+  public String id() {
+    return id;
+  }
+
+  /** Throws if the repository is gone, as when its file system was unmounted. */
+  public void requirePresent() {
+    if (marker(store, retry).filter(marker -> marker.id().equals(id)).isEmpty()) {
+      throw TargetException.refused("the target's " + MARKER + " is gone; is it still mounted?");
+    }
+  }
+
+  /** The id of the one cluster that may write; empty if none has claimed the repository. */
+  public String writer() {
+    return retry
+        .call(() -> store.get(WRITER))
+        .map(text -> new String(text, UTF_8).strip())
+        .orElse("");
+  }
+
+  public void claim(String cluster) {
+    put(WRITER, (cluster + "\n").getBytes(UTF_8));
+  }
+
+  /** Throws unless the repository is there, and this cluster is its writer. */
+  public void requireWriter(String cluster) {
+    requirePresent();
+    if (!writer().equals(cluster)) {
+      throw TargetException.refused(
+          "another cluster has taken the target over; add it again with --read-only or --take-over");
+    }
+  }
+
+  public String hash(byte[] content) {
+    return HexFormat.of().formatHex(codec.hash(content));
+  }
+
+  public boolean has(ObjectId object) {
+    return retry.call(() -> store.exists(object.name()));
+  }
+
+  /** Stores a piece or a page, and returns how many bytes were sent. */
+  public int write(ObjectId object, byte[] content) {
+    byte[] stored = codec.encode(object.name(), content);
+    put(object.name(), stored);
+    return stored.length;
+  }
+
+  public byte[] readPiece(ObjectId piece) {
+    return read(piece, PIECE_BYTES);
+  }
+
+  byte[] read(ObjectId object, int length) {
+    String name = object.name();
+    byte[] stored =
+        retry
+            .call(() -> store.get(name))
+            .orElseThrow(
+                () -> {
+                  requirePresent();
+                  return new DamageException(name, "is missing");
+                });
+    byte[] content = codec.decode(name, stored, length);
+    if (content.length != length || !hash(content).equals(object.hash())) {
+      throw new DamageException(name, "is damaged");
+    }
+    return content;
+  }
+
+  /**
+   * Writes a backup's root.
+   *
+   * @param attempt runs the write that it is given; called again for each repetition
+   */
+  public void write(Root root, Consumer<Runnable> attempt) {
+    String name = root.name().root();
+    byte[] json = Json.stored(FORMAT, root);
+    if (HASH_BYTES + json.length > MOST_ROOT_BYTES) {
+      throw new IllegalArgumentException("the volume's description is too long for a backup");
+    }
+    byte[] content =
+        ByteBuffer.allocate(HASH_BYTES + json.length).put(codec.hash(json)).put(json).array();
+    byte[] stored = codec.encode(name, content);
+    run(() -> attempt.accept(() -> store.put(name, stored)));
+  }
+
+  /** Reads a backup's root; empty if there is no such backup. */
+  public Optional<Root> root(BackupName backup) {
+    return retry.call(() -> store.get(backup.root())).map(stored -> decode(backup, stored));
+  }
+
+  private Root decode(BackupName backup, byte[] stored) {
+    byte[] content = codec.decode(backup.root(), stored, MOST_ROOT_BYTES);
+    byte[] json = Arrays.copyOfRange(content, Math.min(HASH_BYTES, content.length), content.length);
+    if (!Arrays.equals(Arrays.copyOf(content, HASH_BYTES), codec.hash(json))) {
+      throw new DamageException(backup.root(), "is damaged");
+    }
+    try {
+      Root root = Json.readStored(json, FORMAT, Root.class);
+      if (!root.name().equals(backup)) {
+        throw new DamageException(backup.root(), "belongs to another backup");
+      }
+      return root;
+    } catch (IOException e) {
+      throw new DamageException(backup.root(), "can't be read: " + e.getMessage());
+    }
+  }
+
+  /** The names of all backups, by volume and id. */
+  public List<BackupName> backups() {
+    return backupsBelow(BackupName.DIRECTORY);
+  }
+
+  /** The names of one volume's backups, by id. */
+  public List<BackupName> backupsOf(String volume) {
+    return backupsBelow(BackupName.DIRECTORY + volume + "/");
+  }
+
+  private List<BackupName> backupsBelow(String prefix) {
+    List<BackupName> names = new ArrayList<>();
+    list(prefix, name -> BackupName.ofRoot(name).ifPresent(names::add));
+    names.sort(Comparator.comparing(BackupName::root));
+    return names;
+  }
+
+  /** Passes on each object's name that begins with a prefix. */
+  public void list(String prefix, Consumer<String> each) {
+    String next = "";
+    do {
+      String from = next;
+      ObjectStore.Listing part = retry.call(() -> store.list(prefix, from));
+      part.names().forEach(each);
+      next = part.next();
+    } while (!next.isEmpty());
+  }
+
+  public void delete(String name) {
+    run(() -> store.delete(name));
+  }
+
+  private void put(String name, byte[] stored) {
+    run(() -> store.put(name, stored));
+  }
+
+  private void run(Runnable request) {
+    retry.call(
+        () -> {
+          request.run();
+          return true;
+        });
+  }
+}

@@ -1,0 +1,62 @@
+package io.sandrift.volume.backup.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a restore needs to know of one backup.
+ *
+ * @param volumeName at the time of the backup
+ * @param lineage the id that the volume shares with its clones
+ * @param snapshot the number of the snapshot within the lineage
+ * @param losses how often the lineage had lost writes when the backup began
+ * @param scheduled whether a schedule made it, and may therefore delete it
+ * @param properties the volume's, by the field names of the admin API
+ * @param top the index page of level 2; null if the volume was all zeros
+ */
+public record Root(
+    BackupName name,
+    String volumeName,
+    String lineage,
+    long snapshot,
+    long losses,
+    long takenMillis,
+    boolean scheduled,
+    long sizeBytes,
+    JsonNode properties,
+    Access access,
+    @Nullable ObjectId top) {
+
+  /** Oldest first. */
+  public static final Comparator<Root> BY_AGE =
+      Comparator.comparingLong(Root::takenMillis).thenComparing(root -> root.name().root());
+
+  /**
+   * A volume's access list without its secrets.
+   *
+   * @param chap whether hosts had to authenticate
+   */
+  public record Access(boolean open, boolean chap, List<Rule> rules) {
+
+    public static final Access CLOSED = new Access(false, false, List.of());
+  }
+
+  /** One rule of an access list. */
+  public record Rule(boolean allow, String initiator, String network) {}
+
+  public Root {
+    Objects.requireNonNull(name, "name");
+    Objects.requireNonNull(volumeName, "volumeName");
+    Objects.requireNonNull(lineage, "lineage");
+    Objects.requireNonNull(properties, "properties");
+    Objects.requireNonNull(access, "access");
+  }
+
+  public Instant taken() {
+    return Instant.ofEpochMilli(takenMillis);
+  }
+}

@@ -1,0 +1,105 @@
+package io.sandrift.volume.backup.retention;
+
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.DamageException;
+import io.sandrift.volume.backup.format.Repository;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.backup.transfer.PieceRanges;
+import io.sandrift.volume.backup.transfer.Pieces;
+import io.sandrift.volume.backup.transfer.Supervisor;
+import io.sandrift.volume.backup.transfer.Upload;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of one backup that keep it safe from collection: register, upload, and write the root.
+ */
+public final class BackupRegistration {
+
+  private final Repository repository;
+  private final TargetLedger.Store ledger;
+  private final String key;
+  private final TargetLedger.User user;
+  private final @Nullable Root base;
+  private final InstantSource clock;
+
+  private BackupRegistration(
+      Repository repository,
+      TargetLedger.Store ledger,
+      String key,
+      TargetLedger.User user,
+      InstantSource clock) {
+    this.repository = repository;
+    this.ledger = ledger;
+    this.key = key;
+    this.user = user;
+    this.base = readable(repository, user.base());
+    this.clock = clock;
+  }
+
+  /**
+   * Registers a backup, or finds the registration that an earlier leader of its job has made. The
+   * job releases it in the ledger when it ends.
+   *
+   * @param base an earlier backup with similar content; null for none
+   */
+  public static BackupRegistration register(
+      Repository repository,
+      TargetLedger.Store ledger,
+      String job,
+      BackupName backup,
+      @Nullable BackupName base,
+      InstantSource clock) {
+    String key = backup.root();
+    TargetLedger after =
+        ledger.update(before -> before.register(key, job, backup, base, clock.instant()));
+    return new BackupRegistration(
+        repository, ledger, key, Objects.requireNonNull(after.users().get(key)), clock);
+  }
+
+  private static @Nullable Root readable(Repository repository, @Nullable BackupName backup) {
+    try {
+      return backup == null ? null : repository.root(backup).orElse(null);
+    } catch (DamageException e) {
+      return null;
+    }
+  }
+
+  /** The backup whose objects this one may name; null for none. */
+  public @Nullable Root base() {
+    return base;
+  }
+
+  /**
+   * @param damaged the base's pieces that must be sent again
+   */
+  public Upload upload(PieceRanges damaged, Pieces snapshot, Supervisor supervisor) {
+    return new Upload(
+        repository,
+        user.generation(),
+        base == null ? Upload.Base.NONE : new Upload.Base(base.top(), damaged),
+        snapshot,
+        supervisor);
+  }
+
+  /** Writes the root, with which the backup exists. */
+  public void commit(Root root) {
+    List<String> tokens = new ArrayList<>();
+    repository.write(
+        root,
+        write -> {
+          // After a failure the first token stays unconfirmed, and stands for all failed attempts.
+          if (tokens.size() < 2) {
+            tokens.add(UUID.randomUUID().toString());
+          }
+          String token = tokens.get(tokens.size() - 1);
+          ledger.update(before -> before.announce(key, user, token, clock.instant()));
+          write.run();
+          ledger.update(before -> before.confirm(token));
+        });
+  }
+}

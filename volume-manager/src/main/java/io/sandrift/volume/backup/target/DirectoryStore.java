@@ -1,0 +1,175 @@
+package io.sandrift.volume.backup.target;
+
+import io.sandrift.volume.files.FileFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Objects as files below a directory, which must exist. */
+final class DirectoryStore implements ObjectStore {
+
+  private final Path root;
+
+  DirectoryStore(Path root) {
+    this.root = root;
+  }
+
+  @Override
+  public Optional<byte[]> get(String name) {
+    try (InputStream in = Files.newInputStream(root.resolve(name))) {
+      return Optional.of(in.readNBytes(MOST_BYTES));
+    } catch (NoSuchFileException e) {
+      requireRoot();
+      return Optional.empty();
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  @Override
+  public boolean exists(String name) {
+    return Files.isRegularFile(root.resolve(name));
+  }
+
+  @Override
+  public void put(String name, byte[] content) {
+    Path file = root.resolve(name);
+    Path partial = file.resolveSibling(file.getFileName() + ".partial-" + UUID.randomUUID());
+    try {
+      makeDirectory(parent(file));
+      try {
+        write(partial, content);
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException e) {
+        Files.deleteIfExists(partial);
+        throw e;
+      }
+      sync(parent(file));
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static void write(Path file, byte[] content) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      ByteBuffer rest = ByteBuffer.wrap(content);
+      while (rest.hasRemaining()) {
+        channel.write(rest);
+      }
+      channel.force(true);
+    }
+  }
+
+  private void makeDirectory(Path directory) throws IOException {
+    if (directory.equals(root)) {
+      requireRoot();
+    } else if (!Files.isDirectory(directory)) {
+      makeDirectory(parent(directory));
+      Files.createDirectories(directory);
+      sync(parent(directory));
+    }
+  }
+
+  /** The deletion is durable, so that a power cut brings back no root whose pieces are gone. */
+  @Override
+  public void delete(String name) {
+    Path file = root.resolve(name);
+    try {
+      if (Files.deleteIfExists(file)) {
+        sync(parent(file));
+      } else {
+        requireRoot();
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Each part has the files of one directory, so that memory doesn't grow with the target. */
+  @Override
+  public Listing list(String prefix, String from) {
+    requireRoot();
+    String top = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+    try {
+      List<String> entries = entries(top).stream().filter(name -> name.startsWith(prefix)).toList();
+      List<String> directories = entries.stream().filter(name -> name.endsWith("/")).toList();
+      return new Listing(
+          (from.isEmpty() ? entries : entries(from))
+              .stream().filter(name -> !name.endsWith("/")).toList(),
+          directories.stream().filter(name -> name.compareTo(from) > 0).findFirst().orElse(""));
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** The sorted names in a directory. Those of directories end in a slash. */
+  private List<String> entries(String directory) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(directory))) {
+      for (Path file : files) {
+        names.add(directory + file.getFileName() + (isDirectory(file) ? "/" : ""));
+      }
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (java.nio.file.DirectoryIteratorException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    names.sort(null);
+    return names;
+  }
+
+  /** Unlike {@link Files#isDirectory}, this reports errors, which must not shorten a list. */
+  private static boolean isDirectory(Path file) throws IOException {
+    try {
+      return Files.readAttributes(file, java.nio.file.attribute.BasicFileAttributes.class)
+          .isDirectory();
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  private void requireRoot() {
+    if (!Files.isDirectory(root)) {
+      throw TargetException.refused(
+          "there is no directory " + root + "; create or mount it at every server");
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    }
+  }
+
+  private static Path parent(Path file) {
+    return Objects.requireNonNull(file.getParent());
+  }
+
+  private TargetException failure(IOException e) {
+    String text = String.valueOf(e.getMessage());
+    if (text.contains("No space left") || text.contains("quota exceeded")) {
+      return TargetException.refused(root + " is full; delete backups, or give it more space");
+    }
+    if (e instanceof AccessDeniedException || text.contains("Read-only file system")) {
+      return TargetException.refused(
+          FileFailure.told(e)
+              + "; the server's user needs access, and under systemd its unit needs ReadWritePaths="
+              + root);
+    }
+    return TargetException.away(FileFailure.told(e));
+  }
+}

@@ -1,0 +1,39 @@
+package io.sandrift.volume.backup.target;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Named objects that are written whole. Names are paths with slashes. Safe for all threads. Methods
+ * block, try once, and throw {@link TargetException}.
+ */
+public interface ObjectStore {
+
+  /** No object of a backup is longer; a longer one is read only this far. */
+  int MOST_BYTES = 2 << 20;
+
+  Optional<byte[]> get(String name);
+
+  boolean exists(String name);
+
+  /** Creates or replaces an object. Readers see all of it or none, and it is durable on return. */
+  void put(String name, byte[] content);
+
+  /** Deletes an object, if it exists. */
+  void delete(String name);
+
+  /**
+   * Lists the names that begin with a prefix. An object that exists throughout the listing is in
+   * it.
+   *
+   * @param from empty for the first part, then the previous part's {@code next}
+   */
+  Listing list(String prefix, String from);
+
+  /**
+   * A part of a list.
+   *
+   * @param next empty if this is the last part
+   */
+  record Listing(List<String> names, String next) {}
+}

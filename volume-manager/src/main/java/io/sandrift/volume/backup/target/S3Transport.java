@@ -1,0 +1,128 @@
+package io.sandrift.volume.backup.target;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the S3 client's signed requests. The client's own transport can't trust a private
+ * authority, follows redirects, and has no time limit for sending.
+ */
+final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClient {
+
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+
+  /** For a request with its answer: several pieces at once then need about 1 Mbit/s. */
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(60);
+
+  /** Java sets these itself, to the values that were signed. */
+  private static final Set<String> SET_BY_JAVA = Set.of("host", "content-length");
+
+  private final HttpClient http;
+
+  /**
+   * @param authority PEM certificates; empty for Java's own
+   */
+  S3Transport(String authority) {
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+    this.http = (authority.isEmpty() ? builder : builder.sslContext(trusting(authority))).build();
+  }
+
+  @Override
+  public ResponseInputStream request(
+      java.net.URL url,
+      String method,
+      Map<String, String> headers,
+      byte @Nullable [] body,
+      int connectMillis,
+      int readMillis)
+      throws IOException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(url.toString()))
+            .method(
+                method,
+                body == null
+                    ? HttpRequest.BodyPublishers.noBody()
+                    : HttpRequest.BodyPublishers.ofByteArray(body));
+    headers.forEach(
+        (name, value) -> {
+          if (!SET_BY_JAVA.contains(name.toLowerCase(Locale.ROOT))) {
+            request.header(name, value);
+          }
+        });
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    HttpResponse<Void> answer =
+        finish(
+            http.sendAsync(
+                request.build(),
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                    part -> part.ifPresent(bytes -> append(content, bytes)))));
+    return new ResponseInputStream(
+        () -> {},
+        answer.statusCode(),
+        answer.headers().map(),
+        new ByteArrayInputStream(content.toByteArray()));
+  }
+
+  private static void append(ByteArrayOutputStream content, byte[] bytes) {
+    content.write(bytes, 0, Math.min(bytes.length, ObjectStore.MOST_BYTES - content.size()));
+  }
+
+  private static <T> T finish(CompletableFuture<T> exchange) throws IOException {
+    try {
+      return exchange.get(REQUEST_LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("no answer in " + REQUEST_LIMIT.toSeconds() + " s", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } finally {
+      exchange.cancel(true);
+    }
+  }
+
+  private static SSLContext trusting(String pem) {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (Certificate certificate :
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8)))) {
+        store.setCertificateEntry("authority-" + store.size(), certificate);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException("the authority is no certificate in PEM", e);
+    }
+  }
+}

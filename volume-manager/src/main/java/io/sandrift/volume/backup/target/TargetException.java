@@ -1,0 +1,26 @@
+package io.sandrift.volume.backup.target;
+
+/** A target has failed or refused. The message names the cause, and has no secret. */
+public final class TargetException extends RuntimeException {
+
+  private final boolean isTransient;
+
+  private TargetException(String message, boolean isTransient) {
+    super(message);
+    this.isTransient = isTransient;
+  }
+
+  /** A failure that may pass by itself, such as a lost connection. */
+  public static TargetException away(String message) {
+    return new TargetException(message, true);
+  }
+
+  /** A failure that stays until somebody acts, such as wrong credentials. */
+  public static TargetException refused(String message) {
+    return new TargetException(message, false);
+  }
+
+  public boolean isTransient() {
+    return isTransient;
+  }
+}

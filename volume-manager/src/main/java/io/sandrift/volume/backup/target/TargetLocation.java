@@ -1,0 +1,81 @@
+package io.sandrift.volume.backup.target;
+
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Where a target is. It holds no secret.
+ *
+ * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIRECTORY}
+ * @param endpoint the S3 server's URL; empty for a directory, and for Amazon's S3
+ * @param region of the bucket; empty for us-east-1
+ * @param authority PEM certificates to trust in place of Java's; may be empty
+ */
+public record TargetLocation(String url, String endpoint, String region, String authority) {
+
+  private static final String FILE = "file://";
+  private static final Pattern S3 =
+      Pattern.compile("s3://([a-zA-Z0-9][a-zA-Z0-9._-]{1,254})((?:/[a-zA-Z0-9_][a-zA-Z0-9._-]*)*)");
+  private static final Pattern ENDPOINT =
+      Pattern.compile("https?://([a-zA-Z0-9.-]+|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?");
+  private static final int MOST_URL_CHARACTERS = 500;
+
+  /**
+   * @throws IllegalArgumentException if no target can be there
+   */
+  public TargetLocation {
+    if (url.length() > MOST_URL_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "a URL has at most " + MOST_URL_CHARACTERS + " characters");
+    }
+    url = url.replaceFirst("/+$", "");
+    endpoint = endpoint.replaceFirst("/+$", "");
+    if (url.startsWith(FILE + "/")) {
+      url = FILE + Path.of(url.substring(FILE.length())).normalize();
+      if (!(endpoint + region + authority).isEmpty()) {
+        throw new IllegalArgumentException("a directory has no endpoint, region or authority");
+      }
+    } else if (!S3.matcher(url).matches()) {
+      throw new IllegalArgumentException(
+          "the URL is neither s3://BUCKET/PREFIX nor file:///DIRECTORY; a prefix has letters, digits,"
+              + " dots, hyphens, underscores and slashes");
+    }
+    if (!endpoint.isEmpty() && !ENDPOINT.matcher(endpoint).matches()) {
+      throw new IllegalArgumentException(
+          "the endpoint is not https://HOST[:PORT] or http://HOST[:PORT], without a user or a path");
+    }
+    if (!region.matches("[a-zA-Z0-9_-]{0,63}")) {
+      throw new IllegalArgumentException("the region is not a name such as eu-central-1");
+    }
+  }
+
+  public static TargetLocation of(Path directory) {
+    return new TargetLocation(FILE + directory.toAbsolutePath(), "", "", "");
+  }
+
+  public boolean needsCredentials() {
+    return !url.startsWith(FILE);
+  }
+
+  /**
+   * Prepares access, without contacting the target. A directory ignores the credentials.
+   *
+   * @throws IllegalArgumentException if the authority is no certificate
+   */
+  public ObjectStore open(String accessKeyId, String secretAccessKey) {
+    Matcher s3 = S3.matcher(url);
+    if (!s3.matches()) {
+      return new DirectoryStore(Path.of(url.substring(FILE.length())));
+    }
+    String signedRegion = region.isEmpty() ? "us-east-1" : region;
+    return new S3Store(
+        endpoint.isEmpty() ? "https://s3." + signedRegion + ".amazonaws.com" : endpoint,
+        s3.group(1),
+        s3.group(2).isEmpty() ? "" : s3.group(2).substring(1) + "/",
+        signedRegion,
+        accessKeyId,
+        secretAccessKey,
+        new S3Transport(authority));
+  }
+}

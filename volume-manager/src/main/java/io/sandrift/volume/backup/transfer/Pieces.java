@@ -1,0 +1,27 @@
+package io.sandrift.volume.backup.transfer;
+
+import java.util.function.Consumer;
+
+/** A volume or a snapshot as a row of pieces. Safe for all threads; methods block. */
+public interface Pieces {
+
+  /** Reads a piece. Bytes beyond the volume's end are zeros. */
+  byte[] read(long piece);
+
+  /** Writes a piece, as far as the volume reaches. */
+  void write(long piece, byte[] content);
+
+  /** Makes a piece read as zeros, and frees its space. */
+  void zero(long piece);
+
+  /** Makes all completed writes durable, and throws if one was lost. */
+  void flush();
+
+  /** Lists some of a volume's pieces. */
+  @FunctionalInterface
+  interface Selection {
+
+    /** Passes on ascending ranges that end after {@code from}. Neighbours may share a piece. */
+    void forEach(long from, Consumer<PieceRanges.Range> each);
+  }
+}

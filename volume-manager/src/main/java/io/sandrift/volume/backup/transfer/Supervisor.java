@@ -1,0 +1,17 @@
+package io.sandrift.volume.backup.transfer;
+
+/** Paces a transfer, counts its work, and may end it by throwing. */
+public interface Supervisor {
+
+  /** Waits until another piece may be moved. Called by the driving thread. */
+  void awaitTurn();
+
+  /** Whether the position should be saved now. Called by the driving thread. */
+  boolean isCheckpointDue();
+
+  /** Counts bytes that were read from a volume or a target. Called on any thread. */
+  void read(long bytes);
+
+  /** Counts bytes that were written to a volume or a target. Called on any thread. */
+  void written(long bytes);
+}

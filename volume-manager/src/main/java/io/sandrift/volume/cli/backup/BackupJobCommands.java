@@ -1,0 +1,192 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.Terminal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code sandrift backup create}, {@code verify}, {@code delete}, {@code collect} and {@code
+ * cancel}.
+ */
+final class BackupJobCommands {
+
+  private BackupJobCommands() {}
+
+  @Command(
+      name = "create",
+      description = {
+        "Back volumes up now, all of one moment.",
+        "",
+        "The backup stays until you delete it."
+      },
+      footer = "  sandrift backup create db log --to offsite")
+  static final class Create implements Runnable {
+
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "VOLUME",
+        converter = NameConverter.class,
+        description = "Names of the volumes.")
+    private List<VolumeName> volumes = new ArrayList<>();
+
+    @Option(
+        names = "--to",
+        required = true,
+        paramLabel = "TARGET",
+        description = "Name of the target.")
+    private String target = "";
+
+    @Mixin private JobOptions job = new JobOptions();
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      ObjectNode body = BackupMixin.object();
+      volumes.forEach(volume -> body.withArray("volumes").add(volume.value()));
+      job.run(shared, BackupMixin.target(target) + "/backups", body);
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = {
+        "Read every piece of backups, and check it. Exits with 1 if one is damaged.",
+        "",
+        "The next backup of the volume sends damaged pieces again."
+      },
+      footer = {
+        "  sandrift backup verify offsite",
+        "  sandrift backup verify offsite db --backup 20261221-090000-5f0c1e9a"
+      })
+  static final class Verify implements Runnable {
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
+    private String target = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "VOLUME",
+        description = "Only this volume's backups.")
+    private @Nullable String volume;
+
+    @Option(names = "--backup", paramLabel = "ID", description = "Only this backup of the volume.")
+    private @Nullable String backup;
+
+    @Mixin private JobOptions job = new JobOptions();
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      ObjectNode body = BackupMixin.object();
+      Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name));
+      Optional.ofNullable(backup).ifPresent(id -> body.put("backup", id));
+      job.run(shared, BackupMixin.target(target) + "/verifications", body);
+    }
+  }
+
+  @Command(
+      name = "delete",
+      aliases = "rm",
+      description = {
+        "Delete a backup. At a terminal it asks first, unless --yes is given.",
+        "",
+        "All other backups stay whole. The space comes back in the background."
+      },
+      footer = "  sandrift backup delete offsite db 20261221-090000-5f0c1e9a")
+  static final class Delete implements Runnable {
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
+    private String target = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "VOLUME",
+        description = "Name or id of the volume, as the list shows it.")
+    private String volume = "";
+
+    @Parameters(index = "2", paramLabel = "ID", description = "The backup.")
+    private String backup = "";
+
+    @Option(
+        names = {"-y", "--yes"},
+        description = "Don't ask.")
+    private boolean yes;
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      String question = "Delete backup %s of '%s' for good?".formatted(backup, volume);
+      if (!yes
+          && Terminal.console()
+              .filter(console -> !Terminal.agrees(console, question))
+              .isPresent()) {
+        throw new CommandFailure(ExitCode.FAILURE, "nothing was deleted");
+      }
+      shared
+          .connect()
+          .delete(
+              BackupMixin.target(target)
+                  + "/backups/"
+                  + ApiPaths.encoded(volume)
+                  + "/"
+                  + ApiPaths.encoded(backup));
+      shared.tell(BackupMixin.object().put("deleted", backup), "Backup " + backup + " is deleted.");
+    }
+  }
+
+  @Command(
+      name = "collect",
+      description = "Free the space of deleted backups now. The servers do that every hour.",
+      footer = "  sandrift backup collect offsite")
+  static final class Collect implements Runnable {
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
+    private String target = "";
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      AdminClient server = shared.connect();
+      JsonNode job = server.post(BackupMixin.target(target) + "/collections", BackupMixin.object());
+      JobOptions.tellDone(shared, JobOptions.watch(shared, server, job));
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description = "End a running job. A volume that was being restored stays closed.",
+      footer = "  sandrift backup cancel backup-20261221-090000-5f0c1e9a")
+  static final class Cancel implements Runnable {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "JOB",
+        description = "As 'sandrift backup status' shows it.")
+    private String job = "";
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      shared.connect().delete("/v1/backup-jobs/" + ApiPaths.encoded(job));
+      shared.tell(BackupMixin.object().put("cancelled", job), "The job is told to end.");
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.cli.AdminMixin;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.text.Visible;
+import picocli.CommandLine.Command;
+
+/** The options and exit codes of the backup commands. */
+@Command(
+    exitCodeList = {
+      ExitCode.OK_LINE,
+      ExitCode.FAILURE_LINE,
+      ExitCode.USAGE_LINE,
+      BackupMixin.NOT_FOUND_LINE,
+      BackupMixin.CONFLICT_LINE,
+      ExitCode.UNREACHABLE_LINE,
+      ExitCode.DENIED_LINE
+    })
+final class BackupMixin extends AdminMixin {
+
+  static final String NOT_FOUND_LINE = "3:there is no such volume, target or backup";
+  static final String CONFLICT_LINE = "4:it exists already, is in use, or the key is wrong";
+  static final String STATUS = "/v1/backups";
+
+  static String target(String name) {
+    return "/v1/backup-targets/" + ApiPaths.encoded(name);
+  }
+
+  static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  /** Prints a result, or a sentence in place of a table. */
+  void tell(JsonNode result, String sentence) {
+    if (format() == OutputFormat.table) {
+      out().println(Visible.line(sentence));
+      out().flush();
+    } else {
+      format().stream(out(), result);
+    }
+  }
+
+  void warn(String sentence) {
+    err().println("Warning: " + Visible.line(sentence) + ".");
+    err().flush();
+  }
+}

@@ -1,0 +1,162 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.OutputFormat;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.text.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift backup status} and {@code list}. */
+final class BackupReportCommands {
+
+  private BackupReportCommands() {}
+
+  private static String age(JsonNode time) {
+    return time.isTextual()
+        ? Words.rounded(Duration.between(Instant.parse(time.asText()), Instant.now()).abs())
+            + " ago"
+        : "never";
+  }
+
+  @Command(
+      name = "status",
+      description =
+          "Show each volume's newest backup and last verification, standby volumes, and running jobs.",
+      footer = {"  sandrift backup status", "  sandrift backup status -o json"})
+  static final class Status implements Runnable {
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      JsonNode status = shared.connect().get(BackupMixin.STATUS);
+      shared.print(status, () -> volumes(status));
+      if (shared.format() == OutputFormat.table) {
+        for (JsonNode target : status.path("targets")) {
+          if (target.has("lastError")) {
+            shared.warn(
+                "the collection at '"
+                    + target.path("name").asText()
+                    + "' has failed: "
+                    + target.path("lastError").asText());
+          }
+        }
+        TextTable jobs = TextTable.headed("JOB", "SERVER", "DETAIL");
+        status
+            .path("jobs")
+            .forEach(
+                job ->
+                    jobs.row(
+                        job.path("id").asText(),
+                        job.path("server").asText(),
+                        job.path("detail").asText()));
+        if (jobs.size() > 0) {
+          shared.out().println();
+          jobs.print(shared.out());
+        }
+      }
+    }
+
+    private static TextTable volumes(JsonNode status) {
+      TextTable table =
+          TextTable.headed("VOLUME", "TARGET", "EVERY", "NEWEST", "VERIFIED", "STATE");
+      Set<String> shown = new HashSet<>();
+      for (JsonNode each : status.path("volumes")) {
+        shown.add(each.path("volume").asText());
+        table.row(
+            each.path("volume").asText(),
+            each.path("target").asText(),
+            each.path("every").asText("-"),
+            age(each.path("taken")),
+            age(each.path("verified")),
+            state(each));
+      }
+      for (JsonNode each : status.path("standbys")) {
+        table.row(
+            each.path("volume").asText(),
+            each.path("target").asText(),
+            "-",
+            age(each.path("taken")),
+            "-",
+            "standby"
+                + (each.has("lastError") ? "; failing: " + each.path("lastError").asText() : ""));
+      }
+      for (JsonNode name : status.path("withoutBackup")) {
+        if (!shown.contains(name.asText())) {
+          table.row(name.asText(), "-", "-", "never", "never", "no backup");
+        }
+      }
+      return table;
+    }
+
+    private static String state(JsonNode volume) {
+      StringJoiner state =
+          new StringJoiner("; ").setEmptyValue(volume.has("newest") ? "ok" : "no backup yet");
+      if (volume.path("overdue").asBoolean()) {
+        state.add("overdue");
+      }
+      if (volume.path("damaged").asInt() > 0) {
+        state.add(Words.counted(volume.path("damaged").asInt(), "damaged backup"));
+      }
+      if (volume.has("lastError")) {
+        state.add("failing: " + volume.path("lastError").asText());
+      }
+      return state.toString();
+    }
+  }
+
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description = "List the backups at a target, whichever cluster made them.",
+      footer = {"  sandrift backup list offsite", "  sandrift backup list offsite db -o json"})
+  static final class Listing implements Runnable {
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
+    private String target = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "VOLUME",
+        description = "Only this volume's backups.")
+    private @Nullable String volume;
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      JsonNode answer =
+          shared
+              .connect()
+              .get(
+                  BackupMixin.target(target)
+                      + "/backups"
+                      + (volume == null ? "" : "?volume=" + ApiPaths.encoded(volume)));
+      TextTable table = TextTable.headed("VOLUME", "BACKUP", "TAKEN", "SIZE", "VERIFIED", "NOTES");
+      for (JsonNode backup : answer.path("backups")) {
+        String origin = backup.path("scheduled").asBoolean() ? "scheduled" : "";
+        table.row(
+            backup.path("volume").asText(),
+            backup.path("id").asText(),
+            backup.path("taken").asText("-"),
+            backup.has("sizeBytes")
+                ? new ByteSize(backup.path("sizeBytes").asLong()).toString()
+                : "-",
+            age(backup.path("verified")),
+            backup.has("damage") ? "damaged: " + backup.path("damage").asText() : origin);
+      }
+      shared.print(answer, () -> table);
+    }
+  }
+}

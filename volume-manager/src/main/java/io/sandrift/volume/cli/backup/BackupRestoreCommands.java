@@ -1,0 +1,139 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.NameConverter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sandrift backup restore}, {@code follow} and {@code promote}. */
+final class BackupRestoreCommands {
+
+  private BackupRestoreCommands() {}
+
+  /** Which backups go into which new volume. */
+  static final class Source {
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
+    private String target = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "VOLUME",
+        description = "Name or id of the volume that was backed up.")
+    private String volume = "";
+
+    @Option(
+        names = "--as",
+        paramLabel = "NAME",
+        converter = NameConverter.class,
+        description = "Name of the new volume, if not the original's.")
+    private @Nullable VolumeName as;
+
+    String path() {
+      return BackupMixin.target(target) + "/restores";
+    }
+
+    ObjectNode body() {
+      ObjectNode body = BackupMixin.object().put("volume", volume);
+      return as == null ? body : body.put("as", as.value());
+    }
+  }
+
+  @Command(
+      name = "restore",
+      description = {
+        "Make a new volume from a backup, with the original's properties.",
+        "",
+        "Hosts are kept out until it is complete. After a failure, the same command fetches only what is missing."
+      },
+      footer = {
+        "  sandrift backup restore offsite db",
+        "  sandrift backup restore offsite db --backup 20261221-090000-5f0c1e9a --as db-test"
+      })
+  static final class Restore implements Runnable {
+
+    @Mixin private Source source = new Source();
+
+    @Option(names = "--backup", paramLabel = "ID", description = "This backup, not the newest.")
+    private @Nullable String backup;
+
+    @Option(
+        names = "--skip-damaged",
+        description = "Restore damaged pieces as zeros, and list them.")
+    private boolean skipsDamage;
+
+    @Mixin private JobOptions job = new JobOptions();
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      ObjectNode body = source.body().put("skipDamaged", skipsDamage);
+      job.run(shared, source.path(), backup == null ? body : body.put("backup", backup));
+    }
+  }
+
+  @Command(
+      name = "follow",
+      description = {
+        "Make a standby volume, which takes each new backup of a volume.",
+        "",
+        "Hosts are kept out until 'sandrift backup promote'. Deleting the volume ends it."
+      },
+      footer = "  sandrift backup follow offsite db")
+  static final class Follow implements Runnable {
+
+    @Mixin private Source source = new Source();
+    @Mixin private JobOptions job = new JobOptions();
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      job.run(shared, source.path(), source.body().put("standby", true));
+    }
+  }
+
+  @Command(
+      name = "promote",
+      description = {
+        "Open a standby volume to hosts, and stop following.",
+        "",
+        "If the target answers, and has a newer backup, that is applied first."
+      },
+      footer = {"  sandrift backup promote db", "  sandrift backup promote db --now"})
+  static final class Promote implements Runnable {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "VOLUME",
+        converter = NameConverter.class,
+        description = "Name of the standby volume.")
+    private @Nullable VolumeName volume;
+
+    @Option(names = "--now", description = "Use the last backup that the volume has in full.")
+    private boolean isNow;
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      AdminClient server = shared.connect();
+      String path = "/v1/backup-standbys/" + volume + "/promotion?now=" + isNow;
+      JsonNode answer = server.post(path, BackupMixin.object());
+      while (answer.has("links")) {
+        shared.warn("a newer backup is applied first; --now doesn't wait for it");
+        JobOptions.watch(shared, server, answer);
+        answer = server.post(path, BackupMixin.object());
+      }
+      shared.tell(
+          answer,
+          "Volume '%s' is open to hosts, and equals backup %s of %s."
+              .formatted(volume, answer.path("backup").asText(), answer.path("taken").asText()));
+    }
+  }
+}

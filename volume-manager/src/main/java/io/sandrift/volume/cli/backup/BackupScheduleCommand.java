@@ -1,0 +1,185 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.ApiPaths;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.RateConverter;
+import io.sandrift.volume.cli.TextTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code sandrift backup schedule}, with {@code list} and {@code remove}. */
+@Command(
+    name = "schedule",
+    description = {
+      "Back up a volume, a service class or all volumes with a label by the clock.",
+      "",
+      "The first backup begins at once. This replaces the schedule for the same volumes and target. It"
+          + " deletes only scheduled backups, and never a volume's newest good one."
+    },
+    subcommands = {BackupScheduleCommand.Listing.class, BackupScheduleCommand.Remove.class},
+    footer = {
+      "  sandrift backup schedule db --to offsite --every 1d --keep 30",
+      "  sandrift backup schedule --class gold --to offsite --every 1h --keep 24 --every 1d --keep 30 --verify-every 1w",
+      "  sandrift backup schedule --label team=web --to nas --every 6h --keep 8"
+    })
+final class BackupScheduleCommand implements Runnable {
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "VOLUME",
+      converter = NameConverter.class,
+      description = "Name of one volume.")
+  private @Nullable VolumeName volume;
+
+  @Option(
+      names = "--class",
+      paramLabel = "CLASS",
+      description = "All volumes of this service class, also future ones.")
+  private @Nullable String serviceClass;
+
+  @Option(
+      names = "--label",
+      paramLabel = "SELECTOR",
+      description = "All volumes with these labels, such as team=web.")
+  private @Nullable String label;
+
+  @Option(names = "--to", paramLabel = "TARGET", description = "Name of the target.")
+  private @Nullable String target;
+
+  @Option(
+      names = "--every",
+      paramLabel = "INTERVAL",
+      description = "How often, such as 15m, 1h, 1d or 2w. May be repeated.")
+  private List<String> intervals = new ArrayList<>();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "COUNT",
+      description = "How many backups stay; one for each --every.")
+  private List<Integer> counts = new ArrayList<>();
+
+  @Option(
+      names = "--verify-every",
+      paramLabel = "INTERVAL",
+      description = "How often all of a volume's backups are read.")
+  private @Nullable String verifyEvery;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "RATE",
+      converter = RateConverter.class,
+      description = "Limit for each job, such as 50MiB/s.")
+  private @Nullable ByteSize rate;
+
+  @Mixin private BackupMixin shared = new BackupMixin();
+
+  @Override
+  public void run() {
+    if (target == null || intervals.isEmpty() || intervals.size() != counts.size()) {
+      throw new ParameterException(
+          shared.command().commandLine(),
+          "name volumes, a target, and a --keep for each --every, as in 'db --to offsite --every 1d --keep 30'; or say list or remove");
+    }
+    ObjectNode body = BackupMixin.object();
+    Optional.ofNullable(volume).ifPresent(name -> body.put("volume", name.value()));
+    Optional.ofNullable(serviceClass).ifPresent(name -> body.put("serviceClass", name));
+    Optional.ofNullable(label).ifPresent(selector -> body.put("label", selector));
+    Optional.ofNullable(verifyEvery).ifPresent(every -> body.put("verifyEvery", every));
+    Optional.ofNullable(rate).ifPresent(limit -> body.put("bytesPerSecond", limit.bytes()));
+    for (int i = 0; i < intervals.size(); i++) {
+      body.withArray("rules").addObject().put("every", intervals.get(i)).put("keep", counts.get(i));
+    }
+    JsonNode schedule = shared.connect().post(BackupMixin.target(target) + "/schedules", body);
+    shared.print(schedule, () -> table(List.of(schedule)));
+  }
+
+  private static TextTable table(Iterable<JsonNode> schedules) {
+    TextTable table = TextTable.headed("SCHEDULE", "VOLUMES", "TARGET", "VERIFY", "RULES");
+    for (JsonNode schedule : schedules) {
+      StringJoiner rules = new StringJoiner(", ");
+      schedule
+          .path("rules")
+          .forEach(
+              rule ->
+                  rules.add(
+                      "every "
+                          + rule.path("every").asText()
+                          + " keep "
+                          + rule.path("keep").asText()));
+      String several =
+          schedule.has("label")
+              ? "label " + schedule.path("label").asText()
+              : "class " + schedule.path("serviceClass").asText();
+      table.row(
+          schedule.path("id").asText(),
+          schedule.path("volume").asText(several),
+          schedule.path("target").asText(),
+          schedule.path("verifyEvery").asText("never"),
+          rules.toString());
+    }
+    return table;
+  }
+
+  /** Refuses options before a subcommand, where {@code --admin} would be ignored. */
+  private void requireNothingBefore(CommandSpec subcommand) {
+    if (!shared.command().commandLine().getParseResult().matchedArgs().isEmpty()) {
+      throw new ParameterException(
+          subcommand.commandLine(), "write all options after '" + subcommand.name() + "'");
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = "List the schedules of backups.",
+      footer = "  sandrift backup schedule list")
+  static final class Listing implements Runnable {
+
+    @ParentCommand private BackupScheduleCommand parent = new BackupScheduleCommand();
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      parent.requireNothingBefore(shared.command());
+      ObjectNode answer =
+          ((ObjectNode) shared.connect().get(BackupMixin.STATUS)).retain("schedules");
+      shared.print(answer, () -> table(answer.path("schedules")));
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "Remove a schedule. Its backups stay.",
+      footer = "  sandrift backup schedule remove offsite-3f2a9c41d07e")
+  static final class Remove implements Runnable {
+
+    @Parameters(index = "0", paramLabel = "SCHEDULE", description = "As the list shows it.")
+    private String schedule = "";
+
+    @ParentCommand private BackupScheduleCommand parent = new BackupScheduleCommand();
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      parent.requireNothingBefore(shared.command());
+      shared.connect().delete("/v1/backup-schedules/" + ApiPaths.encoded(schedule));
+      shared.tell(
+          BackupMixin.object().put("removed", schedule),
+          "The schedule is removed. Its backups stay.");
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.backup.format.BackupKey;
+import io.sandrift.volume.catalog.VolumeName;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.CommandFailure;
+import io.sandrift.volume.cli.ExitCode;
+import io.sandrift.volume.cli.NameConverter;
+import io.sandrift.volume.cli.TextTable;
+import io.sandrift.volume.files.FileFailure;
+import io.sandrift.volume.files.SecretFile;
+import io.sandrift.volume.files.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code sandrift backup target}, with {@code add}, {@code list} and {@code remove}. */
+@Command(
+    name = "target",
+    description = "Add, list and remove the places that hold backups.",
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true,
+    subcommands = {
+      BackupTargetCommand.Add.class,
+      BackupTargetCommand.Listing.class,
+      BackupTargetCommand.Remove.class
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {ExitCode.OK_LINE, ExitCode.FAILURE_LINE, ExitCode.USAGE_LINE},
+    footerHeading = "%nExamples:%n",
+    footer = "  sandrift backup target list")
+final class BackupTargetCommand implements Runnable {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "say what to do: add, list or remove");
+  }
+
+  private static TextTable table(Iterable<JsonNode> targets) {
+    TextTable table = TextTable.headed("TARGET", "URL", "ENCRYPTED", "USE");
+    for (JsonNode target : targets) {
+      table.row(
+          target.path("name").asText(),
+          target.path("url").asText(),
+          target.path("encrypted").asBoolean() ? "yes" : "no",
+          target.path("writable").asBoolean() ? "read and write" : "read only");
+    }
+    return table;
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Add an S3 bucket or a directory, new or with backups. Repeat it to change credentials.",
+        "",
+        "A directory must be mounted at every server. Without the key no backup can be restored, so keep"
+            + " a copy outside the cluster."
+      },
+      footer = {
+        "  sandrift backup target add offsite s3://bucket/sandrift --endpoint https://s3.example.com --credentials-file s3.ini --key-file offsite.key",
+        "  sandrift backup target add nas file:///mnt/nas/sandrift"
+      })
+  static final class Add implements Runnable {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "TARGET",
+        converter = NameConverter.class,
+        description = "A name for it.")
+    private @Nullable VolumeName name;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "URL",
+        description = "s3://BUCKET/PREFIX or file:///DIRECTORY.")
+    private String url = "";
+
+    @Option(
+        names = "--endpoint",
+        paramLabel = "URL",
+        description = "The S3 server, unless it is Amazon's.")
+    private String endpoint = "";
+
+    @Option(
+        names = "--region",
+        paramLabel = "REGION",
+        description = "The bucket's region, unless it is us-east-1.")
+    private String region = "";
+
+    @Option(
+        names = "--credentials-file",
+        paramLabel = "FILE",
+        description =
+            "With lines aws_access_key_id = ... and aws_secret_access_key = ...; else the variables of these names, in capitals, are used.")
+    private @Nullable Path credentialsFile;
+
+    @Option(
+        names = "--endpoint-ca-file",
+        paramLabel = "FILE",
+        description = "Certificate of the S3 server's authority, if it is a private one.")
+    private @Nullable Path authorityFile;
+
+    @Option(
+        names = "--key-file",
+        paramLabel = "FILE",
+        description =
+            "The encryption key; TARGET.key by default. A new key is made if the file is missing.")
+    private @Nullable Path keyFile;
+
+    @Option(names = "--no-encryption", description = "Store the backups unencrypted.")
+    private boolean isPlain;
+
+    @Option(names = "--read-only", description = "Only restore and verify there.")
+    private boolean isReadOnly;
+
+    @Option(
+        names = "--take-over",
+        description = "Write there in place of another cluster, which must be off.")
+    private boolean takesOver;
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      if (isPlain && keyFile != null) {
+        throw new ParameterException(
+            shared.command().commandLine(), "give --key-file or --no-encryption, not both");
+      }
+      try {
+        add(shared.connect(), body());
+      } catch (IOException e) {
+        throw new CommandFailure(ExitCode.USAGE, FileFailure.told(e), e);
+      }
+    }
+
+    private ObjectNode body() throws IOException {
+      ObjectNode body =
+          BackupMixin.object()
+              .put("url", url)
+              .put("endpoint", endpoint)
+              .put("region", region)
+              .put("encrypted", !isPlain)
+              .put("readOnly", isReadOnly)
+              .put("takeOver", takesOver);
+      if (authorityFile != null) {
+        body.put("authority", TextFile.read(authorityFile));
+      }
+      if (url.startsWith("s3:")) {
+        S3Credentials credentials =
+            credentialsFile == null
+                ? S3Credentials.of(System.getenv())
+                : S3Credentials.read(credentialsFile);
+        body.put("accessKeyId", credentials.accessKeyId())
+            .put("secretAccessKey", credentials.secretAccessKey());
+      }
+      return body;
+    }
+
+    private void add(AdminClient server, ObjectNode body) throws IOException {
+      Path file = keyFile == null ? Path.of(name + ".key") : keyFile;
+      boolean isNewKey = !isPlain && !TextFile.isStandard(file) && Files.notExists(file);
+      if (isNewKey) {
+        writeNewKey(file);
+      }
+      JsonNode target;
+      try {
+        target =
+            server.put(
+                BackupMixin.target(String.valueOf(name)),
+                isPlain ? body : body.put("encryptionSecret", SecretFile.token(file)));
+      } catch (CommandFailure e) {
+        // After other failures the target may have been made with the key, so it must stay.
+        if (isNewKey && e.exitCode() != ExitCode.FAILURE && e.exitCode() != ExitCode.UNREACHABLE) {
+          Files.delete(file);
+        }
+        throw e;
+      }
+      shared.print(target, () -> table(List.of(target)));
+      if (!isPlain) {
+        shared.warn(
+            "without the key in "
+                + file
+                + " no backup can be restored; keep a copy outside the cluster");
+      }
+      if (!isReadOnly && !target.path("writable").asBoolean()) {
+        shared.warn(
+            "another cluster writes there, so this one only reads; if that one is gone, repeat with --take-over");
+      }
+    }
+
+    private static void writeNewKey(Path file) throws IOException {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      Files.writeString(
+          file, BackupKey.generate() + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    }
+  }
+
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description = "List the targets.",
+      footer = "  sandrift backup target list")
+  static final class Listing implements Runnable {
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      ObjectNode answer = ((ObjectNode) shared.connect().get(BackupMixin.STATUS)).retain("targets");
+      shared.print(answer, () -> table(answer.path("targets")));
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "Forget a target and its key. Its backups stay where they are.",
+      footer = "  sandrift backup target remove nas")
+  static final class Remove implements Runnable {
+
+    @Parameters(index = "0", paramLabel = "TARGET", description = "Name of the target.")
+    private String name = "";
+
+    @Mixin private BackupMixin shared = new BackupMixin();
+
+    @Override
+    public void run() {
+      shared.connect().delete(BackupMixin.target(name));
+      shared.tell(
+          BackupMixin.object().put("removed", name),
+          "Target '" + name + "' is removed. Its backups stay.");
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.sandrift.volume.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sandrift.volume.catalog.ByteSize;
+import io.sandrift.volume.cli.AdminClient;
+import io.sandrift.volume.cli.OperationWatch;
+import io.sandrift.volume.cli.RateConverter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of commands that begin a job, and the watching of that job. */
+final class JobOptions {
+
+  @Option(
+      names = "--rate",
+      paramLabel = "RATE",
+      converter = RateConverter.class,
+      description = "At most so fast, such as 50MiB/s. Jobs also slow down when hosts notice them.")
+  private @Nullable ByteSize rate;
+
+  @Option(
+      names = "--no-wait",
+      description = "Return at once; 'sandrift backup status' shows the job.")
+  private boolean isDetached;
+
+  void run(BackupMixin shared, String path, ObjectNode body) {
+    if (rate != null) {
+      body.put("bytesPerSecond", rate.bytes());
+    }
+    AdminClient server = shared.connect();
+    JsonNode job = server.post(path, body);
+    job.path("warnings").forEach(warning -> shared.warn(warning.asText()));
+    if (isDetached) {
+      shared.tell(job, "Began " + job.path("id").asText() + ".");
+    } else {
+      tellDone(shared, watch(shared, server, job));
+    }
+  }
+
+  static JsonNode watch(BackupMixin shared, AdminClient server, JsonNode job) {
+    return new OperationWatch(server, shared.err()).untilDone(job.at("/links/self").asText());
+  }
+
+  static void tellDone(BackupMixin shared, JsonNode job) {
+    shared.tell(
+        job,
+        job.has("backup") ? "Backup " + job.path("backup").asText() + " is complete." : "Done.");
+  }
+}

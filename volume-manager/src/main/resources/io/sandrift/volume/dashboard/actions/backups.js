@@ -1,0 +1,109 @@
+// Begin backups, verifications and restores; promote standby volumes; cancel jobs.
+import { get, send } from "../data/api.js";
+import { time } from "../ui/format.js";
+import { asChoices } from "../ui/table.js";
+import { choiceField, textField } from "./fields.js";
+
+export const targetPath = (target) => `/v1/backup-targets/${encodeURIComponent(target)}`;
+
+const begin = (path, body, text) => async () => ({ text, warnings: (await send("POST", path, body)).warnings });
+
+export const backUp = {
+  id: "back-up",
+  label: "Back up",
+  role: "operator",
+  open: ({ volume, target, writable }) => ({
+    title: `Back up ${volume}`,
+    fields: [choiceField("to", "Target", asChoices(writable), { value: target ?? writable[0] })],
+    plan: ({ to }) => ({
+      notes: ["The backup stays until you delete it."],
+      command: ["backup", "create", volume, { to }],
+      run: begin(`${targetPath(to)}/backups`, { volumes: [volume] }, `The backup of ${volume} has begun.`),
+    }),
+  }),
+};
+
+export const verify = {
+  id: "verify-backups",
+  label: "Verify",
+  role: "operator",
+  open: ({ volume, target }) => ({
+    title: `Verify the backups of ${volume}`,
+    plan: () => ({
+      notes: [`This reads all their data from ${target}.`],
+      command: ["backup", "verify", target, volume],
+      run: begin(`${targetPath(target)}/verifications`, { volume }, "The verification has begun."),
+    }),
+  }),
+};
+
+export const restore = {
+  id: "restore-backup",
+  label: "Restore",
+  role: "admin",
+  open: ({ target, id, volume, volumeId, taken }) => ({
+    title: `Restore ${volume} as of ${time(taken)}`,
+    fields: [textField("as", "Name of the new volume", { value: `${volume}-restored` })],
+    plan: ({ as }) => ({
+      notes: ["Hosts are kept out until it is complete."],
+      command: ["backup", "restore", target, volume, { backup: id, as }],
+      run: begin(`${targetPath(target)}/restores`, { volume: volumeId, backup: id, as }, "The restore has begun."),
+    }),
+  }),
+};
+
+export const deleteBackup = {
+  id: "delete-backup",
+  label: "Delete",
+  role: "admin",
+  isDangerous: true,
+  async open({ target, id, volume, volumeId }) {
+    const { backups } = await get(`${targetPath(target)}/backups?volume=${volumeId}`);
+    return {
+      title: `Delete backup ${id} of ${volume}`,
+      plan: () => ({
+        warnings: [backups.length === 1 && "This is the volume's only backup there.", "It can't be brought back."],
+        command: ["backup", "delete", target, volume, id],
+        async run() {
+          await send("DELETE", `${targetPath(target)}/backups/${volumeId}/${id}`);
+          return { text: "The backup is deleted." };
+        },
+      }),
+    };
+  },
+};
+
+export const promote = {
+  id: "promote",
+  label: "Promote",
+  role: "admin",
+  open: (volume) => ({
+    title: `Promote ${volume}`,
+    plan: () => ({
+      warnings: ["The volume opens to hosts, and takes no more backups."],
+      command: ["backup", "promote", volume],
+      async run() {
+        const answer = await send("POST", `/v1/backup-standbys/${volume}/promotion`);
+        if (answer.links) throw new Error("A newer backup is being applied. Repeat when that job has ended.");
+        return { text: `${volume} is open to hosts, as of ${time(answer.taken)}.` };
+      },
+    }),
+  }),
+};
+
+export const cancelJob = {
+  id: "cancel-backup-job",
+  label: "Cancel job",
+  role: "operator",
+  open: (job) => ({
+    title: "Cancel this job",
+    plan: () => ({
+      notes: [job.detail],
+      command: ["backup", "cancel", job.id],
+      async run() {
+        await send("DELETE", `/v1/backup-jobs/${job.id}`);
+        return { text: "The job is told to end." };
+      },
+    }),
+  }),
+};

@@ -1,0 +1,123 @@
+// How well each volume is backed up; jobs, standby volumes and targets; the backups at one target.
+import { backUp, cancelJob, deleteBackup, promote, restore, targetPath, verify } from "../actions/backups.js";
+import { actionButton } from "../actions/dialog.js";
+import { errorOf, read } from "../data/queries.js";
+import { route } from "../data/route.js";
+import { box } from "../ui/dom.js";
+import { ago, many, size } from "../ui/format.js";
+import { buttonColumn, column, pageOf, pager, searchBox, table } from "../ui/table.js";
+import { badge, copyable, empty, link, loading, moment, pageHead, panel, small, volumeLink } from "../ui/widgets.js";
+
+const WIDE = { kind: "wide" };
+const age = (instant) => (instant ? ago(instant) : "never");
+const targetLink = (name) => (name ? link(`#/backups/${name}`, name) : "–");
+const failure = (error) => [badge("failing", "bad"), small(` ${error}`)];
+const matches = ({ volume }) => volume.includes(route().query.search?.toLowerCase() ?? "");
+const isFine = (each) => Boolean(each.newest) && !each.lastError && !each.damaged && !each.overdue;
+
+function state(each) {
+  if (each.damaged) return badge(`${each.damaged} damaged`, "bad");
+  if (each.lastError) return failure(each.lastError);
+  if (each.overdue) return badge("overdue", "warn");
+  return each.newest ? badge("ok", "good") : badge("no backup", "warn");
+}
+
+function volumes(status) {
+  const writable = status.targets.filter((target) => target.writable).map((target) => target.name);
+  const listed = new Set(status.volumes.map((each) => each.volume));
+  const without = status.withoutBackup.filter((volume) => !listed.has(volume)).map((volume) => ({ volume }));
+  const rows = [...status.volumes, ...without].filter(matches).sort((one, other) => isFine(one) - isFine(other));
+  const columns = [
+    column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
+    column("State", state),
+    column("Newest", (each) => age(each.taken)),
+    column("Verified", (each) => age(each.verified)),
+    column("Target", (each) => targetLink(each.target), WIDE),
+    column("Every", (each) => each.every ?? "–", WIDE),
+    buttonColumn((each) => [
+      writable.length > 0 && actionButton(backUp, { ...each, writable }, "quiet"),
+      each.newest && actionButton(verify, each, "quiet"),
+    ]),
+  ];
+  return box(
+    "panel",
+    box("toolbar", searchBox("Search by name")),
+    table(columns, pageOf(rows), { key: (each) => `${each.volume} ${each.target}`, none: empty("No volume matches.") }),
+    pager(rows.length),
+  );
+}
+
+const JOBS = [
+  column("Job", (job) => job.detail),
+  column("Server", (job) => job.server, WIDE),
+  buttonColumn((job) => actionButton(cancelJob, job, "quiet")),
+];
+
+const STANDBYS = [
+  column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
+  column("Has the backup of", (each) => [age(each.taken), " ", each.lastError && failure(each.lastError)]),
+  column("Target", (each) => targetLink(each.target), WIDE),
+  buttonColumn((each) => actionButton(promote, each.volume, "quiet")),
+];
+
+const TARGETS = [
+  column("Target", (each) => targetLink(each.name), { kind: "name" }),
+  column("URL", (each) => each.url, WIDE),
+  column("Use", (each) => (each.lastError ? failure(each.lastError) : each.writable ? "read and write" : "read only")),
+  column("Encrypted", (each) => (each.encrypted ? "yes" : "no")),
+];
+
+const SCHEDULES = [
+  column("Volumes", (each) => each.volume ?? (each.serviceClass ? `class ${each.serviceClass}` : `label ${each.label}`)),
+  column("Keeps", (each) => each.rules.map((rule) => `${rule.keep} × ${rule.every}`).join(", ")),
+  column("Verifies every", (each) => each.verifyEvery ?? "never", WIDE),
+  column("Target", (each) => targetLink(each.target)),
+];
+
+const section = (title, columns, rows, key) =>
+  rows.length > 0 && panel(title, null, table(columns, rows, { key: (each) => each[key] }));
+
+export function backupsPage() {
+  const status = read("/v1/backups", ["volumes"], { seconds: 3 });
+  if (!status) return [pageHead("Backups"), loading()];
+  const lacking = status.withoutBackup.length;
+  return [
+    pageHead("Backups", { about: lacking ? `${many(lacking, "volume has", "volumes have")} no backup.` : "" }),
+    status.targets.length === 0 &&
+      box(
+        "panel",
+        empty("Backups need a target: an S3 bucket or a directory.", copyable("sandrift backup target add --help")),
+      ),
+    section("Running", JOBS, status.jobs, "id"),
+    volumes(status),
+    section("Standby volumes", STANDBYS, status.standbys, "volume"),
+    section("Schedules", SCHEDULES, status.schedules, "id"),
+    section("Targets", TARGETS, status.targets, "name"),
+  ];
+}
+
+export function backupTargetPage(target) {
+  const path = `${targetPath(target)}/backups`;
+  const rows = read(path, [], { seconds: 300 })?.backups.filter(matches).reverse();
+  const columns = [
+    column("Volume", (each) => each.volume, { kind: "name" }),
+    column("Taken", (each) => (each.taken ? moment(each.taken) : each.id)),
+    column("Size", (each) => (each.taken ? size(each.sizeBytes) : "–"), WIDE),
+    column("Verified", (each) => (each.damage ? [badge("damaged", "bad"), small(` ${each.damage}`)] : age(each.verified))),
+    buttonColumn((each) => [
+      each.taken && actionButton(restore, { ...each, target }, "quiet"),
+      actionButton(deleteBackup, { ...each, target }, "quiet"),
+    ]),
+  ];
+  return [
+    pageHead(target, { parent: link("#/backups", "Backups") }),
+    box(
+      "panel",
+      box("toolbar", searchBox("Search by volume")),
+      !rows && errorOf(path)
+        ? empty(errorOf(path).message)
+        : table(columns, pageOf(rows), { key: (each) => each.volumeId + each.id, none: empty("There is no backup.") }),
+      pager(rows?.length),
+    ),
+  ];
+}

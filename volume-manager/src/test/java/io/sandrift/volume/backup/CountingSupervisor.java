@@ -1,0 +1,28 @@
+package io.sandrift.volume.backup;
+
+import io.sandrift.volume.backup.transfer.Supervisor;
+
+/** Counts a transfer's bytes, never holds it back, and wants a checkpoint after every piece. */
+public final class CountingSupervisor implements Supervisor {
+
+  public long read;
+  public long written;
+
+  @Override
+  public void awaitTurn() {}
+
+  @Override
+  public boolean isCheckpointDue() {
+    return true;
+  }
+
+  @Override
+  public void read(long bytes) {
+    read += bytes;
+  }
+
+  @Override
+  public void written(long bytes) {
+    written += bytes;
+  }
+}

@@ -1,0 +1,73 @@
+package io.sandrift.volume.backup.retention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import io.sandrift.volume.backup.format.BackupName;
+import io.sandrift.volume.backup.format.Root;
+import io.sandrift.volume.schedule.Interval;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RetentionRuleTest {
+
+  private static final RetentionRule HOURLY = new RetentionRule(Interval.parse("1h"), 2);
+  private static final RetentionRule DAILY = new RetentionRule(Interval.parse("1d"), 2);
+
+  private static Root at(long hour, boolean isScheduled) {
+    return new Root(
+        new BackupName("v", "" + hour),
+        "db",
+        "",
+        0,
+        0,
+        Duration.ofDays(100).plusHours(hour).toMillis(),
+        isScheduled,
+        0,
+        Json.MAPPER.createObjectNode(),
+        Root.Access.CLOSED,
+        null);
+  }
+
+  private static List<String> kept(
+      List<RetentionRule> rules, List<Root> backups, String... damaged) {
+    List<Root> expired =
+        RetentionRule.expired(rules, backups, root -> List.of(damaged).contains(root.name().id()));
+    return backups.stream()
+        .filter(root -> !expired.contains(root))
+        .map(root -> root.name().id())
+        .toList();
+  }
+
+  private static List<Root> hours(int count) {
+    return IntStream.range(0, count).mapToObj(hour -> at(hour, true)).toList();
+  }
+
+  @Test
+  void eachRuleKeepsTheFirstBackupOfItsLatestPeriods() {
+    assertThat(kept(List.of(HOURLY, DAILY), hours(60))).containsExactly("24", "48", "58", "59");
+  }
+
+  @Test
+  void theNewestBackupStaysThoughItIsNotTheFirstOfItsPeriod() {
+    assertThat(kept(List.of(DAILY), hours(5))).containsExactly("0", "4");
+  }
+
+  @Test
+  void damagedBackupsDisplaceNoGoodOnes() {
+    assertThat(kept(List.of(HOURLY), hours(5), "3", "4")).containsExactly("1", "2", "3", "4");
+  }
+
+  @Test
+  void aUsersBackupNeverExpires() {
+    assertThat(kept(List.of(HOURLY), List.of(at(0, false), at(1, true), at(2, true), at(3, true))))
+        .containsExactly("0", "2", "3");
+  }
+
+  @Test
+  void withoutARuleNothingExpires() {
+    assertThat(kept(List.of(), hours(3))).hasSize(3);
+  }
+}
