@@ -40,6 +40,8 @@
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <prometheus-metrics.version>1.4.3</prometheus-metrics.version>
+    <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
+    <aircompressor.version>2.0.3</aircompressor.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
@@ -208,6 +210,16 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>aws-lightweight-client-java</artifactId>
+        <version>${aws-lightweight-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.airlift</groupId>
+        <artifactId>aircompressor</artifactId>
+        <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -192,6 +192,36 @@ groups:
           description: "'sandrift snapshot schedule list' tells of which volumes, and why."
           runbook: docs/snapshots.md#schedules
 
+      - alert: SandriftBackupOverdue
+        expr: max(sandrift_backups_overdue) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "scheduled backups are overdue"
+          description: "'sandrift backup status' tells of which volumes, and why."
+          runbook: docs/backup.md#jobs
+
+      - alert: SandriftBackupFailed
+        expr: max(sandrift_backups_failed) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a backup job has failed"
+          description: "'sandrift backup status' tells of which volumes, and why."
+          runbook: docs/backup.md#jobs
+
+      - alert: SandriftBackupVerificationFailed
+        expr: max(sandrift_backups_verification_failed) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "backups are damaged, or can't be verified"
+          description: "'sandrift backup status' tells of which volumes, and why."
+          runbook: docs/backup.md#jobs
+
       - alert: SandriftMemoryShort
         expr: sandrift_gc_pause_ratio > 0.1 or sandrift_heap_used_bytes / (sandrift_heap_max_bytes > 0) > 0.95
         for: 10m

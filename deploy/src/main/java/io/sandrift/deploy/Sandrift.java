@@ -13,6 +13,7 @@ import io.sandrift.volume.cli.ExitCode;
 import io.sandrift.volume.cli.access.AccessCommand;
 import io.sandrift.volume.cli.access.AttachmentCommand;
 import io.sandrift.volume.cli.access.UserCommand;
+import io.sandrift.volume.cli.backup.BackupCommand;
 import io.sandrift.volume.cli.cluster.AuditCommand;
 import io.sandrift.volume.cli.cluster.LoadCommand;
 import io.sandrift.volume.cli.cluster.OperationCommand;
@@ -105,6 +106,7 @@ public final class Sandrift implements Runnable {
             .addSubcommand(new VolumeExportCommand()));
     line.addSubcommand(new SnapshotCommand());
     line.addSubcommand(new TrashCommand());
+    line.addSubcommand(new BackupCommand());
     line.addSubcommand(new RepartitionCommand());
     line.addSubcommand(new MonitorCommand(environment));
     line.addSubcommand(MachineCommands.zookeeper(environment));

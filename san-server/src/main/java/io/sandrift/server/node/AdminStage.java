@@ -3,6 +3,8 @@ package io.sandrift.server.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.load.ensemble.roster.RosterZnodes;
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.admin.backups.BackupOperations;
+import io.sandrift.server.admin.backups.BackupsResource;
 import io.sandrift.server.admin.cluster.CatalogRecoveryResource;
 import io.sandrift.server.admin.cluster.ClusterResource;
 import io.sandrift.server.admin.cluster.DisksResource;
@@ -70,6 +72,7 @@ import io.sandrift.server.admin.volumes.WhyResource;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
 import io.sandrift.server.hosting.VolumeCopies;
+import io.sandrift.server.hosting.backup.Backups;
 import io.sandrift.server.hosting.catalog.ClusterIdentity;
 import io.sandrift.server.hosting.catalog.recovery.CheckWaiver;
 import io.sandrift.server.hosting.snapshot.Snapshots;
@@ -195,6 +198,9 @@ record AdminStage(
     MachineRounds machine =
         parts.add(new MachineRounds(settings, storage, cluster, distribution, redundancies, clock));
     machine.start(load.measurements());
+    SnapshotRoom room = new SnapshotRoom(volumes.online(), usageQuery);
+    Backups backups =
+        NodeBackups.start(settings, storage, cluster, volumes, room, admission, clock, parts);
     HistoryRounds rounds =
         parts.add(
             new HistoryRounds(
@@ -205,12 +211,12 @@ record AdminStage(
                 status,
                 link,
                 new VolumeFindings(redundancies::all, redundancies::maintenance),
+                backups.health(),
                 machine,
                 clock));
     ZooKeeperUsers users = parts.add(new ZooKeeperUsers(storage.zookeeper()));
     users.start();
     Snapshots snapshots = volumes.snapshots();
-    SnapshotRoom room = new SnapshotRoom(volumes.online(), usageQuery);
 
     LineageLookup lineageLookup = new LineageLookup(catalog, mirror);
     Qos qos = volumes.qos();
@@ -342,7 +348,9 @@ record AdminStage(
                 () -> Space.total(history.capacity().servers().values(), 0).freeBytes(),
                 clusterId,
                 link),
-            new OperationsResource(repartitioner, distribution, removal, moves, clones),
+            new OperationsResource(
+                repartitioner, distribution, removal, moves, clones, new BackupOperations(backups)),
+            new BackupsResource(backups, catalog, link, clock),
             new AuditResource(audit, status, questions, history.alerts()::goneSince),
             new TrendsResource(
                 history.trends(), storage.self(), history::keepers, questions, clock),

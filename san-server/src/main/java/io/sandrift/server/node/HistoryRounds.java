@@ -6,6 +6,7 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.sample.Sample;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.hosting.backup.BackupHealth;
 import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.alert.Finding;
@@ -47,6 +48,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private final NodeStatus status;
   private final ZooKeeperStatus zookeeper;
   private final VolumeFindings volumeFindings;
+  private final BackupHealth backups;
   private final MachineRounds machine;
   private final Worker thread = new Worker("history");
 
@@ -69,6 +71,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
       NodeStatus status,
       ZooKeeperStatus zookeeper,
       VolumeFindings volumeFindings,
+      BackupHealth backups,
       MachineRounds machine,
       Clock clock) {
     this.clock = clock;
@@ -80,6 +83,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
     this.status = status;
     this.zookeeper = zookeeper;
     this.volumeFindings = volumeFindings;
+    this.backups = backups;
     this.machine = machine;
   }
 
@@ -229,6 +233,7 @@ final class HistoryRounds implements Membership.Listener, AutoCloseable {
   private List<Finding> clusterFindings() {
     List<Finding> findings = new ArrayList<>(volumeFindings.next());
     history.capacity().overcommit(0).ifPresent(findings::add);
+    findings.addAll(NodeBackups.findings(backups));
     findings.addAll(machine.clusterFindings());
     return findings;
   }

@@ -5,6 +5,7 @@ import io.sandrift.load.membership.Membership;
 import io.sandrift.load.membership.MembershipException;
 import io.sandrift.server.distribution.Distribution;
 import io.sandrift.server.hosting.AttachedHosts;
+import io.sandrift.server.hosting.backup.Backups;
 import io.sandrift.server.hosting.disks.DiskService;
 import io.sandrift.server.monitoring.notify.Notifications;
 import io.sandrift.server.net.peer.PeerVersions;
@@ -148,6 +149,7 @@ public final class Node implements AutoCloseable {
         PeerVersions.OURS.abilities(
             DiskIdentity.NAA_6,
             History.ABILITY,
+            Backups.ABILITY,
             DiskService.ABILITY,
             Notifications.ABILITY,
             AttachedHosts.ABILITY),

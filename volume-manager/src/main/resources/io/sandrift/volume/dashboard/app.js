@@ -5,6 +5,7 @@ import { connect, connection, hasRole } from "./data/connection.js";
 import { onRedraw, redraw } from "./data/queries.js";
 import { route } from "./data/route.js";
 import { alertsPage } from "./pages/alerts.js";
+import { backupsPage, backupTargetPage } from "./pages/backups.js";
 import { classesPage } from "./pages/classes.js";
 import { historyPage } from "./pages/history.js";
 import { loadPage } from "./pages/load.js";
@@ -28,6 +29,7 @@ const SECTIONS = new Map([
   ["", { title: "Overview", page: overviewPage }],
   ["volumes", { title: "Volumes", page: volumesPage, one: volumePage }],
   ["trash", { title: "Trash", page: trashPage }],
+  ["backups", { title: "Backups", page: backupsPage, one: backupTargetPage }],
   ["sessions", { title: "Sessions", page: sessionsPage, one: sessionPage }],
   ["servers", { title: "Servers", page: serversPage, one: serverPage }],
   ["load", { title: "Load", page: loadPage }],

@@ -28,14 +28,16 @@ public final class OperationsResource implements AdminResource {
       Distribution distribution,
       ServerRemoval removal,
       MoveOperations moves,
-      OperationSource clones) {
+      OperationSource clones,
+      OperationSource backups) {
     this.sources =
         List.of(
             new PlanOperations(repartitioner),
             new DrainOperations(distribution),
             removal,
             moves,
-            clones);
+            clones,
+            backups);
   }
 
   @Override

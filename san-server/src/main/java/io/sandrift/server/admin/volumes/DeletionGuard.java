@@ -3,6 +3,7 @@ package io.sandrift.server.admin.volumes;
 import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.query.Snapshot;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.hosting.backup.JobSnapshots;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.text.Words;
 import java.util.List;
@@ -44,7 +45,9 @@ public final class DeletionGuard {
       requireUnmounted(volume);
     }
     List<Snapshot> snapshots = lineageLookup.of(volume).snapshotsOf(volume);
-    if (!mayDeleteSnapshots && !snapshots.isEmpty()) {
+    // A backup's base is no snapshot that a user would miss.
+    if (!mayDeleteSnapshots
+        && !snapshots.stream().map(Snapshot::point).allMatch(JobSnapshots::owns)) {
       throw new Problem(
           409,
           "volume-has-snapshots",

@@ -10,6 +10,7 @@ import io.sandrift.server.admin.http.Problem;
 import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.hosting.backup.Restores;
 import io.sandrift.server.iscsi.access.ImportMark;
 import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.catalog.Volume;
@@ -82,6 +83,7 @@ public final class ImportResource implements AdminResource {
   private List<String> warnings() {
     List<String> names =
         marks.cached().keySet().stream()
+            .filter(id -> marks.cached(id).filter(Restores::isStandby).isEmpty())
             .flatMap(id -> known.apply(id).stream())
             .filter(volume -> !volume.isDeleted())
             .map(volume -> volume.name().value())

@@ -73,7 +73,7 @@ public final class ReplicaAdmission {
    * @param saysReplicas whether the request named a number
    * @throws Problem 422
    */
-  VolumeSpec admit(VolumeSpec asked, boolean saysReplicas) {
+  public VolumeSpec admit(VolumeSpec asked, boolean saysReplicas) {
     ReplicaLimits limits = limits();
     int replicas = saysReplicas ? asked.live().replicas() : limits.byDefault(setting);
     require(limits, replicas, saysReplicas ? "" : "volume.replicas is " + setting + ": ");

@@ -19,6 +19,13 @@ public final class CatalogPaths {
   public static final String WRITERS = Ensemble.ROOT + "/writers";
   public static final String USERS = Ensemble.ROOT + "/users";
 
+  public static final String BACKUP_TARGETS = Ensemble.ROOT + "/backup-targets";
+  public static final String BACKUP_SCHEDULES = Ensemble.ROOT + "/backup-schedules";
+  public static final String BACKUP_STATUSES = Ensemble.ROOT + "/backup-statuses";
+  public static final String BACKUP_STANDBYS = Ensemble.ROOT + "/backup-standbys";
+  public static final String BACKUP_JOBS = Ensemble.ROOT + "/backup-jobs";
+  public static final String BACKUP_LEDGERS = Ensemble.ROOT + "/backup-ledgers";
+
   /** The trees that servers save, and that a recovery puts back. */
   public static final List<String> SAVED =
       List.of(
@@ -33,6 +40,10 @@ public final class CatalogPaths {
           HOMES,
           DRAINING,
           IMPORTS,
+          BACKUP_TARGETS,
+          BACKUP_SCHEDULES,
+          BACKUP_STATUSES,
+          BACKUP_STANDBYS,
           WRITERS,
           USERS,
           Ensemble.ROOT + "/channels",
@@ -44,6 +55,8 @@ public final class CatalogPaths {
   /** The trees that refer to the catalog's state, and that a recovery therefore deletes. */
   public static final List<String> DROPPED =
       List.of(
+          BACKUP_JOBS,
+          BACKUP_LEDGERS,
           NameIndex.NAMES,
           DISK_COUNTERS,
           Ensemble.ROOT + "/nexuses",

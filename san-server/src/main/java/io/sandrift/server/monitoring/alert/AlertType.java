@@ -31,6 +31,9 @@ public enum AlertType {
   CATALOG_OUTDATED("CatalogOutdated", "critical", Duration.ZERO),
   CERTIFICATE_EXPIRING("CertificateExpiring", "warning", Duration.ZERO),
   ZOOKEEPER_MEMBER_DOWN("ZooKeeperMemberDown", "warning", Duration.ofSeconds(30)),
+  BACKUP_OVERDUE("BackupOverdue", "warning", Duration.ofMinutes(1)),
+  BACKUP_FAILED("BackupFailed", "warning", Duration.ZERO),
+  BACKUP_VERIFICATION_FAILED("BackupVerificationFailed", "critical", Duration.ZERO),
   ZOOKEEPER_AWAY("ZooKeeperAway", "critical", Duration.ZERO);
 
   private final String title;

@@ -307,6 +307,42 @@ public final class ServerMetrics {
           "",
           null,
           "Schedules of snapshots in the cluster whose last run failed, or that are overdue.");
+  public static final Metric BACKUP_READ =
+      counter(
+          "sandrift_backup_read_bytes",
+          "bytes",
+          null,
+          "Bytes that this server's backup jobs have read from volumes and targets.");
+  public static final Metric BACKUP_WRITTEN =
+      counter(
+          "sandrift_backup_written_bytes",
+          "bytes",
+          null,
+          "Bytes that this server's backup jobs have written to targets and volumes.");
+  public static final Metric BACKUPS_OVERDUE =
+      gauge(
+          "sandrift_backups_overdue",
+          "",
+          null,
+          "Volumes in the cluster whose scheduled backup is overdue, once for each target.");
+  public static final Metric BACKUPS_FAILED =
+      gauge(
+          "sandrift_backups_failed",
+          "",
+          null,
+          "Backups, standby volumes and collections in the cluster whose last job failed.");
+  public static final Metric BACKUPS_UNVERIFIED =
+      gauge(
+          "sandrift_backups_verification_failed",
+          "",
+          null,
+          "Volumes with damaged backups, or whose scheduled verification couldn't finish.");
+  public static final Metric VOLUMES_WITHOUT_BACKUP =
+      gauge(
+          "sandrift_volumes_without_backup",
+          "",
+          null,
+          "Volumes in the cluster that have no backup at any target.");
   public static final Metric VOLUMES_OPEN =
       gauge(
           "sandrift_volumes_open",
