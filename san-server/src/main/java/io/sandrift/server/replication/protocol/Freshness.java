@@ -98,9 +98,12 @@ public final class Freshness {
   /** The entry in a rebuilt catalog. Other servers leave the set, unless that would empty it. */
   public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
-    return set.isEmpty()
-        ? new PartitionEntry(newest.epoch() + JUMP, newest.replicas(), newest.inSync())
-        : blankLike(newest, new PartitionEntry(newest.epoch() + JUMP, newest.replicas(), set));
+    PartitionEntry recovered =
+        new PartitionEntry(
+            newest.epoch() + JUMP, newest.replicas(), set.isEmpty() ? newest.inSync() : set);
+    // Only a primary must save the entry before writes. So if one server is missing, the others
+    // may have data although they last saved a blank entry.
+    return answering.containsAll(newest.replicas()) ? blankLike(newest, recovered) : recovered;
   }
 
   /** The remaining members of a blank entry may have no record, and then couldn't lead. */

@@ -99,8 +99,19 @@ class NewVolumeTest {
   }
 
   @Test
-  void anEntryIsNotBlankAfterARecoveryThatNoMemberAnswered() {
-    assertThat(Freshness.RULES.recovered(scene.entry(), Set.of()).isBlank()).isFalse();
+  void aSecondaryThatSavedOnlyTheBlankEntryKeepsItsDataInARecoveryWithoutThePrimary() {
+    PartitionEntry saved = scene.entry();
+    startBoth(scene);
+    scene.awaitLead(scene.a);
+    scene.write(scene.a);
+    scene.a.kill();
+    scene.b.kill();
+
+    scene.replaceEntry(Freshness.RULES.recovered(saved, Set.of(scene.b.id)));
+    scene.b.start();
+    scene.awaitLead(scene.b);
+
+    assertThat(scene.disk(scene.b).value(0)).isEqualTo(1);
   }
 
   static void aMemberGetsANewDiskAfterTheFirstWrite(Scene scene) {
