@@ -2,14 +2,16 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.partition.PartitionEntry;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * Requests {@link Leases} from other servers, and passes the answers to the local primaries.
@@ -67,19 +69,31 @@ final class LeaseRenewals {
     long now = environment.now();
     if (isWell && now - renewAt >= 0) {
       renewAt = now + Leases.RENEW;
-      Set<ServerId> others = new TreeSet<>();
-      replicas.values().forEach(replica -> others.addAll(replica.entry().replicas()));
-      others.remove(self);
+      Map<ServerId, List<Replica>> shared = byPeer();
       asked.clear();
-      others.forEach(this::renewAll);
+      asked.addAll(shared.keySet());
+      shared.forEach(this::renew);
     }
+  }
+
+  /** So that an answer visits only the replicas that its sender shares, not all. */
+  private Map<ServerId, List<Replica>> byPeer() {
+    Map<ServerId, List<Replica>> shared = new TreeMap<>();
+    for (Replica replica : replicas.values()) {
+      for (ServerId server : replica.entry().replicas()) {
+        if (!server.equals(self)) {
+          shared.computeIfAbsent(server, first -> new ArrayList<>()).add(replica);
+        }
+      }
+    }
+    return shared;
   }
 
   /** Asks servers that are new to this one now: a short join ends before the next renewal. */
   void meet(PartitionEntry entry) {
     for (ServerId server : entry.replicas()) {
-      if (isWell && !server.equals(self) && !asked.contains(server)) {
-        renewAll(server);
+      if (isWell && !server.equals(self) && asked.add(server)) {
+        renew(server, replicas.values());
       }
     }
   }
@@ -95,11 +109,6 @@ final class LeaseRenewals {
       environment.afterBatch(() -> renew(server, Objects.requireNonNull(due.remove(server))));
     }
     all.add(waiting);
-  }
-
-  private void renewAll(ServerId server) {
-    asked.add(server);
-    renew(server, replicas.values());
   }
 
   private void renew(ServerId server, Collection<Replica> concerned) {
