@@ -91,6 +91,23 @@ class NewVolumesIT {
 
   @Test
   @Tag("long")
+  void unusedVolumesLeaveARemovedServerWithoutBeingOpened() throws Exception {
+    for (int i = 0; i < KEPT_OPEN; i++) {
+      create("filler-" + i);
+    }
+    create("unused");
+    c.close();
+    a.eventually("cluster status", "gone");
+
+    a.run("server remove c");
+
+    await().atMost(LIMIT).until(() -> !map("unused").servers().contains(new ServerId("c")));
+    assertThat(map("unused").entries()).allMatch(PartitionEntry::isBlank);
+    write("unused");
+  }
+
+  @Test
+  @Tag("long")
   void clonesAndImportsBeginWithAllCopies() throws Exception {
     closeNewVolumes();
     create("unused");

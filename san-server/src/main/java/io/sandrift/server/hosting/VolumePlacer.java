@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Writes the first map of a volume, and moves blank partitions off servers that have gone. For one
- * thread; blocks on ZooKeeper and on other servers.
+ * Writes the first map of a volume, and moves blank partitions off servers that have gone. Safe for
+ * all threads; blocks on ZooKeeper and on other servers.
  */
 public final class VolumePlacer {
 
@@ -61,7 +61,7 @@ public final class VolumePlacer {
    * Like {@link #place}, but first places the blank partitions anew if one of their servers is
    * away. That copies nothing, and the first write gets all its copies.
    */
-  PartitionMap placeOnPresentServers(LineageSpec volume) {
+  public PartitionMap placeOnPresentServers(LineageSpec volume) {
     PartitionMap map = place(volume);
     Set<ServerId> present = members.get().stream().map(Member::id).collect(Collectors.toSet());
     if (map.entries().stream()
@@ -95,7 +95,7 @@ public final class VolumePlacer {
   }
 
   /** During an upgrade a volume begins with one copy, and the reconciler adds the others. */
-  private List<PartitionEntry> entries(LineageSpec volume) {
+  private synchronized List<PartitionEntry> entries(LineageSpec volume) {
     List<Member> present = members.get();
     Map<ServerId, String> zones = new HashMap<>();
     present.forEach(member -> zones.put(member.id(), member.zone()));

@@ -193,6 +193,14 @@ record VolumeStage(
             "maps of format 3",
             id -> load.isDraining(id) && mirror.replicasAt(id) == 0,
             System::nanoTime);
+    VolumePlacer placer =
+        new VolumePlacer(
+            storage.zookeeper(),
+            cluster.membership()::members,
+            () ->
+                disks.bySpace(weights(settings, storage.self(), cluster, load, unresponsive), load),
+            versions::areAllNew,
+            guard);
     VolumeOpener opener =
         new VolumeOpener(
             storage.self(),
@@ -202,14 +210,7 @@ record VolumeStage(
             cluster.peers().links(),
             replication,
             portals.server().eventLoops().next(),
-            new VolumePlacer(
-                storage.zookeeper(),
-                cluster.membership()::members,
-                () ->
-                    disks.bySpace(
-                        weights(settings, storage.self(), cluster, load, unresponsive), load),
-                versions::areAllNew,
-                guard),
+            placer,
             guard::beforeOpening,
             settings.get(ServerSettings.PEER_PATIENCE));
 
@@ -229,6 +230,7 @@ record VolumeStage(
             new IdleVolumes(
                 storage.self(),
                 hosting,
+                placer,
                 online,
                 disks.open(),
                 cluster.peers().calls(),

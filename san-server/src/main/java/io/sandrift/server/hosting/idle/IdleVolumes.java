@@ -6,12 +6,14 @@ import io.sandrift.server.block.HostedLineage;
 import io.sandrift.server.hosting.ClosableLineage;
 import io.sandrift.server.hosting.Hosting;
 import io.sandrift.server.hosting.OnlineVolumes;
+import io.sandrift.server.hosting.VolumePlacer;
 import io.sandrift.server.net.peer.PeerCalls;
 import io.sandrift.server.net.peer.PeerRpc;
 import io.sandrift.server.net.peer.Topic;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
 import io.sandrift.volume.catalog.CatalogException;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionMap;
 import java.time.Duration;
@@ -45,6 +47,9 @@ public final class IdleVolumes implements AutoCloseable {
   /** Volumes that this server has open only for background work; and that it closes at a time. */
   private static final int AT_ONCE = 16;
 
+  /** Blank volumes that one round places anew, before it turns to the other work. */
+  private static final int BLANK_AT_ONCE = 64;
+
   private static final Duration AFTER_CHANGE = Duration.ofMillis(50);
   private static final Duration WHILE_WORKING = Duration.ofMillis(300);
 
@@ -72,6 +77,7 @@ public final class IdleVolumes implements AutoCloseable {
 
   private final ServerId self;
   private final Hosting hosting;
+  private final VolumePlacer placer;
   private final OnlineVolumes volumes;
   private final Supplier<Set<ServerId>> members;
   private final BooleanSupplier hasDiskFailed;
@@ -97,6 +103,7 @@ public final class IdleVolumes implements AutoCloseable {
   public IdleVolumes(
       ServerId self,
       Hosting hosting,
+      VolumePlacer placer,
       OnlineVolumes volumes,
       Disks disks,
       PeerCalls calls,
@@ -105,6 +112,7 @@ public final class IdleVolumes implements AutoCloseable {
       Duration closeAfter) {
     this.self = self;
     this.hosting = hosting;
+    this.placer = placer;
     this.volumes = volumes;
     this.members = members;
     this.hasDiskFailed = hasDiskFailed;
@@ -174,6 +182,9 @@ public final class IdleVolumes implements AutoCloseable {
       backlog.follow(ids, outlook, hasDiskFailed.getAsBoolean());
       closeUnused();
       openForWork();
+      if (backlog.placeBlankVolumes(BLANK_AT_ONCE, this::placeAnew)) {
+        roundAfter(Duration.ZERO);
+      }
     } catch (CatalogException e) {
       LOG.debug("Closed volumes wait for ZooKeeper: {}", e.getMessage());
     } catch (RuntimeException e) {
@@ -182,6 +193,15 @@ public final class IdleVolumes implements AutoCloseable {
     waiting = backlog.size();
     if (waiting > 0 || !openedForWork.isEmpty() || !beingClosed.isEmpty()) {
       roundAfter(WHILE_WORKING);
+    }
+  }
+
+  private boolean placeAnew(LineageSpec volume) {
+    try {
+      return members.get().containsAll(placer.placeOnPresentServers(volume).servers());
+    } catch (CatalogException e) {
+      LOG.debug("Volume '{}' can't be placed anew: {}", volume.name(), e.getMessage());
+      return false;
     }
   }
 

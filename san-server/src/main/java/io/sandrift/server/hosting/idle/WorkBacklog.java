@@ -4,12 +4,15 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.server.block.KnownLineage;
 import io.sandrift.server.hosting.OnlineVolumes;
 import io.sandrift.server.replication.reconcile.ReconcileInputs;
+import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PackedMap;
+import io.sandrift.volume.partition.PartitionEntry;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The volumes that need work at this server, in the order of their turns. A volume is looked at
@@ -21,6 +24,13 @@ final class WorkBacklog {
   private final OnlineVolumes volumes;
   private final LocalCopies copies;
   private final Set<VolumeId> due = new LinkedHashSet<>();
+
+  /** Blank volumes that this server is to place anew, instead of opening them. */
+  private final Set<VolumeId> blank = new LinkedHashSet<>();
+
+  /** Blank volumes for which that has failed. */
+  private final Set<VolumeId> unplaced = new HashSet<>();
+
   private final Set<VolumeId> withLeftovers = new HashSet<>();
   private ReconcileInputs outlook = ReconcileInputs.NONE;
   private PlacementNeeds placement = new PlacementNeeds(outlook);
@@ -72,8 +82,25 @@ final class WorkBacklog {
     return next;
   }
 
+  /**
+   * Has up to this many blank volumes placed anew.
+   *
+   * @param place returns false if it can't; the volume is then opened like any other
+   * @return whether more are waiting
+   */
+  boolean placeBlankVolumes(int most, Predicate<LineageSpec> place) {
+    for (VolumeId id : blank.stream().limit(most).toList()) {
+      blank.remove(id);
+      if (volumes.known().find(id).filter(volume -> !place.test(volume.spec())).isPresent()) {
+        unplaced.add(id);
+        review(id, false);
+      }
+    }
+    return !blank.isEmpty();
+  }
+
   int size() {
-    return due.size();
+    return due.size() + blank.size();
   }
 
   private boolean hasData(VolumeId id) {
@@ -94,6 +121,8 @@ final class WorkBacklog {
     }
     if (volume == null) {
       due.remove(id);
+      blank.remove(id);
+      unplaced.remove(id);
       volumes.setUsable(id, true);
       return;
     }
@@ -102,14 +131,30 @@ final class WorkBacklog {
     LocalCopies.Finding found =
         copies.examine(map, isOpen, outlook.servers()::isPresent, hasDiskFailed);
     volumes.setUsable(id, found.isUsable());
+    boolean isMisplaced = isHolder && placement.needsWork(map, volume.spec().replicas());
+    keep(unplaced, id, isMisplaced && unplaced.contains(id));
+    boolean needsNoOpening =
+        isMisplaced && !isOpen && !unplaced.contains(id) && isBlankWithAbsentServer(map);
+    keep(blank, id, needsNoOpening && isTurnOfSelf(map));
     keep(
         due,
         id,
         found.needsWork()
             || withLeftovers.contains(id)
-            || (isHolder
-                && (!volume.lineage().beingTaken().isEmpty()
-                    || placement.needsWork(map, volume.spec().replicas()))));
+            || (isHolder && !volume.lineage().beingTaken().isEmpty())
+            || (isMisplaced && !needsNoOpening));
+  }
+
+  private boolean isBlankWithAbsentServer(PackedMap map) {
+    return !map.servers().stream().allMatch(outlook.servers()::isPresent)
+        && map.distinctEntries().stream().allMatch(PartitionEntry::isBlank);
+  }
+
+  /** The holders share the volumes, so that they don't compete for a map. */
+  private boolean isTurnOfSelf(PackedMap map) {
+    List<ServerId> present = map.servers().stream().filter(outlook.servers()::isPresent).toList();
+    return !present.isEmpty()
+        && present.get(Math.floorMod(map.volume().hashCode(), present.size())).equals(self);
   }
 
   private static void keep(Set<VolumeId> set, VolumeId id, boolean isIn) {
