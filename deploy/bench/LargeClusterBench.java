@@ -11,10 +11,11 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
 import io.sandrift.volume.mirror.CatalogMirror;
-import io.sandrift.volume.partition.MapMigration;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMapFollower;
 import io.sandrift.volume.partition.PartitionMaps;
+import io.sandrift.volume.placement.FirstPlacement;
+import io.sandrift.volume.placement.Topology;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
@@ -26,7 +27,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -141,17 +141,15 @@ public final class LargeClusterBench {
   }
 
   private void create(int number) {
-    Random random = new Random(number);
     ZooKeeperVolumeCatalog catalog = new ZooKeeperVolumeCatalog(zookeeper, Clock.systemUTC());
     Volume volume = catalog.create(VolumeSpec.of(new VolumeName("v" + number), 1L << 30)).volume();
+    Map<ServerId, Topology.Site> sites = new HashMap<>();
+    servers.forEach(server -> sites.put(server.id, new Topology.Site(server.id.value(), 1)));
+    LineageSpec spec = LineageSpec.of(volume);
+    // As after the volume's first use.
     List<PartitionEntry> entries =
-        Stream.generate(() -> random.ints(0, servers.size()).distinct().limit(2))
-            .map(two -> PartitionEntry.first(two.mapToObj(i -> servers.get(i).id).toList()))
-            .limit(volume.fixed().partitions())
-            .toList();
-    volumes.add(
-        new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(LineageSpec.of(volume), () -> entries)));
-    new MapMigration(zookeeper, catalog).advance(List.of(volume), server -> true);
+        FirstPlacement.of(spec, 2, sites).stream().map(entry -> entry.next(entry.inSync())).toList();
+    volumes.add(new Placed(volume, new PartitionMaps(zookeeper).findOrPlace(spec, () -> entries)));
   }
 
   private CompletableFuture<?> logInAll(SimulatedServer server) {
@@ -164,18 +162,21 @@ public final class LargeClusterBench {
                         () -> server.logIn(volumes.get(host % volumes.size()), "host " + host))));
   }
 
-  /** Only the servers that will change a map follow it; {@code lost-server} has all follow. */
+  /** All servers of a volume follow its map, as they do while it is open. */
   private List<Supplier<CompletableFuture<?>>> changesWithout(ServerId dead, List<Placed> held) {
     List<Supplier<CompletableFuture<?>>> changes = new ArrayList<>();
     for (Placed placed : held) {
       Map<SimulatedServer, PartitionMapFollower> followers = new HashMap<>();
+      placed.map().servers().stream()
+          .filter(id -> !id.equals(dead))
+          .map(byId::get)
+          .forEach(server -> followers.put(server, server.follow(placed)));
       for (int i = 0; i < placed.map().size(); i++) {
         int partition = i;
         PartitionEntry entry = placed.map().entry(partition);
         if (entry.inSync().contains(dead)) {
           SimulatedServer heir = byId.get(entry.without(Set.of(dead)).primary());
-          PartitionMapFollower follower =
-              followers.computeIfAbsent(heir, server -> server.follow(placed));
+          PartitionMapFollower follower = followers.get(heir);
           changes.add(() -> heir.goOnWithout(dead, placed, follower, partition));
         }
       }

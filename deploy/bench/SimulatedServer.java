@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
@@ -70,6 +71,10 @@ final class SimulatedServer {
   private final List<SessionLoad> heaviest;
   private final LoginWindow window = new LoginWindow();
   private final Queue<CompletableFuture<Long>> waiting = new ArrayDeque<>();
+
+  /** By volume and map version: the partitions of one change share their reading of the logins. */
+  private final Map<List<?>, CompletableFuture<?>> fences = new ConcurrentHashMap<>();
+
   private long samples;
 
   SimulatedServer(ServerId id, Ensemble ensemble) {
@@ -207,10 +212,13 @@ final class SimulatedServer {
   CompletableFuture<?> goOnWithout(
       ServerId dead, Placed placed, PartitionMapFollower follower, int partition) {
     PartitionEntry before = placed.map().entry(partition);
-    CompletableFuture<?> changed =
+    CompletableFuture<PartitionMap> changed =
         changes.change(follower, partition, before.without(Set.of(dead)));
     return before.primary().equals(dead)
-        ? changed.thenCompose(map -> epochs.logins(placed.spec()))
+        ? changed.thenCompose(
+            map ->
+                fences.computeIfAbsent(
+                    List.of(map.volume(), map.version()), first -> epochs.logins(placed.spec())))
         : changed;
   }
 

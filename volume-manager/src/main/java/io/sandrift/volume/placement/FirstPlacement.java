@@ -18,10 +18,13 @@ import java.util.Set;
  * cluster is. So a lost server is in few maps, and a login reaches few servers. Each volume draws
  * its own servers by weight, which keeps the cluster even. It takes further servers only to keep a
  * partition's copies on different servers and in different zones.
+ *
+ * <p>In a larger cluster its servers form groups, such as three pairs, and a partition stays within
+ * one group. A lost server then has one heir in each map, and no two servers compete to change it.
  */
 public final class FirstPlacement {
 
-  private static final int SERVERS_PER_TIB = 6;
+  static final int SERVERS_PER_TIB = 6;
   private static final long TIB = 1L << 40;
 
   private final LineageSpec volume;
@@ -58,7 +61,7 @@ public final class FirstPlacement {
   }
 
   /** How many servers a volume should use. */
-  static int width(long sizeBytes) {
+  private static int width(long sizeBytes) {
     return (int) Math.min(Integer.MAX_VALUE, SERVERS_PER_TIB * (1 + (sizeBytes - 1) / TIB));
   }
 
@@ -80,6 +83,7 @@ public final class FirstPlacement {
     drawn.forEach(
         (server, weight) ->
             lacking.put(server, weight / allWeights * volume.partitions() * copies));
+    Map<ServerId, List<ServerId>> groups = groups(copies);
     List<List<ServerId>> partitions = new ArrayList<>();
     for (ServerId primary :
         new RendezvousPlacement(drawn).place(volume.id(), volume.partitions())) {
@@ -88,13 +92,39 @@ public final class FirstPlacement {
     for (int copy = 1; copy < copies; copy++) {
       for (int number = 0; number < partitions.size(); number++) {
         List<ServerId> replicas = partitions.get(number);
-        replicas.add(take(next(number, replicas)));
+        List<ServerId> group = groups.get(replicas.get(0));
+        replicas.add(
+            take(
+                group == null
+                    ? next(number, replicas)
+                    : group.get((group.indexOf(replicas.get(0)) + copy) % copies)));
       }
     }
     return partitions.stream()
         .map(PartitionEntry::first)
         .map(entry -> entry.isReplicated() ? entry.blank() : entry)
         .toList();
+  }
+
+  /** The group of each server; empty unless equal shares can be grouped across zones. */
+  private Map<ServerId, List<ServerId>> groups(int size) {
+    if (spares.isEmpty() || drawn.size() % size != 0 || Set.copyOf(drawn.values()).size() > 1) {
+      return Map.of();
+    }
+    // Sorted by zone and dealt out in turn, the servers of a zone get into different groups.
+    List<ServerId> sorted = new ArrayList<>(RendezvousPlacement.byScore(volume.id(), 0, drawn));
+    sorted.sort(Comparator.comparing(servers::zone));
+    int count = sorted.size() / size;
+    Map<ServerId, List<ServerId>> groups = new HashMap<>();
+    for (int i = 0; i < sorted.size(); i++) {
+      List<ServerId> group = i < count ? new ArrayList<>() : groups.get(sorted.get(i - count));
+      if (group == null || servers.sharesZone(sorted.get(i), group)) {
+        return Map.of();
+      }
+      group.add(sorted.get(i));
+      groups.put(sorted.get(i), group);
+    }
+    return groups;
   }
 
   /** Prefers another zone, then a drawn server, then the one that lacks most of its share. */

@@ -4,11 +4,17 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Ranks servers for one more replica of a volume, so that each comes near its share by weight. */
+/**
+ * Ranks servers for one more replica of a volume, so that each comes near its share by weight. A
+ * {@linkplain FirstPlacement narrow} volume stays narrow: it is shared among six servers, and the
+ * others rank last.
+ */
 public final class Shares {
 
   /** The fraction of its share that a server counts as lacking even when it has its full share. */
@@ -16,6 +22,9 @@ public final class Shares {
 
   private final VolumeId volume;
   private final Map<ServerId, Double> lacking = new HashMap<>();
+
+  /** The servers without a share, in one order for all partitions. */
+  private final List<ServerId> spares;
 
   /**
    * @param wanted how many replicas each partition is to have
@@ -28,6 +37,8 @@ public final class Shares {
     }
     Map<ServerId, Topology.Site> available = new HashMap<>(servers.present());
     available.keySet().removeAll(servers.draining());
+    this.spares = spares(available, held.keySet());
+    spares.forEach(available::remove);
     double weights = available.values().stream().mapToDouble(Topology.Site::weight).sum();
     available.forEach(
         (id, site) -> {
@@ -42,6 +53,20 @@ public final class Shares {
    * otherwise all choose the same server.
    */
   List<ServerId> ranking(int partition) {
-    return RendezvousPlacement.byScore(volume, partition, lacking);
+    List<ServerId> ranking =
+        new ArrayList<>(RendezvousPlacement.byScore(volume, partition, lacking));
+    ranking.addAll(spares);
+    return ranking;
+  }
+
+  /** None if the volume is wide already. */
+  private List<ServerId> spares(Map<ServerId, Topology.Site> available, Set<ServerId> holders) {
+    Map<ServerId, Double> others = new HashMap<>();
+    available.forEach((id, site) -> others.put(id, site.weight()));
+    others.keySet().removeAll(holders);
+    int vacant = FirstPlacement.SERVERS_PER_TIB - (available.size() - others.size());
+    return vacant < 0
+        ? List.of()
+        : RendezvousPlacement.byScore(volume, 0, others).stream().skip(vacant).toList();
   }
 }

@@ -65,7 +65,8 @@ public record Topology(
         && others.stream().anyMatch(other -> !other.equals(server) && zone(other).equals(zone));
   }
 
-  private String zone(ServerId server) {
+  /** Empty if it isn't known. */
+  String zone(ServerId server) {
     Site site = present.get(server);
     return site == null ? "" : site.zone();
   }

@@ -118,6 +118,11 @@ final class Draft {
     return List.copyOf(held(volume, server));
   }
 
+  /** The servers that hold a volume before the plan. */
+  List<ServerId> origins(int volume) {
+    return copies(volume).stream().map(this::origin).distinct().toList();
+  }
+
   private Set<Place> held(int volume, ServerId server) {
     return held.get(volume)
         .computeIfAbsent(

@@ -6,7 +6,9 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.repartition.Draft.Place;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,16 +23,24 @@ import java.util.stream.IntStream;
  * may get up to one partition less than its share, but never more.
  *
  * <p>A server's share is counted in partitions of each volume, so that every volume stays striped
- * over all servers. The partitions are chosen so that the bytes come to the same share.
+ * over all servers. The partitions are chosen so that the bytes come to the same share. But in a
+ * large cluster a volume on few servers stays <i>narrow</i>: one server takes another's whole part.
  *
  * <p>Each replica counts as a partition. No server gets two replicas of one partition, and a
  * partition ends up in fewer zones only if a leaving server can't be emptied otherwise.
  */
 public final class Planner {
 
+  /** Up to this many servers, no volume counts as narrow. */
+  private static final int SMALL_CLUSTER = 12;
+
   private final ClusterStanding standing;
   private final PlanRequest request;
   private final Draft draft;
+
+  /** The bytes of narrow volumes that servers give to joining ones. */
+  private final Map<ServerId, Long> givenAway = new HashMap<>();
+
   private long leastBytes;
 
   private Planner(ClusterStanding standing, PlanRequest request) {
@@ -165,7 +175,10 @@ public final class Planner {
             .thenComparingInt(Place::copy));
     long bytes = draft.bytesOf(homeless);
     List<ServerStanding> before = draft.staying();
+    record Part(int volume, ServerId server) {}
+    Map<Part, ServerId> successors = new HashMap<>();
     for (Place place : homeless) {
+      Part part = new Part(place.volume(), draft.owner(place));
       if (before.stream().noneMatch(server -> draft.isFree(place, server.id()))) {
         return Optional.of(tooFewServers(place, before.size()));
       }
@@ -175,15 +188,24 @@ public final class Planner {
               .max(
                   Comparator.<ServerStanding, Boolean>comparing(
                           server -> !draft.sharesZone(place, server.id()))
+                      .thenComparing(server -> server.id().equals(successors.get(part)))
                       .thenComparingDouble(server -> want(place.volume(), server))
                       .thenComparingLong(server -> draft.room(server.id())));
       if (best.isEmpty()) {
         return Optional.of(noRoom(bytes, place, before));
       }
       draft.move(place, best.get().id());
+      if (isNarrow(place.volume())) {
+        successors.putIfAbsent(part, best.get().id());
+      }
     }
     leastBytes += bytes;
     return Optional.empty();
+  }
+
+  private boolean isNarrow(int volume) {
+    int servers = standing.servers().size();
+    return servers > SMALL_CLUSTER && 2 * draft.origins(volume).size() < servers;
   }
 
   /** How many of the volume's partitions a server lacks to reach its share. */
@@ -254,6 +276,19 @@ public final class Planner {
       double lacking = share * draft.copies(volume).size() - has.size();
       carried += lacking;
       long wanted = (long) Math.min(Math.floor(carried + 1e-9), Math.ceil(lacking));
+      if (isNarrow(volume)) {
+        wanted = 0;
+        List<Place> part = has.isEmpty() ? wholePart(volume, id) : List.of();
+        long bytes = draft.bytesOf(part);
+        if (part.size() <= carried + 1e-9 && bytes <= least - moved && bytes <= draft.room(id)) {
+          for (Place place : part) {
+            givenAway.merge(draft.owner(place), draft.bytes(place), Long::sum);
+            draft.move(place, id);
+          }
+          moved += bytes;
+          carried -= part.size();
+        }
+      }
       for (; wanted > 0; wanted--) {
         double ideal = (least - moved) / wanted;
         Optional<Place> taken = take(volume, id, ideal, least - moved);
@@ -267,6 +302,21 @@ public final class Planner {
       carried = Math.max(-draft.copies(volume).size(), carried);
     }
     leastBytes += (long) Math.ceil(least);
+  }
+
+  /** The copies of a narrow volume at its fullest server, among those whose copies may all move. */
+  private List<Place> wholePart(int volume, ServerId to) {
+    return draft.origins(volume).stream()
+        .filter(server -> !request.add().contains(server))
+        .sorted(Comparator.comparingLong(this::roomAfterPlan))
+        .map(server -> draft.owned(volume, server))
+        .filter(part -> !part.isEmpty() && part.stream().allMatch(place -> draft.suits(place, to)))
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private long roomAfterPlan(ServerId server) {
+    return draft.room(server) + givenAway.getOrDefault(server, 0L);
   }
 
   /**

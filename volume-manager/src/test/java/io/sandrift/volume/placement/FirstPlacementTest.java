@@ -10,10 +10,13 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.partition.PartitionEntry;
+import io.sandrift.volume.partition.PartitionMap;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +58,37 @@ class FirstPlacementTest {
                   !sites.get(entry.replicas().get(0)).equals(sites.get(entry.replicas().get(1))));
       assertThat(copies(entries)).hasSizeLessThanOrEqualTo(7);
     }
+  }
+
+  @Test
+  void inALargeClusterEachServerHasOnePartnerInAnotherZone() {
+    Map<ServerId, Topology.Site> sites = sites(100, i -> new Topology.Site("rack-" + i % 10, 1));
+    for (int seed = 0; seed < 20; seed++) {
+      List<PartitionEntry> entries = FirstPlacement.of(volume(seed, TIB), 2, sites);
+
+      assertThat(entries.stream().map(entry -> Set.copyOf(entry.replicas())).distinct())
+          .hasSize(3)
+          .allMatch(pair -> pair.stream().map(sites::get).distinct().count() == 2);
+    }
+  }
+
+  @Test
+  void aRebuildKeepsAVolumeNarrow() {
+    Map<ServerId, Topology.Site> sites = equal(100);
+    LineageSpec volume = volume(1, TIB);
+    PartitionMap map = new PartitionMap(volume.id(), 0, FirstPlacement.of(volume, 2, sites));
+    ServerId lost = map.entry(0).primary();
+    sites.remove(lost);
+    Shares shares = new Shares(map, 2, new Topology(sites, Set.of(lost), Set.of(), Set.of()));
+
+    Set<ServerId> chosen = new HashSet<>();
+    for (int partition = 0; partition < map.size(); partition++) {
+      chosen.add(shares.ranking(partition).get(0));
+    }
+
+    chosen.removeAll(map.servers());
+    assertThat(chosen).hasSize(1);
+    assertThat(shares.ranking(0)).hasSize(99);
   }
 
   @Test

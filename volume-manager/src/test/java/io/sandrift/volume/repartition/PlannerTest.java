@@ -72,6 +72,45 @@ class PlannerTest {
     assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
   }
 
+  @Test
+  void inALargeClusterAJoiningServerGetsItsShareFromFewVolumes() {
+    List<ServerStanding> all = servers(24, 10_000 * GIB);
+    List<VolumeStanding> volumes = narrowVolumes(all);
+    all.add(new ServerStanding(NEW, 1, 10_000 * GIB, 10_000 * GIB, 0, false));
+
+    Plan plan = planned(new ClusterStanding(all, volumes), PlanRequest.adding(NEW));
+
+    // A 25th of 100 volumes with 60 partitions each, in parts of ten.
+    assertThat(plan.moves()).hasSizeBetween(230, 240);
+    assertThat(plan.moves().stream().map(Move::volumeId).distinct()).hasSizeBetween(23, 24);
+    assertThat(plan.bytes()).isLessThanOrEqualTo(plan.leastBytes());
+  }
+
+  @Test
+  void inALargeClusterOneServerTakesALeavingServersPartOfAVolume() {
+    List<ServerStanding> all = servers(24, 10_000 * GIB);
+
+    Plan plan =
+        planned(
+            new ClusterStanding(all, narrowVolumes(all)), PlanRequest.removing(all.get(0).id()));
+
+    assertThat(plan.moves().stream().map(move -> List.of(move.volumeId(), move.to())).distinct())
+        .hasSize(plan.moves().size() / 10);
+  }
+
+  private static List<VolumeStanding> narrowVolumes(List<ServerStanding> servers) {
+    List<VolumeStanding> volumes = new ArrayList<>();
+    for (int v = 0; v < 100; v++) {
+      List<PartitionStanding> partitions = new ArrayList<>();
+      for (int p = 0; p < 60; p++) {
+        partitions.add(
+            new PartitionStanding(servers.get((v + p % 6) % servers.size()).id(), GIB, 0));
+      }
+      volumes.add(volume("v" + v, partitions));
+    }
+    return volumes;
+  }
+
   @Property(tries = 300)
   void aServerThatLeavesGivesAwayAllThatItHasAndNothingElseMoves(@ForAll long seed) {
     ClusterStanding standing = random(seed, 100_000 * GIB);
