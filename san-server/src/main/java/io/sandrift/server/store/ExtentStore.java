@@ -162,7 +162,7 @@ public final class ExtentStore implements AutoCloseable {
    *     version wrote it; the message says what to do, and nothing has been changed
    */
   public static ExtentStore open(Path directory, StoreOptions options) throws StoreException {
-    return open(directory, options, new SystemFiles());
+    return open(directory, options, new SystemFiles(!options.isIsolated()));
   }
 
   static ExtentStore open(Path directory, StoreOptions options, FileLayer layer)

@@ -21,7 +21,7 @@ public final class FlushGenerations {
   /** Guarded by this, like the fields below. */
   private long current;
 
-  private long stamped;
+  private volatile long stamped;
   private boolean isRetired;
 
   /**
@@ -46,7 +46,9 @@ public final class FlushGenerations {
   }
 
   /** Whether a power cut would drop blocks. */
-  public synchronized boolean hasPending() {
+  public boolean hasPending() {
+    // Without the lock, which a sync holds while it waits for the disk.
+
     return stamped > synced;
   }
 
