@@ -17,6 +17,20 @@ public final class SystemFiles implements FileLayer {
   /** By directory, since each look-up reads the table of all mounts. */
   private final Map<Path, String> fileSystems = new ConcurrentHashMap<>();
 
+  private final boolean mayMap;
+
+  public SystemFiles() {
+    this(true);
+  }
+
+  /**
+   * @param mayMap false for a disk that must not stop the process if it hangs. A thread that waits
+   *     in a page fault reaches no safepoint, so the next garbage collection stops all others.
+   */
+  public SystemFiles(boolean mayMap) {
+    this.mayMap = mayMap;
+  }
+
   @Override
   public ExtentFile open(Path path) throws IOException {
     FileChannel channel =
@@ -69,7 +83,7 @@ public final class SystemFiles implements FileLayer {
     return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
   }
 
-  private static final class SystemFile implements ExtentFile {
+  private final class SystemFile implements ExtentFile {
 
     private final Path path;
     private final FileChannel channel;
@@ -132,7 +146,7 @@ public final class SystemFiles implements FileLayer {
     @Override
     public @Nullable ByteBuffer map(int lengthBytes) throws IOException {
       // A file system that makes holes also tells where they are.
-      if (!isInPlace || !punch(FILE_BYTES, 4096)) {
+      if (!mayMap || !isInPlace || !punch(FILE_BYTES, 4096)) {
         return null;
       }
       ByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, 0, lengthBytes);
