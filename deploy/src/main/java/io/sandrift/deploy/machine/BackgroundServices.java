@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -63,7 +64,8 @@ final class BackgroundServices implements Services {
   }
 
   private List<String> asOwner(Service service) throws IOException {
-    String owner = Files.getOwner(directory.path()).getName();
+    PosixFileAttributes found = Files.readAttributes(directory.path(), PosixFileAttributes.class);
+    String owner = found.owner().getName();
     if (owner.equals(System.getProperty("user.name"))) {
       return List.of();
     }
@@ -72,8 +74,8 @@ final class BackgroundServices implements Services {
     return List.of(
         "setpriv",
         "--reuid=" + owner,
-        "--regid=" + owner,
-        "--init-groups",
+        "--regid=" + found.group().getName(),
+        "--clear-groups",
         "--inh-caps=" + capabilities,
         "--ambient-caps=" + capabilities);
   }

@@ -35,6 +35,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -126,12 +128,16 @@ final class LocalMachine {
           path,
           path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("sandrift"));
     } else if (Files.exists(dataDir)) {
-      Files.setOwner(path, Files.getOwner(dataDir));
+      PosixFileAttributes data = Files.readAttributes(dataDir, PosixFileAttributes.class);
+      Files.setOwner(path, data.owner());
+      Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(data.group());
     }
     Path file = path.resolve("command.lock");
     FileChannel lock =
         FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+            file,
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     if (lock.tryLock() == null) {
       lock.close();
       throw new CommandFailure(
