@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -26,6 +27,10 @@ final class ObjectCodec {
   private static final int TAG_BYTES = 16;
   private static final String HMAC = "HmacSHA256";
 
+  /** Smaller jobs would lose more by the warm-up than they gain. */
+  private static final int CIPHERS_BEFORE_WARM_UP = 12;
+
+  private final AtomicLong ciphers = new AtomicLong();
   private final SecureRandom random = new SecureRandom();
   private final @Nullable SecretKeySpec hashKey;
   private final @Nullable SecretKeySpec cipherKey;
@@ -114,6 +119,9 @@ final class ObjectCodec {
   }
 
   private Cipher cipher(int mode, String name, byte[] stored) throws GeneralSecurityException {
+    if (ciphers.incrementAndGet() > CIPHERS_BEFORE_WARM_UP) {
+      CipherWarmUp.ensureDone();
+    }
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, cipherKey, new GCMParameterSpec(8 * TAG_BYTES, stored, 0, NONCE_BYTES));
     cipher.updateAAD(name.getBytes(UTF_8));

@@ -9,6 +9,7 @@ import { buttonColumn, column, pageOf, pager, searchBox, table } from "../ui/tab
 import { badge, copyable, empty, link, loading, moment, pageHead, panel, small, volumeLink } from "../ui/widgets.js";
 
 const WIDE = { kind: "wide" };
+const TEXT = { kind: "text" };
 const age = (instant) => (instant ? ago(instant) : "never");
 const targetLink = (name) => (name ? link(`#/backups/${name}`, name) : "–");
 const failure = (error) => [badge("failing", "bad"), small(` ${error}`)];
@@ -29,7 +30,7 @@ function volumes(status) {
   const rows = [...status.volumes, ...without].filter(matches).sort((one, other) => isFine(one) - isFine(other));
   const columns = [
     column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
-    column("State", state),
+    column("State", state, TEXT),
     column("Newest", (each) => age(each.taken)),
     column("Verified", (each) => age(each.verified)),
     column("Target", (each) => targetLink(each.target), WIDE),
@@ -48,14 +49,14 @@ function volumes(status) {
 }
 
 const JOBS = [
-  column("Job", (job) => job.detail),
+  column("Job", (job) => job.detail, TEXT),
   column("Server", (job) => job.server, WIDE),
   buttonColumn((job) => actionButton(cancelJob, job, "quiet")),
 ];
 
 const STANDBYS = [
   column("Volume", (each) => volumeLink(each.volume), { kind: "name" }),
-  column("Has the backup of", (each) => [age(each.taken), " ", each.lastError && failure(each.lastError)]),
+  column("Has the backup of", (each) => [age(each.taken), " ", each.lastError && failure(each.lastError)], TEXT),
   column("Target", (each) => targetLink(each.target), WIDE),
   buttonColumn((each) => actionButton(promote, each.volume, "quiet")),
 ];
@@ -63,7 +64,7 @@ const STANDBYS = [
 const TARGETS = [
   column("Target", (each) => targetLink(each.name), { kind: "name" }),
   column("URL", (each) => each.url, WIDE),
-  column("Use", (each) => (each.lastError ? failure(each.lastError) : each.writable ? "read and write" : "read only")),
+  column("Use", (each) => (each.lastError ? failure(each.lastError) : each.writable ? "read and write" : "read only"), TEXT),
   column("Encrypted", (each) => (each.encrypted ? "yes" : "no")),
 ];
 
