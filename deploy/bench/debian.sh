@@ -1,4 +1,4 @@
-# Sourced by debian-package and csi-node: a whole Debian 12 with systemd in QEMU, emulated where there is no KVM. Defines
+# Sourced by debian-package and csi-node: a whole Debian 12 with systemd, emulated by QEMU. Defines
 #   make_image          makes the guest's disk in $cache, unless it is there
 #   boot                starts the guest from a new copy of that disk, with the files of $work/media in its /media
 #   guest COMMANDS      runs shell commands there, as root, and fails if one of them does
@@ -49,7 +49,7 @@ boot() {
   ip link set tap0 up
   cp --sparse=always "$cache/disk" "$work/disk"
   mke2fs -q -t ext4 -d "$work/media" "$work/media.disk" 512M >/dev/null
-  qemu-system-x86_64 -accel kvm -accel tcg -smp 1 -m 2G -nodefaults -display none -serial "file:$work/console.log" \
+  qemu-system-x86_64 -accel tcg -smp 1 -m 2G -nodefaults -display none -serial "file:$work/console.log" \
     -drive "file=$work/disk,format=raw,if=virtio" -drive "file=$work/media.disk,format=raw,if=virtio" \
     -netdev tap,id=net,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=net,romfile= -device virtio-rng-pci \
     -kernel "$debian/vmlinuz" -initrd "$debian/boot/initrd" \
