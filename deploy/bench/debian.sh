@@ -53,10 +53,9 @@ boot() {
     -drive "file=$work/disk,format=raw,if=virtio" -drive "file=$work/media.disk,format=raw,if=virtio" \
     -netdev tap,id=net,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=net,romfile= -device virtio-rng-pci \
     -kernel "$debian/vmlinuz" -initrd "$debian/boot/initrd" \
-    -append 'root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable clocksource=tsc mitigations=off systemd.default_timeout_start_sec=900' \
+    -append 'root=/dev/vda rw console=ttyS0 quiet no_timer_check tsc=reliable clocksource=tsc mitigations=off systemd.default_timeout_start_sec=900 systemd.default_device_timeout_sec=900' \
     2>"$work/qemu.log" &
   pids+=($!)
-  eventually grep 'login:' "$work/console.log"
   eventually guest 'mount -o ro /dev/vdb /media'
 }
 
