@@ -4,7 +4,7 @@ import { addDisk, drainDisk, isDead, nameOf, removeDisk, undrainDisk } from "../
 import { read } from "../data/queries.js";
 import { box } from "../ui/dom.js";
 import { percent, size } from "../ui/format.js";
-import { column, table } from "../ui/table.js";
+import { buttonColumn, column, table } from "../ui/table.js";
 import { badge, meter, notice, panel, row, serverLink } from "../ui/widgets.js";
 
 const tone = (disk) => (isDead(disk) ? "bad" : ({ ok: "good", unknown: "warn" }[disk.state] ?? "info"));
@@ -18,8 +18,8 @@ function used({ usedBytes, capacityBytes }) {
 function buttons(disk, all) {
   if (disk.state === "unknown" || all.filter(({ server }) => server === disk.server).length < 2) return null;
   return row(
-    !isDead(disk) && actionButton(disk.state === "ok" ? drainDisk : undrainDisk, nameOf(disk)),
-    disk.name !== "data-dir" && disk.state !== "removing" && actionButton(removeDisk, nameOf(disk)),
+    !isDead(disk) && actionButton(disk.state === "ok" ? drainDisk : undrainDisk, nameOf(disk), "quiet"),
+    disk.name !== "data-dir" && disk.state !== "removing" && actionButton(removeDisk, nameOf(disk), "quiet"),
   );
 }
 
@@ -27,11 +27,11 @@ export function disksPanel(server) {
   const disks = read("/v1/disks", ["servers", "alerts", "maps"])?.disks.filter((each) => !server || each.server === server);
   const columns = [
     column("Disk", ({ name }) => name),
-    column("Server", (disk) => serverLink(disk.server)),
-    column("Size", ({ capacityBytes }) => (capacityBytes ? size(capacityBytes) : "–")),
-    column("Used", used, { kind: "text" }),
+    !server && column("Server", (disk) => serverLink(disk.server)),
+    column("Size", ({ capacityBytes }) => (capacityBytes ? size(capacityBytes) : "–"), { kind: "wide" }),
+    column("Used", used, { kind: "text wide" }),
     column("State", (disk) => badge(disk.state, tone(disk))),
-    column("Actions", (disk) => buttons(disk, disks)),
+    buttonColumn((disk) => buttons(disk, disks)),
   ];
   return panel(
     "Disks",
