@@ -171,6 +171,24 @@ class DashboardIT {
   }
 
   @Test
+  void aVolumeIsLabelledProtectedRenamedDeletedAndRestored() throws Exception {
+    createVolume("young", 1 << 20);
+    dashboard.open("/volumes/young");
+    dashboard.act("label", "labels=tier=gold");
+    dashboard.act("protect");
+    dashboard.act("unprotect");
+    dashboard.act("rename", "name=aged");
+    dashboard.open("/volumes/aged");
+    dashboard.act("delete-volume", "typed=aged");
+    dashboard.open("/trash");
+    dashboard.awaitText("main", "aged");
+    dashboard.act("restore", "name=revived");
+
+    assertThat(get("/v1/volumes/revived").at("/labels/tier").asText()).isEqualTo("gold");
+    Sandrift.runHere(cluster.server(2).admin(), 0, "volume delete revived --yes --now");
+  }
+
+  @Test
   void anIncompleteVolumeIsMarkedUntilItsImportIsGivenUp() throws Exception {
     createVolume("half", 1 << 20);
     Map<String, Object> mark = Map.of("source", "/backup/half", "initiator", "iqn.2026-11.a.b:c");

@@ -452,6 +452,33 @@ class RouteTest {
     return future.get(50, TimeUnit.SECONDS);
   }
 
+  @Test
+  void aWriteWithoutSpaceIsRepeatedWhileSpaceIsBeingFreed() throws Exception {
+    owner(B).answer(IoStatus.NO_SPACE, IoStatus.NO_SPACE);
+    assertThat(writeAskingForSpace(PATIENT, servers -> servers.contains(B))).isEqualTo(IoStatus.OK);
+  }
+
+  @Test
+  void aWriteWithoutSpaceFailsAtOnceIfNoneCanBeFreed() throws Exception {
+    owner(B).answer(IoStatus.NO_SPACE);
+    assertThat(writeAskingForSpace(PATIENT, servers -> false)).isEqualTo(IoStatus.NO_SPACE);
+  }
+
+  @Test
+  void aWriteWaitsForSpaceNoLongerThanTheRoutesPatience() throws Exception {
+    owner(B).always = IoStatus.NO_SPACE;
+    assertThat(writeAskingForSpace(Duration.ofMillis(300), servers -> true))
+        .isEqualTo(IoStatus.NO_SPACE);
+  }
+
+  private IoStatus writeAskingForSpace(Duration patience, SpaceSource source) throws Exception {
+    Route routed = routed(patience);
+    CompletableFuture<IoStatus> ended = new CompletableFuture<>();
+    new SpaceWait(routed, routed, source)
+        .submit(Requests.write(1, 0, Unpooled.buffer(1), 0, 1, ended::complete));
+    return ended.get(20, TimeUnit.SECONDS);
+  }
+
   private Route routed(Duration patience) {
     return new Route(
         new StripeLayout(StripeLayout.MIN_UNIT_BYTES, 3),

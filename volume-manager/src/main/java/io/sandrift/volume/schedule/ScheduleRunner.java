@@ -144,7 +144,11 @@ public final class ScheduleRunner {
         schedules.of(volume).find(every).map(now -> now.expired(snapshots)).orElse(List.of());
     for (Point snapshot : expired) {
       try {
-        actions.delete(new SnapshotName(volume.name(), snapshot.name()));
+        // A snapshot may have taken long, and another volume may have this one's name by now.
+        catalog
+            .findByKey(volume.key())
+            .filter(now -> now.id().equals(volume.id()) && !now.isDeleted())
+            .ifPresent(now -> actions.delete(new SnapshotName(now.name(), snapshot.name())));
       } catch (LineageException e) {
         if (e.reason() != LineageException.Reason.NOT_FOUND) {
           throw e;
