@@ -128,7 +128,10 @@ public final class ServerProcess {
   private synchronized void banner(Running started) {
     greeting.banner(started).forEach(out::println);
     running = started;
-    List<Volume> volumes = started.catalog().list();
+    List<Volume> volumes =
+        started.catalog().list().stream()
+            .filter(volume -> !volume.isDeleted() && !volume.isBeingCopied())
+            .toList();
     for (Volume volume : volumes.subList(0, Math.min(MOST_IN_BANNER, volumes.size()))) {
       inBanner.add(volume.id());
       print(started, volume);
