@@ -45,6 +45,36 @@ class ServerMaintenanceIT {
     }
   }
 
+  @Test
+  @Tag("long")
+  void theDashboardBeginsAMaintenanceAndEndsItAfterTheServerHasCaughtUp() throws Exception {
+    Tool.require("chromedriver", "chromium-driver");
+    try (TestingServer zookeeper = new TestingServer();
+        RestartableNode a = node("a", zookeeper);
+        RestartableNode b = node("b", zookeeper);
+        Browser browser = Browser.start(directory)) {
+      a.launch();
+      b.start();
+      a.awaitStarted();
+      a.eventually("server list", "(?sm)^a .*^b ");
+      a.run("volume create db --size 4MiB --partitions 4 --replicas 2");
+      Dashboard dashboard = new Dashboard(browser, a.admin);
+      dashboard.open("/servers/b");
+
+      Dashboard.Done begun = dashboard.act("maintenance", "length=90m");
+      assertThat(begun.command()).contains("sandrift server maintenance b --for 90m");
+      b.close();
+      assertThat(a.qemu("db", "write -P 1 0 4M")).isTrue();
+      dashboard.open("/servers");
+      dashboard.awaitText("[data-key=b]", "It is in maintenance until");
+
+      b.start();
+      a.eventually("cluster status --check", "Health: ok");
+      dashboard.act("end-maintenance");
+      a.eventually("server list", "(?m)^b +alive +no ");
+    }
+  }
+
   private RestartableNode node(String id, TestingServer zookeeper) throws Exception {
     return new RestartableNode(directory.resolve(id), id, zookeeper.getConnectString())
         .with(ServerSettings.REPLICATION_REBUILD_AFTER, "1s");
