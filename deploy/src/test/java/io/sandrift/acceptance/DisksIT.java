@@ -103,6 +103,28 @@ class DisksIT {
 
   @Test
   @Tag("long")
+  void aRestoredDataDirectoryDoesNotUseNewerDisks() throws Exception {
+    TestDisks.add(a, "a", "d1", "d2");
+    a.close();
+    TestDisks.copy(a.data, directory.resolve("backup"));
+    a.start();
+    a.run("disk drain a:d1");
+    a.close();
+    Files.move(a.data, directory.resolve("newer"));
+    Files.move(directory.resolve("backup"), a.data);
+    a.start();
+
+    assertThat(a.run("disk list")).containsPattern("d2 .*restored without it");
+
+    a.close();
+    Files.move(a.data, directory.resolve("backup"));
+    Files.move(directory.resolve("newer"), a.data);
+    a.start();
+    a.awaitData("db", 1);
+  }
+
+  @Test
+  @Tag("long")
   void aLostOnlyCopyReadsAsZerosOnlyAfterARecovery() throws Exception {
     TestDisks.add(a, "a", "d1");
     a.close();

@@ -55,6 +55,7 @@ public final class DiskArrivals {
 
   /** May be cut short anywhere: the disk counts as old, or as having lost writes, until the end. */
   void prepare(DiskList.Entry entry, AddedDisk added) throws IOException {
+    counters.requireCatalogIsCurrent(entry.number(), added.mount());
     ExtentStore store = added.disk().store();
     BiPredicate<VolumeId, Integer> isOnIt = isOn(entry.number());
     if (counters.isOld(entry.number(), added.mount())) {

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Recognises an added disk that was restored from a backup. Each disk has a counter, which is
  * raised on the disk first, and then in ZooKeeper and in the data directory. A disk that is behind
- * either of these is old. Safe for all threads; blocks.
+ * either of these is old. The disk also notes what ZooKeeper had, and so shows when both were
+ * restored without it. Safe for all threads; blocks.
  */
 public final class DiskCounters implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCounters.class);
@@ -52,6 +53,14 @@ public final class DiskCounters implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   private record Values(Map<Integer, Long> byDisk) {}
+
+  /**
+   * @param confirmed the value that ZooKeeper had when this one was written
+   */
+  private record Counter(long value, long confirmed) {
+    static final int BYTES = 3 * Long.BYTES;
+    static final Counter NONE = new Counter(0, 0);
+  }
 
   private final ServerId self;
   private final ZnodeTable<Values> table;
@@ -105,21 +114,34 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   boolean isOld(int disk, Path mount) throws IOException {
-    return read(mount)
+    return read(mount).value()
         < Math.max(inZooKeeper().getOrDefault(disk, 0L), inDataDirectory().getOrDefault(disk, 0L));
+  }
+
+  /**
+   * Refuses a disk that is newer than ZooKeeper and the data directory. Their homes may be out of
+   * date: a partition that has moved since would read as zeros, and its data would be freed.
+   */
+  void requireCatalogIsCurrent(int disk, Path mount) throws IOException {
+    // A recovery of the catalog deletes the counters in ZooKeeper.
+    Long known = inZooKeeper().get(disk);
+    if (known != null
+        && read(mount).confirmed() > Math.max(known, inDataDirectory().getOrDefault(disk, 0L))) {
+      throw new IOException(
+          "it is newer than the data directory and ZooKeeper, which were restored without it; bring"
+              + " the newer data directory back, or see 'Restoring a server' in the manual's page on disks");
+    }
   }
 
   /** Declares a disk current, and raises its counter with the others from now on. */
   void include(Disk disk, Path mount) throws IOException {
+    long known = inZooKeeper().getOrDefault(disk.number(), 0L);
     long expected =
-        LongStream.of(
-                read(mount),
-                inZooKeeper().getOrDefault(disk.number(), 0L),
-                inDataDirectory().getOrDefault(disk.number(), 0L))
+        LongStream.of(read(mount).value(), known, inDataDirectory().getOrDefault(disk.number(), 0L))
             .filter(value -> value != UNKNOWN)
             .max()
             .orElse(0);
-    write(mount, expected + 1);
+    write(mount, new Counter(expected + 1, known == UNKNOWN ? 0 : known));
     DurableFiles.syncName(file(mount));
     publish(Map.of(disk.number(), expected + 1));
     mounts.put(disk, mount);
@@ -199,11 +221,11 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   private static long raise(Path mount, long inZooKeeper) throws IOException {
-    long value = read(mount);
+    long value = read(mount).value();
     if (value < inZooKeeper) {
       throw new IOException(mount + " has gone back in time");
     }
-    write(mount, value + 1);
+    write(mount, new Counter(value + 1, inZooKeeper));
     return value + 1;
   }
 
@@ -248,18 +270,29 @@ public final class DiskCounters implements AutoCloseable {
   }
 
   /** A missing or damaged counter reads as 0, which makes a used disk old. */
-  private static long read(Path mount) throws IOException {
+  private static Counter read(Path mount) throws IOException {
     ByteBuffer bytes =
         ByteBuffer.wrap(Files.exists(file(mount)) ? Files.readAllBytes(file(mount)) : new byte[0]);
-    return bytes.limit() == 2 * Long.BYTES && bytes.getLong(0) == ~bytes.getLong(Long.BYTES)
-        ? bytes.getLong(0)
-        : 0;
+    if (bytes.limit() != Counter.BYTES) {
+      return Counter.NONE;
+    }
+    Counter counter = new Counter(bytes.getLong(), bytes.getLong());
+    return bytes.getLong() == checksum(counter) ? counter : Counter.NONE;
+  }
+
+  private static long checksum(Counter counter) {
+    return ~(counter.value() ^ Long.reverse(counter.confirmed()));
   }
 
   /** Writes in place, within one sector, so that a full disk doesn't matter. */
-  private static void write(Path mount, long value) throws IOException {
+  private static void write(Path mount, Counter counter) throws IOException {
     try (RandomAccessFile out = new RandomAccessFile(file(mount).toFile(), "rw")) {
-      out.write(ByteBuffer.allocate(2 * Long.BYTES).putLong(value).putLong(~value).array());
+      out.write(
+          ByteBuffer.allocate(Counter.BYTES)
+              .putLong(counter.value())
+              .putLong(counter.confirmed())
+              .putLong(checksum(counter))
+              .array());
       out.getFD().sync();
     }
   }

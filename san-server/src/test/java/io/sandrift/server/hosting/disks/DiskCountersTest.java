@@ -1,6 +1,8 @@
 package io.sandrift.server.hosting.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sandrift.load.ensemble.FreshZooKeeper;
 import io.sandrift.load.membership.ServerId;
@@ -66,6 +68,54 @@ class DiskCountersTest {
     zookeeper.delete().deletingChildrenIfNeeded().forPath(CatalogPaths.DISK_COUNTERS);
 
     assertThat(counters.isOld(1, mount)).isTrue();
+  }
+
+  @Test
+  void aDiskIsRefusedIfZooKeeperAndTheDataDirectoryWereRestoredWithoutIt() throws Exception {
+    useTheDiskAndRestoreTheRest(2);
+
+    assertThatThrownBy(() -> counters.requireCatalogIsCurrent(1, mount))
+        .hasMessageContaining("restored without it");
+  }
+
+  @Test
+  void aRefusedDiskIsOldOnceItsCounterIsDeleted() throws Exception {
+    useTheDiskAndRestoreTheRest(2);
+    Files.delete(DiskCounters.file(mount));
+
+    counters.requireCatalogIsCurrent(1, mount);
+    assertThat(counters.isOld(1, mount)).isTrue();
+  }
+
+  @Test
+  void raisesThatNeverReachedZooKeeperRefuseNoDisk() throws Exception {
+    for (int kill = 0; kill < 3; kill++) {
+      useTheDiskAndRestoreTheRest(1);
+    }
+
+    assertThatCode(() -> counters.requireCatalogIsCurrent(1, mount)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aRecoveryOfTheCatalogRefusesNoDisk() throws Exception {
+    useTheDiskAndRestoreTheRest(2);
+    zookeeper.delete().deletingChildrenIfNeeded().forPath(CatalogPaths.DISK_COUNTERS);
+
+    assertThatCode(() -> counters.requireCatalogIsCurrent(1, mount)).doesNotThrowAnyException();
+  }
+
+  private void useTheDiskAndRestoreTheRest(int raises) throws Exception {
+    String znode = CatalogPaths.DISK_COUNTERS + "/" + SELF;
+    Path ownCopy = data.resolve("disk-counters.json");
+    byte[] inZooKeeper = zookeeper.getData().forPath(znode);
+    byte[] inDataDirectory = Files.readAllBytes(ownCopy);
+    Disk disk = new Disk(1, null, null);
+    for (int i = 0; i < raises; i++) {
+      counters.include(disk, mount);
+    }
+    counters.exclude(disk);
+    zookeeper.setData().forPath(znode, inZooKeeper);
+    Files.write(ownCopy, inDataDirectory);
   }
 
   @Test
