@@ -244,7 +244,8 @@ public final class ExtentStore implements AutoCloseable {
     return volume == null ? 0 : volume.allocatedBytes();
   }
 
-  public synchronized StoreUsage usage() throws IOException {
+  /** Asks the file system, which may hang, and so doesn't take the lock. */
+  public StoreUsage usage() throws IOException {
     return space.usage();
   }
 
