@@ -9,6 +9,7 @@ import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.replication.disks.Disks;
 import io.sandrift.server.settings.NodeSettings;
 import io.sandrift.server.settings.ServerSettings;
+import io.sandrift.server.store.StoreUsage;
 import io.sandrift.volume.catalog.CatalogException;
 import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
@@ -44,7 +45,7 @@ final class NodeTrash {
                 trash,
                 online.trash(),
                 storage.mirror(),
-                disks::usage,
+                () -> disks.completeUsage().orElse(new StoreUsage(0, 0, 0)),
                 () -> cluster.membership().isFirst(storage.self()),
                 clock))
         .start();

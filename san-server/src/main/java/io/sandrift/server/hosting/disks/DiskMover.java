@@ -89,7 +89,7 @@ final class DiskMover {
   }
 
   List<VolumeId> lineagesOn(int disk) {
-    return disks.volumes().stream().filter(id -> disks.homesOf(id).uses(disk)).sorted().toList();
+    return disks.volumes().stream().filter(id -> disks.mayBeHome(disk, id)).sorted().toList();
   }
 
   /** Has the next round try again what has failed. */
@@ -204,6 +204,10 @@ final class DiskMover {
   }
 
   private void drain(VolumeId id, Disk disk) throws StoreException {
+    if (!disks.homesOf(id).uses(disk.number()) && disks.mayBeHome(disk.number(), id)) {
+      throw new StoreException(
+          "ZooKeeper doesn't say whether its data here count; to give them up, unmount the disk and remove it");
+    }
     BooleanSupplier isWanted = () -> !registry.takesCopies(disk.number());
     if (isWanted.getAsBoolean()) {
       release(id, disk.number(), this::isElsewhere);

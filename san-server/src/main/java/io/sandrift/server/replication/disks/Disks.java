@@ -325,7 +325,15 @@ public final class Disks {
 
   /** Whether a disk that takes no copies is no home, and isn't about to become one. */
   public synchronized boolean isUnused(int disk) {
-    return volumes().stream().noneMatch(id -> homesOf(id).uses(disk));
+    return volumes().stream().noneMatch(id -> mayBeHome(disk, id));
+  }
+
+  /** Where no record says which data count, any data on the disk may be the only copy. */
+  public boolean mayBeHome(int disk, VolumeId id) {
+    Homes homes = homesOf(id);
+    boolean isUnknown = records.find(id).isEmpty() || homes.uses(Homes.UNKNOWN);
+    return homes.uses(disk)
+        || (isUnknown && find(disk).filter(its -> its.store().allocatedBytes(id) > 0).isPresent());
   }
 
   /** Whether a disk has data or a record of a partition. */
@@ -479,10 +487,22 @@ public final class Disks {
 
   /** The space of all working disks. A disk that is being emptied offers none. */
   public StoreUsage usage() {
+    return usage(working());
+  }
+
+  /** The same, but empty while a disk is away, since the others may then look full. */
+  public Optional<StoreUsage> completeUsage() {
+    List<Disk> working = working();
+    return working.stream().map(Disk::number).toList().containsAll(records.disks())
+        ? Optional.of(usage(working))
+        : Optional.empty();
+  }
+
+  private StoreUsage usage(List<Disk> disks) {
     long capacity = 0;
     long allocated = 0;
     long reclaiming = 0;
-    for (Disk disk : working()) {
+    for (Disk disk : disks) {
       StoreUsage its = disk.usage();
       capacity += records.takesCopies(disk.number()) ? its.capacity() : its.allocated();
       allocated += its.allocated();

@@ -184,6 +184,26 @@ class DisksTest {
   }
 
   @Test
+  void aDiskWithDataIsInUseUnlessARecordSaysOtherwise() throws Exception {
+    run(opened.get(1).store().replica(ID, UNIT), BlockRequest.Operation.WRITE, 1, new byte[] {7});
+
+    assertThat(disks.isUnused(1)).isFalse();
+    saved.put(ID, Homes.UNREADABLE);
+    assertThat(disks.isUnused(1)).isFalse();
+    saved.put(ID, Homes.of(List.of(2, 2)));
+    assertThat(disks.isUnused(1)).isTrue();
+  }
+
+  @Test
+  void theUsageIsIncompleteWhileADiskIsMissingOrHangs() {
+    assertThat(disks.completeUsage()).isEmpty();
+    disks.add(opened.get(2));
+    assertThat(disks.completeUsage()).isPresent();
+    disks.setState(opened.get(2), Disk.State.HUNG);
+    assertThat(disks.completeUsage()).isEmpty();
+  }
+
+  @Test
   void aHomeIsNeverErasedAsALeftover() throws Exception {
     run(open(1, 1), BlockRequest.Operation.WRITE, 0, new byte[] {7});
 
