@@ -45,9 +45,7 @@ public final class DeletionGuard {
       requireUnmounted(volume);
     }
     List<Snapshot> snapshots = lineageLookup.of(volume).snapshotsOf(volume);
-    // A backup's base is no snapshot that a user would miss.
-    if (!mayDeleteSnapshots
-        && !snapshots.stream().map(Snapshot::point).allMatch(JobSnapshots::owns)) {
+    if (!mayDeleteSnapshots && wouldBeMissed(snapshots)) {
       throw new Problem(
           409,
           "volume-has-snapshots",
@@ -57,6 +55,11 @@ public final class DeletionGuard {
     snapshots.stream()
         .filter(snapshot -> snapshot.point().isPublished())
         .forEach(snapshot -> mounts.requireNone(snapshot, DISCONNECT));
+  }
+
+  /** A backup's base is no snapshot that a user would miss. */
+  static boolean wouldBeMissed(List<Snapshot> snapshots) {
+    return !snapshots.stream().map(Snapshot::point).allMatch(JobSnapshots::owns);
   }
 
   private void requireUnmounted(Volume volume) {

@@ -320,7 +320,8 @@ public final class VolumesResource implements AdminResource {
     // The only session of an incomplete clone is that of its copy.
     boolean disconnect = exchange.flag("disconnect") || force || volume.isBeingCopied();
     deletionGuard.check(volume, disconnect, withSnapshots || keepSnapshots);
-    boolean hasSnapshots = keepSnapshots && !lineageLookup.of(volume).snapshotsOf(volume).isEmpty();
+    boolean hasSnapshots =
+        keepSnapshots && DeletionGuard.wouldBeMissed(lineageLookup.of(volume).snapshotsOf(volume));
     deletions.delete(volume, exchange.flag("now"), hasSnapshots, disconnect);
     exchange.changed(
         VolumeProperties.write(volume.spec()).retain("sizeBytes"),

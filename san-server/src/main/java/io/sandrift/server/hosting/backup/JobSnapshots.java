@@ -5,6 +5,7 @@ import io.sandrift.volume.lineage.Lineage;
 import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -42,15 +43,27 @@ public final class JobSnapshots {
             found -> sweep(found, host.snapshots().lineages().read(found.lineage()), job.id()));
   }
 
-  /** Deletes what killed or paused servers have left behind. */
+  /** Deletes what killed or paused servers, and volumes that can't return, have left behind. */
   void sweepAll() {
     for (Lineage lineage : host.mirror().lineages()) {
       for (Volume volume : host.mirror().volumesOf(lineage.id())) {
         if (!volume.isDeleted()) {
           sweep(volume, lineage, "");
         }
+        orphans(volume, lineage).forEach(this::delete);
       }
     }
+  }
+
+  /** No backup follows a volume that has left the trash, so its bases would stay for ever. */
+  static List<SnapshotName> orphans(Volume volume, Lineage lineage) {
+    if (!volume.isDeleted() || volume.isInTrash()) {
+      return List.of();
+    }
+    return lineage.snapshotsOf(volume.id()).stream()
+        .filter(snapshot -> owns(snapshot) && !snapshot.isPublished())
+        .map(snapshot -> new SnapshotName(volume.name(), snapshot.name()))
+        .toList();
   }
 
   private void sweep(Volume volume, Lineage lineage, String endingJob) {
