@@ -106,6 +106,7 @@ class ScopedTokenIT {
                     "POST",
                     "/v1/snapshots",
                     Map.of("names", List.of("k8s-own:two", "foreign:two"))),
+                send(token, "GET", "/v1/volumes/k8s-own/changes?since=foreign:monday", Map.of()),
                 send(token, "GET", "/v1/snapshots?volume=foreign", Map.of())))
         .allSatisfy(answer -> assertThat(answer.body()).contains("out-of-scope"));
   }

@@ -33,6 +33,7 @@ final class ScopeCheck {
               + "|snapshots/\\{snapshot}(/(changes|labels|rollback|target))?)");
 
   private static final List<String> NAMING_VARIABLES = List.of("name", "snapshot");
+  private static final List<String> NAMING_PARAMETERS = List.of("volume", "since");
   private static final List<String> NAMING_FIELDS = List.of("name", "names", "from");
 
   private ScopeCheck() {}
@@ -51,7 +52,7 @@ final class ScopeCheck {
     Map<String, String> path = exchange.context().pathParamMap();
     Stream.concat(
             NAMING_VARIABLES.stream().map(path::get).filter(Objects::nonNull),
-            exchange.parameter("volume").stream())
+            NAMING_PARAMETERS.stream().flatMap(name -> exchange.parameter(name).stream()))
         .forEach(name -> requireOwn(exchange.caller(), scope, name));
   }
 
