@@ -68,7 +68,7 @@ public final class OnlineVolumes implements HostedLineages {
 
   @Override
   public void askForSpace(Collection<ServerId> servers) {
-    trash.askFor(servers);
+    trash.askForCopies(servers);
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -109,10 +110,12 @@ public final class ServerRemoval implements OperationSource {
 
   /** Starts moving the server's partitions. Returns false if there is nothing to move. */
   private boolean moveAway(ServerId server, long bytesPerSecond, String by) {
-    Planning planning = repartitioner.plan(PlanRequest.removing(server));
-    if (planning instanceof Planning.Refused && trash.giveWayAt(server)) {
-      planning = repartitioner.plan(PlanRequest.removing(server));
-    }
+    PlanRequest request = PlanRequest.removing(server);
+    Planning planning =
+        planDespiteTrash(
+            () -> repartitioner.plan(request),
+            () -> repartitioner.planWithoutTrash(request),
+            () -> trash.giveWayAt(server));
     if (planning instanceof Planning.Refused refused) {
       throw new Problem(409, "plan-refused", refused.reason());
     }
@@ -125,6 +128,20 @@ public final class ServerRemoval implements OperationSource {
       throw new Problem(409, "plan-refused", refused.reason());
     }
     return true;
+  }
+
+  /** Purges only if the trash is all that stands in the plan's way. */
+  static Planning planDespiteTrash(
+      Supplier<Planning> plan, Supplier<Planning> planWithoutTrash, Runnable purge) {
+    Planning planning = plan.get();
+    if (planning instanceof Planning.Planned) {
+      return planning;
+    }
+    if (planWithoutTrash.get() instanceof Planning.Refused refused) {
+      return refused;
+    }
+    purge.run();
+    return plan.get();
   }
 
   private static void change(Runnable change) {

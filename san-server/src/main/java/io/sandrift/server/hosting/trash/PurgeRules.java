@@ -74,6 +74,11 @@ final class PurgeRules {
     return chosen;
   }
 
+  /** Whether nothing of a lineage with these volumes is in use. Its space then counts as free. */
+  static boolean isWhollyInTrash(List<Volume> members) {
+    return members.stream().allMatch(Volume::isUnusable);
+  }
+
   /** A snapshot that is being taken counts too. */
   static boolean hasSnapshots(Lineage lineage, Volume volume) {
     return lineage.points().stream()

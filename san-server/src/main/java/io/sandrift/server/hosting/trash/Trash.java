@@ -67,6 +67,9 @@ public final class Trash {
    * @return the volume, if it still has a record
    */
   public Optional<Volume> delete(Volume volume, boolean isFinal, boolean keepsSnapshots) {
+    if (volume.isDeleted()) {
+      requireCurrentCatalog.run();
+    }
     boolean bypasses = isFinal || retention.isZero() || volume.isBeingCopied();
     if (volume.isDeleted() || (bypasses && !keepsSnapshots)) {
       return end(volume, keepsSnapshots);
@@ -103,10 +106,14 @@ public final class Trash {
     return oldest.isPresent();
   }
 
-  /** Purges the volumes that have copies at a server; false if there are none. */
-  public boolean giveWayAt(ServerId server) {
+  /**
+   * Purges the lineages that are wholly in the trash and have copies at a server. The copies of
+   * other lineages would stay there anyway.
+   */
+  public void giveWayAt(ServerId server) {
     List<Volume> there =
         list().stream()
+            .filter(volume -> PurgeRules.isWhollyInTrash(mirror.volumesOf(volume.lineage())))
             .filter(
                 volume ->
                     mirror
@@ -116,7 +123,6 @@ public final class Trash {
             .toList();
     there.forEach(volume -> purge(volume, "server " + server + " is being removed"));
     mirror.catchUp();
-    return !there.isEmpty();
   }
 
   private Optional<Volume> end(Volume volume, boolean keepsSnapshots) {

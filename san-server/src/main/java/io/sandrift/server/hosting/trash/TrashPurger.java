@@ -1,6 +1,5 @@
 package io.sandrift.server.hosting.trash;
 
-import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.store.StoreUsage;
@@ -12,9 +11,9 @@ import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +102,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   }
 
   private void makeRoom() {
-    Set<ServerId> full = space.takeRequests();
+    Predicate<Volume> isInTheWay = space.takeRequests();
     long excess = excessBytes();
     List<Volume> chosen =
         excess > 0
@@ -114,8 +113,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
                 batch)
             : List.of();
     if (chosen.isEmpty()) {
-      chosen =
-          inTrash().stream().filter(volume -> space.isAtAny(volume, full)).limit(batch).toList();
+      chosen = inTrash().stream().filter(isInTheWay).limit(batch).toList();
     }
     chosen.forEach(volume -> trash.purge(volume, "its space is needed"));
     batch = chosen.isEmpty() ? 1 : Math.min(2 * batch, PurgeRules.MOST_VOLUMES);

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -24,6 +25,7 @@ public final class TrashSpace implements SpaceSource {
   private final ToLongFunction<VolumeId> storedBytes;
   private final LongSupplier nanoTime;
   private final Set<ServerId> asked = ConcurrentHashMap.newKeySet();
+  private final Set<ServerId> askedForCopies = ConcurrentHashMap.newKeySet();
   private volatile long freedByNanos;
 
   /**
@@ -42,9 +44,13 @@ public final class TrashSpace implements SpaceSource {
     return mirror.deleted().stream()
         .map(Volume::lineage)
         .distinct()
-        .filter(lineage -> mirror.volumesOf(lineage).stream().allMatch(Volume::isUnusable))
+        .filter(this::countsAsFree)
         .mapToLong(storedBytes)
         .sum();
+  }
+
+  private boolean countsAsFree(VolumeId lineage) {
+    return PurgeRules.isWhollyInTrash(mirror.volumesOf(lineage));
   }
 
   /** What purging just this volume is sure to free here. */
@@ -57,7 +63,7 @@ public final class TrashSpace implements SpaceSource {
     return storedBytes.applyAsLong(volume.lineage()) > 0;
   }
 
-  boolean isAtAny(Volume volume, Collection<ServerId> servers) {
+  private boolean isAtAny(Volume volume, Collection<ServerId> servers) {
     return mirror
         .map(volume.lineage())
         .filter(map -> servers.stream().anyMatch(server -> map.replicasAt(server) > 0))
@@ -75,15 +81,35 @@ public final class TrashSpace implements SpaceSource {
     return freedByNanos - nanoTime.getAsLong() > 0;
   }
 
+  /**
+   * Asks for room for missing copies. The servers have counted most of the trash as free already,
+   * so only the rest can help.
+   */
+  public void askForCopies(Collection<ServerId> servers) {
+    if (mirror.deleted().stream().anyMatch(volume -> isInTheWayOfCopies(volume, servers))) {
+      askedForCopies.addAll(servers);
+    }
+  }
+
+  private boolean isInTheWayOfCopies(Volume volume, Collection<ServerId> servers) {
+    return volume.isInTrash() && isAtAny(volume, servers) && !countsAsFree(volume.lineage());
+  }
+
   /** A volume has left the trash, or is about to, and its space will be free soon. */
   void expectFreeing() {
     freedByNanos = nanoTime.getAsLong() + FREEING_TIME.toNanos();
   }
 
-  /** The servers at which writes have found no space since the last call. */
-  Set<ServerId> takeRequests() {
-    Set<ServerId> servers = Set.copyOf(asked);
-    asked.removeAll(servers);
+  /** Tells which volumes are in the way of the writes and copies that asked since the last call. */
+  Predicate<Volume> takeRequests() {
+    Set<ServerId> forWrites = take(asked);
+    Set<ServerId> forCopies = take(askedForCopies);
+    return volume -> isAtAny(volume, forWrites) || isInTheWayOfCopies(volume, forCopies);
+  }
+
+  private static Set<ServerId> take(Set<ServerId> requests) {
+    Set<ServerId> servers = Set.copyOf(requests);
+    requests.removeAll(servers);
     return servers;
   }
 }

@@ -197,6 +197,14 @@ public final class Repartitioner implements AutoCloseable {
         survey.take(LineageSpec.allOf(all)), request.forLineagesOf(all), expectedRate());
   }
 
+  /** Makes the plan that would be possible without the lineages that are wholly in the trash. */
+  public Planning planWithoutTrash(PlanRequest request) {
+    List<Volume> all = catalog.list();
+    List<LineageSpec> inUse =
+        LineageSpec.allOf(all).stream().filter(lineage -> !lineage.isInTrash()).toList();
+    return Planner.plan(survey.take(inUse), request.forLineagesOf(all), expectedRate());
+  }
+
   /** The rate that copying reached when it last ran here; 0 if it never did. */
   public double expectedRate() {
     return agent.bytesPerSecond();

@@ -10,6 +10,7 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeSpec;
+import io.sandrift.volume.catalog.VolumeTransitions;
 import io.sandrift.volume.lineage.Lineages;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.partition.MapMigration;
@@ -105,6 +106,20 @@ class RepartitionerTest {
       assertThat(b.read(unit)).isEqualTo(100 + unit);
     }
     await().atMost(SOON).until(() -> a.allocatedBytes() == 0);
+  }
+
+  @Test
+  void aPlanWithoutTheTrashLeavesOutOnlyDeletedVolumes() {
+    assertThat(movesWithoutTrash()).isNotEmpty();
+    new VolumeTransitions(zookeeper, InstantSource.system())
+        .trash(volume, Duration.ofDays(1), false);
+    assertThat(movesWithoutTrash()).isEmpty();
+  }
+
+  private List<Move> movesWithoutTrash() {
+    return ((Planning.Planned) a.repartitioner.planWithoutTrash(PlanRequest.removing(a.id)))
+        .plan()
+        .moves();
   }
 
   @Test
