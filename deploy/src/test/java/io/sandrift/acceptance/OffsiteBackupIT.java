@@ -141,6 +141,11 @@ class OffsiteBackupIT {
     try (BackupSite second = new BackupSite(files.resolve("second"))) {
       second.run(addTarget + " --read-only");
       second.run("backup follow nas db");
+      assertThat(second.run(4, "volume import db --give-up")).contains("is a standby");
+      assertThat(second.run(4, "volume create twin --from db")).contains("is a standby");
+      second.run("snapshot create db:mine");
+      assertThat(second.run(4, "snapshot rollback db:mine --force")).contains("is a standby");
+      second.run("snapshot delete db:mine --yes");
       assertThatThrownBy(() -> second.open("db")).isInstanceOf(IOException.class);
       site.write("db", 5 * MIB, 4096, 2);
       second.eventually("backup status -o json", backUp("db"));

@@ -81,6 +81,10 @@ class SupportBundleIT {
           cluster,
           "notify add ops --mail a@example.com --from b@example.com --smtp 127.0.0.1:1 --user b --password-file "
               + secretFile("smtp"));
+      Path key = directory.resolve("nas.key");
+      Path nas = Files.createDirectory(directory.resolve("nas"));
+      run(cluster, "backup target add nas file://" + nas + " --key-file " + key);
+      String backupKey = Files.readString(key).strip();
       // Users paste secrets where none belongs.
       run(
           cluster,
@@ -88,6 +92,7 @@ class SupportBundleIT {
               + String.join(
                   ",",
                   token,
+                  backupKey,
                   "planted-cluster-0123456789",
                   "planted-admin-0123456789",
                   "planted-smtp-0123456789"));
@@ -99,9 +104,10 @@ class SupportBundleIT {
           (name, text) ->
               assertThat(text)
                   .as(name)
-                  .doesNotContain("planted", token, Tokens.hash(token), "sealedSecret"));
+                  .doesNotContain("planted", backupKey, token, Tokens.hash(token), "sealedSecret"));
       assertThat(Json.MAPPER.readTree(files.get("manifest.json")).path("missing")).isEmpty();
       assertThat(files.get("audit.json")).contains("Set a CHAP user");
+      assertThat(files.get("backups.json")).contains("\"nas\"");
       assertThat(files.get("volumes.json")).contains("\"db\"");
       for (String server : List.of("server-1", "server-2")) {
         assertThat(files.get("servers/" + server + "/log.txt"))

@@ -193,14 +193,15 @@ record AdminStage(
     History history =
         History.open(
             settings, storage, cluster, volumes, link, distribution, audit.trail(), clock, parts);
-    Reporting reporting =
-        Reporting.open(settings, storage, cluster, history.alerts(), clock, parts);
     MachineRounds machine =
         parts.add(new MachineRounds(settings, storage, cluster, distribution, redundancies, clock));
     machine.start(load.measurements());
     SnapshotRoom room = new SnapshotRoom(volumes.online(), usageQuery);
     Backups backups =
         NodeBackups.start(settings, storage, cluster, volumes, room, admission, clock, parts);
+    Reporting reporting =
+        Reporting.open(
+            settings, storage, cluster, history.alerts(), backups.targets(), clock, parts);
     HistoryRounds rounds =
         parts.add(
             new HistoryRounds(
@@ -247,6 +248,7 @@ record AdminStage(
             new ZooKeeperVolumeCatalog(storage.zookeeper(), clock),
             mirror,
             older,
+            volumes.imports(),
             room::require,
             clock);
     parts

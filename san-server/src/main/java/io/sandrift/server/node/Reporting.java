@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.load.membership.ServerId;
+import io.sandrift.server.hosting.backup.Targets;
 import io.sandrift.server.monitoring.alert.Alerts;
 import io.sandrift.server.monitoring.notify.ChannelSender;
 import io.sandrift.server.monitoring.notify.Notifications;
@@ -34,6 +35,7 @@ record Reporting(Notifications notifications, ServerReport report) {
       StorageStage storage,
       ClusterStage cluster,
       Alerts alerts,
+      Targets targets,
       Clock clock,
       OpenParts parts)
       throws SetupException {
@@ -54,7 +56,9 @@ record Reporting(Notifications notifications, ServerReport report) {
     Supplier<List<String>> secrets =
         () ->
             Stream.concat(
-                    Stream.of(new String(clusterSecret, StandardCharsets.UTF_8)),
+                    Stream.concat(
+                        Stream.of(new String(clusterSecret, StandardCharsets.UTF_8)),
+                        targets.secrets().stream()),
                     notifications.tables().channels().stream()
                         .flatMap(channel -> sender.secretOf(channel).stream()))
                 .toList();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The fields of a request's JSON object. What is missing or of another type is a {@link Problem}
@@ -25,6 +26,9 @@ public final class RequestBody {
 
   private static final ObjectMapper JSON = strictMapper();
   private static final int SHOWN = 1000;
+
+  /** Refused requests are audited too. An S3 secret key may contain slashes. */
+  private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^\\s\"]{1,300}@");
 
   private final JsonNode node;
 
@@ -190,7 +194,7 @@ public final class RequestBody {
                 entry.setValue(TextNode.valueOf("(hidden)"));
               }
             });
-    String text = copy.toString();
+    String text = LOGIN_IN_URL.matcher(copy.toString()).replaceAll("://(hidden)@");
     return text.length() > SHOWN ? text.substring(0, SHOWN) + "..." : text;
   }
 

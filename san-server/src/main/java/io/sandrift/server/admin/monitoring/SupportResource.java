@@ -45,6 +45,7 @@ public final class SupportResource implements AdminResource {
           "/v1/disks",
           "/v1/scrub",
           "/v1/trash",
+          "/v1/backups",
           "/v1/policies",
           "/v1/limits",
           "/v1/assignments",

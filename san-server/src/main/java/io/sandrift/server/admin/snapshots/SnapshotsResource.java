@@ -12,6 +12,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.hosting.ServedVolumes;
@@ -207,6 +208,7 @@ public final class SnapshotsResource implements AdminResource {
     exchange.expectNoFields();
     boolean keeps = exchange.parameter("keep").isEmpty() || exchange.flag("keep");
     snapshot.volume().requireLive().requireUnprotected("rolled back");
+    ImportResource.requireNoRestore(snapshot.volume(), imports.read(snapshot.volume().id()));
     if (!exchange.flag("force")) {
       mounts.requireNone(snapshot.volume());
     }

@@ -6,6 +6,7 @@ import io.sandrift.server.admin.http.OperationSource;
 import io.sandrift.server.admin.query.Views;
 import io.sandrift.server.hosting.VolumeCopies;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.catalog.PendingCopy;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
@@ -36,6 +37,7 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
   private final ZooKeeperVolumeCatalog catalog;
   private final CatalogMirror mirror;
   private final OlderServers older;
+  private final ImportMarks imports;
   private final Consumer<Volume> roomCheck;
   private final InstantSource clock;
 
@@ -47,12 +49,14 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
       ZooKeeperVolumeCatalog catalog,
       CatalogMirror mirror,
       OlderServers older,
+      ImportMarks imports,
       Consumer<Volume> roomCheck,
       InstantSource clock) {
     this.snapshots = snapshots;
     this.catalog = catalog;
     this.mirror = mirror;
     this.older = older;
+    this.imports = imports;
     this.roomCheck = roomCheck;
     this.clock = clock;
   }
@@ -62,6 +66,10 @@ public final class Clones implements VolumeCreation.Cloning, OperationSource {
       VolumeCreation.Source from, VolumeSpec spec, VolumeId id, boolean isIndependent) {
     Point snapshot = from.snapshot();
     VolumeName parent = from.volume().name();
+    if (snapshot == null) {
+      // The clone would be open to hosts, with a half-written backup.
+      ImportResource.requireNoRestore(from.volume(), imports.read(from.volume().id()));
+    }
     if (!isIndependent) {
       return snapshots.clone(parent, snapshot == null ? null : snapshot.name(), spec, id);
     }

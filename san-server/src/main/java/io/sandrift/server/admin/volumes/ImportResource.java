@@ -111,6 +111,7 @@ public final class ImportResource implements AdminResource {
     Volume volume = volume(exchange);
     RequestBody body = exchange.body("source", "initiator");
     String source = body.text("source");
+    requireNoRestore(volume, marks.read(volume.id()));
     if (source.length() > MAX_SOURCE_LENGTH) {
       throw new Problem(422, "source has more than " + MAX_SOURCE_LENGTH + " characters");
     }
@@ -129,6 +130,7 @@ public final class ImportResource implements AdminResource {
   private void admit(Exchange exchange) {
     Volume volume = volume(exchange);
     String initiator = initiator(exchange.body("initiator"));
+    requireNoRestore(volume, marks.read(volume.id()));
     exchange.answer(
         marks
             .update(volume.id(), mark -> mark.map(its -> its.withInitiator(initiator)))
@@ -140,6 +142,8 @@ public final class ImportResource implements AdminResource {
   private void end(Exchange exchange) {
     Volume volume = volume(exchange);
     Optional<String> id = exchange.parameter("id");
+    // A restore may be given up to salvage its data. Only a promotion makes a standby whole.
+    requireNoRestore(volume, marks.read(volume.id()).filter(Restores::isStandby));
     Optional<ImportMark> left =
         marks.update(
             volume.id(), mark -> mark.filter(its -> id.isPresent() && !its.id().equals(id.get())));
@@ -151,6 +155,17 @@ public final class ImportResource implements AdminResource {
               + "' began meanwhile, so it may hold parts of both; import again, alone");
     }
     exchange.done();
+  }
+
+  /**
+   * @throws Problem 409 if the volume's mark is that of a standby or of a backup's restore
+   */
+  public static void requireNoRestore(Volume volume, Optional<ImportMark> mark) {
+    Optional<String> obstacle = mark.flatMap(Restores::obstacle);
+    if (obstacle.isPresent()) {
+      throw new Problem(
+          409, "volume-incomplete", "volume '" + volume.name() + "' " + obstacle.get());
+    }
   }
 
   private static String initiator(RequestBody body) {

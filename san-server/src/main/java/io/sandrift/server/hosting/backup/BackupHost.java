@@ -64,6 +64,15 @@ public record BackupHost(
         .orElseThrow(() -> BackupException.conflict("volume '" + part.name() + "' was deleted"));
   }
 
+  /** The volume's {@link LossStamp}. Blocks. */
+  long losses(Volume volume) {
+    mirror.catchUp();
+    return mirror
+        .map(volume.lineage())
+        .map(map -> LossStamp.read(zookeeper, map.unpack()))
+        .orElse(0L);
+  }
+
   Optional<Point> snapshot(Volume volume, String name) {
     return snapshots.lineages().read(volume.lineage()).snapshot(volume.id(), name);
   }

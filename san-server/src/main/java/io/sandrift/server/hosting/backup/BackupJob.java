@@ -79,7 +79,7 @@ public record BackupJob(
    * Where a transfer goes on.
    *
    * @param snapshot the number of the snapshot that a backup reads
-   * @param losses how often its lineage had lost writes when the backup began
+   * @param losses the volume's {@link LossStamp} when the transfer began
    * @param incremental whether only differences are transferred
    * @param top a backup's tree so far
    * @param skipped the damaged pieces that a restore has left out

@@ -179,7 +179,7 @@ final class CreateTask implements JobTask {
         base == null
             ? PieceRanges.NONE
             : tables.status(target.name(), base.name().volume()).damageOf(base.name().id());
-    long losses = host.mirror().map(volume.lineage()).map(map -> map.unpack().losses()).orElse(0L);
+    long losses = host.losses(volume);
     // After a loss, as by a replaced disk, the base's snapshot may no longer equal its backup.
     Point since =
         base == null || damaged.hasAny() || base.losses() != losses
@@ -288,7 +288,10 @@ final class CreateTask implements JobTask {
     if (isScheduled && ledger.read().deleted().size() < TargetLedger.MOST_DELETED) {
       List<BackupName> expired =
           RetentionRule.expired(
-                  rules(target, volume), roots, root -> status.damageOf(root.name().id()).hasAny())
+                  rules(target, volume),
+                  roots,
+                  root -> status.damageOf(root.name().id()).hasAny(),
+                  host.clock().instant())
               .stream()
               .map(Root::name)
               .limit(TargetLedger.MOST_DELETED / 8)

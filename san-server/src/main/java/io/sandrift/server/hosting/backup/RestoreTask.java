@@ -14,6 +14,7 @@ import io.sandrift.volume.lineage.SnapshotName;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -105,16 +106,19 @@ final class RestoreTask implements JobTask {
       requireClosed(control.job(), part);
       pieces.flush();
       BackupJob.Checkpoint start =
-          part.checkpoint() != null
-              ? part.checkpoint()
-              : new BackupJob.Checkpoint(
-                  0, 0, isUnchanged(volume, applied), null, 0, PieceRanges.NONE);
+          start(
+              part.checkpoint(), applied, host.losses(volume), () -> isUnchanged(volume, applied));
       control.save(part.at(start));
       Function<Download.Position, BackupJob.Part> at =
           position ->
               part.at(
                   new BackupJob.Checkpoint(
-                      0, 0, start.incremental(), null, position.next(), position.skipped()));
+                      0,
+                      start.losses(),
+                      start.incremental(),
+                      null,
+                      position.next(),
+                      position.skipped()));
       Download download =
           new Download(
               repository,
@@ -137,12 +141,31 @@ final class RestoreTask implements JobTask {
                       offset -> host.snapshots().changesUntilNow(null, volume, offset)),
                   from);
       requireClosed(control.job(), part);
+      if (host.losses(volume) != start.losses()) {
+        throw new CatalogException("the whole volume is compared, because it may have lost data");
+      }
       control.save(at.apply(new Download.Position(0, skipped)).finished());
     } catch (Download.BaseLostException e) {
       control.save(part.at(new BackupJob.Checkpoint(0, 0, false, null, 0, PieceRanges.NONE)));
       throw new CatalogException(
           "the whole volume is compared, because its last backup is gone", e);
     }
+  }
+
+  /** Where the transfer begins. After a loss of data it compares the whole volume. */
+  static BackupJob.Checkpoint start(
+      BackupJob.@Nullable Checkpoint saved,
+      Standby.@Nullable Applied applied,
+      long losses,
+      BooleanSupplier isUnchanged) {
+    if (saved != null && saved.losses() == losses) {
+      return saved;
+    }
+    boolean isIncremental =
+        saved == null
+            && (applied == null || applied.losses() == losses)
+            && isUnchanged.getAsBoolean();
+    return new BackupJob.Checkpoint(0, losses, isIncremental, null, 0, PieceRanges.NONE);
   }
 
   /** All jobs of a volume share one name, so that each fences those before it. */
@@ -195,13 +218,14 @@ final class RestoreTask implements JobTask {
               List.of(new SnapshotName(volume.name(), name)), JobSnapshots.OWNER, host.roomCheck());
     }
     control.save(part);
+    long losses = Objects.requireNonNull(part.checkpoint()).losses();
     tables.changeStandby(
         part.volume(),
         standby ->
             !standby.job().equals(control.job().id())
                 ? standby
                 : standby.having(
-                    new Standby.Applied(root.name().id(), root.taken(), root.top(), name)));
+                    new Standby.Applied(root.name().id(), root.taken(), root.top(), name, losses)));
   }
 
   @Override

@@ -63,6 +63,19 @@ public final class Restores {
     return mark.id().equals(RestoreTask.STANDBY_MARK);
   }
 
+  /**
+   * Why nothing else may write or roll back the volume with this mark; empty for a user's import. A
+   * job goes on from its checkpoint, and wouldn't notice that the data before it have changed.
+   */
+  public static Optional<String> obstacle(ImportMark mark) {
+    if (isStandby(mark)) {
+      return Optional.of("is a standby; run 'sandrift backup promote' first");
+    }
+    return mark.id().startsWith(RestoreTask.RESTORE_MARK)
+        ? Optional.of("is being restored from a backup; finish the restore, or delete the volume")
+        : Optional.empty();
+  }
+
   public List<Standby> standbys() {
     return List.copyOf(tables.standbys().cached().values());
   }
@@ -216,9 +229,7 @@ public final class Restores {
     Optional<Root> newer =
         index
             .newest(index.namesOf(standby.source()))
-            .filter(
-                root ->
-                    standby.applied() == null || root.taken().isAfter(standby.applied().taken()));
+            .filter(root -> standby.needs(root.taken(), host.losses(volume)));
     if (newer.isEmpty()) {
       tables.changeStandby(volumeId, its -> its.failed(null));
     }

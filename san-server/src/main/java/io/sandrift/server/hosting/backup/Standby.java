@@ -23,8 +23,20 @@ public record Standby(
     boolean promoting,
     BackupStatus.@Nullable Failure failure) {
 
-  /** A backup, and the local snapshot that equals it. */
-  public record Applied(String backup, Instant taken, @Nullable ObjectId top, String snapshot) {}
+  /**
+   * A backup, and the local snapshot that equals it.
+   *
+   * @param losses the {@link LossStamp} under which the two are equal
+   */
+  public record Applied(
+      String backup, Instant taken, @Nullable ObjectId top, String snapshot, long losses) {}
+
+  /** Whether the target's newest backup must be applied, as it is new or the volume lost data. */
+  boolean needs(Instant newest, long losses) {
+    return applied == null
+        || newest.isAfter(applied.taken())
+        || (newest.equals(applied.taken()) && losses != applied.losses());
+  }
 
   Standby having(Applied backup) {
     return promoting ? this : new Standby(volume, target, source, backup, job, false, null);

@@ -19,6 +19,7 @@ import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -239,16 +240,33 @@ public final class Targets {
                         .formatted(host.self(), target.location().url())));
   }
 
+  /** The targets' keys and secret keys, for hiding them in text. Doesn't block. */
+  public List<String> secrets() {
+    List<String> found = new ArrayList<>();
+    for (BackupTarget target : all()) {
+      try {
+        Secrets secrets = secretsOf(target);
+        found.addAll(List.of(secrets.secretAccessKey(), secrets.key()));
+      } catch (TargetException sealedWithAnotherSecret) {
+        // This server doesn't know them.
+      }
+    }
+    return found;
+  }
+
   private Opened unseal(BackupTarget target) {
+    Secrets secrets = secretsOf(target);
+    return new Opened(
+        target.sealed(),
+        target.location().open(secrets.accessKeyId(), secrets.secretAccessKey()),
+        secrets.key());
+  }
+
+  private Secrets secretsOf(BackupTarget target) {
     try {
-      Secrets secrets =
-          Json.read(
-              cipher.open(target.sealed(), purpose(target.repository())).getBytes(UTF_8),
-              Secrets.class);
-      return new Opened(
-          target.sealed(),
-          target.location().open(secrets.accessKeyId(), secrets.secretAccessKey()),
-          secrets.key());
+      return Json.read(
+          cipher.open(target.sealed(), purpose(target.repository())).getBytes(UTF_8),
+          Secrets.class);
     } catch (GeneralSecurityException | IOException e) {
       throw TargetException.refused(
           "the secrets of target '%s' can't be read, as the cluster's secret has changed; add it again"

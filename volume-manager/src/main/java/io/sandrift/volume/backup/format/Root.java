@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param volumeName at the time of the backup
  * @param lineage the id that the volume shares with its clones
  * @param snapshot the number of the snapshot within the lineage
- * @param losses how often the lineage had lost writes when the backup began
+ * @param losses a number that changes whenever the lineage may have lost data
  * @param scheduled whether a schedule made it, and may therefore delete it
  * @param properties the volume's, by the field names of the admin API
  * @param top the index page of level 2; null if the volume was all zeros

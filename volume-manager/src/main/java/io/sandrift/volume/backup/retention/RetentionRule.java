@@ -34,9 +34,12 @@ public record RetentionRule(Interval every, int keep) {
   /**
    * Returns the backups of one volume that no rule keeps. Backups that a user made never expire,
    * nor does the newest good one. Without a rule, nothing expires.
+   *
+   * @param now later backups were made by a clock that was ahead; they stay, and displace none
    */
   public static List<Root> expired(
-      Collection<RetentionRule> rules, List<Root> backups, Predicate<Root> isDamaged) {
+      Collection<RetentionRule> rules, List<Root> all, Predicate<Root> isDamaged, Instant now) {
+    List<Root> backups = all.stream().filter(backup -> !backup.taken().isAfter(now)).toList();
     List<Root> good = backups.stream().filter(isDamaged.negate()).sorted(Root.BY_AGE).toList();
     if (rules.isEmpty() || good.isEmpty()) {
       return List.of();

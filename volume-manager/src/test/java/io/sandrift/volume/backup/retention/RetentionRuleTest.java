@@ -7,6 +7,7 @@ import io.sandrift.volume.backup.format.BackupName;
 import io.sandrift.volume.backup.format.Root;
 import io.sandrift.volume.schedule.Interval;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,8 @@ class RetentionRuleTest {
 
   private static final RetentionRule HOURLY = new RetentionRule(Interval.parse("1h"), 2);
   private static final RetentionRule DAILY = new RetentionRule(Interval.parse("1d"), 2);
+
+  private static final Instant NOW = at(100, true).taken();
 
   private static Root at(long hour, boolean isScheduled) {
     return new Root(
@@ -34,7 +37,8 @@ class RetentionRuleTest {
   private static List<String> kept(
       List<RetentionRule> rules, List<Root> backups, String... damaged) {
     List<Root> expired =
-        RetentionRule.expired(rules, backups, root -> List.of(damaged).contains(root.name().id()));
+        RetentionRule.expired(
+            rules, backups, root -> List.of(damaged).contains(root.name().id()), NOW);
     return backups.stream()
         .filter(root -> !expired.contains(root))
         .map(root -> root.name().id())
@@ -58,6 +62,13 @@ class RetentionRuleTest {
   @Test
   void damagedBackupsDisplaceNoGoodOnes() {
     assertThat(kept(List.of(HOURLY), hours(5), "3", "4")).containsExactly("1", "2", "3", "4");
+  }
+
+  @Test
+  void backupsOfAClockThatWasAheadDisplaceNoNewOnes() {
+    List<Root> backups =
+        List.of(at(500, true), at(501, true), at(98, true), at(99, true), at(100, true));
+    assertThat(kept(List.of(HOURLY), backups)).containsExactly("500", "501", "99", "100");
   }
 
   @Test
