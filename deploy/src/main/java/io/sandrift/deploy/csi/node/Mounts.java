@@ -43,6 +43,9 @@ final class Mounts {
 
   /** Whether the mount shows this disk, as a file system or as a device file. */
   boolean shows(Mount mount, Disks.Disk disk) {
+    if (disk.device().isEmpty()) {
+      return false;
+    }
     return mount.root().equals("/" + disk.device())
         || host.read("/sys/class/block/" + disk.device() + "/dev")
             .filter(mount.number()::equals)
@@ -55,6 +58,18 @@ final class Mounts {
 
   void bind(String source, String target, boolean isReadOnly) {
     host.run("mount", "-o", isReadOnly ? "bind,ro" : "bind", "--", source, target);
+  }
+
+  /**
+   * Waits until the disk has the cached writes of its file system at a path. An umount that waits
+   * for them has left the table already, so a repeated call would log out beneath it.
+   *
+   * @throws Refusal if they still wait; one that has failed is lost anyway
+   */
+  void flush(String path, Disks.Disk disk) {
+    if (at(path).filter(mount -> shows(mount, disk)).isPresent()) {
+      host.run(UNMOUNT_LIMIT, List.of("sync", "--file-system", "--", path));
+    }
   }
 
   void unmount(String path) {

@@ -131,6 +131,7 @@ public final class NodeService {
     String diskKey = keyOf(request.getVolumeId());
     String point = path(request.getPath(), "staging path");
     cutOffIfFenced(diskKey);
+    disks.find(diskKey).ifPresent(disk -> mounts.flush(point, disk));
     mounts.unmount(point);
     if (disks.find(diskKey).filter(mounts::isMounted).isPresent()) {
       throw Refusal.precondition(
