@@ -68,7 +68,8 @@ final class MemberConfiguration {
     Files.createDirectories(data);
     DurableFiles.syncDirectory(directory.path());
     directory.write(data.resolve("myid"), self.number() + "\n");
-    if (state.stage() == MachineState.Stage.FOUNDING) {
+    // An interrupted 'cluster init' leaves the stage as it is, and others may have joined since.
+    if (state.stage() == MachineState.Stage.FOUNDING && directory.seats().size() == 1) {
       // Otherwise, a member without data doesn't vote until it has copied them from a leader.
       directory.write(data.resolve("initialize"), "");
     }

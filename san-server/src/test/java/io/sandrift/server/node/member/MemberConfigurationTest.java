@@ -54,6 +54,15 @@ class MemberConfigurationTest {
   }
 
   @Test
+  void aFounderThatOthersHaveJoinedMayNotVoteWithoutData() throws Exception {
+    directory.saveSeats(List.of(FIRST, VOTER));
+
+    MemberConfiguration.write(directory, STATE.at(MachineState.Stage.FOUNDING));
+
+    assertThat(directory.zookeeper().resolve("data/initialize")).doesNotExist();
+  }
+
+  @Test
   void aRestartKeepsZooKeepersOwnList() throws Exception {
     zooKeeperSaves(FIRST.line() + "\n" + VOTER.line());
 
