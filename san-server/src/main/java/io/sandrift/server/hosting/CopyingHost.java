@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.sandrift.server.hosting.OpenLun.NexusDevice;
 import io.sandrift.server.hosting.fencing.CopyLogins;
 import io.sandrift.server.iscsi.Host;
+import io.sandrift.server.iscsi.access.AttachmentName;
 import io.sandrift.server.scsi.copy.DiskDirectory.CopyDisk;
 import io.sandrift.server.scsi.copy.DiskDirectory.Destination;
 import io.sandrift.server.scsi.disk.DiskDeviceServer;
@@ -44,7 +45,10 @@ record CopyingHost(Host host, CopyLogins.Login session, EventLoop loop, CopyLogi
 
       @Override
       public boolean allows(NexusId nexus, Access access) {
-        return mayUse(open.disk()) && disk.allows(nexus, access);
+        // An attachment covers the volume's snapshots, from which a copy can name the volume.
+        return mayUse(open.disk())
+            && !(access == Access.WRITE && AttachmentName.isReadOnly(nexus.name()))
+            && disk.allows(nexus, access);
       }
     };
   }
