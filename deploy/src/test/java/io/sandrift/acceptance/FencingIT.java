@@ -41,6 +41,7 @@ class FencingIT {
   private static final String OTHER_HOST = "iqn.2026-11.com.example:host2";
   private static final String GOOD = "00";
   private static final String COPY_TARGET_NOT_REACHABLE = "0d02";
+  private static final String UNREACHABLE_COPY_TARGET = "0804";
   private static final String WRITE_PROTECTED = "2700";
   private static final int UNIT_BLOCKS = 2048;
   private static final int PARTITIONS = 6;
@@ -284,6 +285,37 @@ class FencingIT {
     cluster.sandrift("attachment", "delete", "shared", "host2");
     assertThat(reader.isClosedWithin(20_000)).isTrue();
     write(writer, 0, 3);
+  }
+
+  @Test
+  @Tag("long")
+  void aReadOnlyAttachmentCopiesNothingFromASnapshotIntoItsVolume() throws Exception {
+    create("viewed", 1, true);
+    cluster.sandrift("snapshot", "create", "viewed:old");
+    cluster.sandrift("snapshot", "publish", "viewed:old");
+    String initiator = attach("viewed", "host1", "--read-only");
+    RawLogin volume = login(cluster.server(1), "viewed", initiator);
+    RawLogin snapshot = login(cluster.server(1), "viewed:old", initiator);
+
+    assertThat(copy(snapshot, snapshot, volume)).isEqualTo(UNREACHABLE_COPY_TARGET);
+  }
+
+  @Test
+  @Tag("long")
+  void anAttachedHostWithoutASessionIsNotOverlooked() throws Exception {
+    create("away", 1, true);
+    cluster.sandrift("snapshot", "create", "away:old");
+    attach("away", "host1");
+    Server server = cluster.server(1);
+    String rollback = "/v1/snapshots/away:old/rollback";
+
+    assertThat(
+            cluster.send(server, "PUT", "/v1/volumes/away/name", Map.of("name", "x")).get().body())
+        .contains("attached to host1");
+    assertThat(cluster.send(server, "POST", rollback, Map.of()).get().body())
+        .contains("attached to host1");
+    cluster.sandrift("snapshot", "rollback", "away:old", "--force");
+    assertThat(cluster.sandrift("attachment", "list", "away")).doesNotContain("host1");
   }
 
   /** Returns the initiator name. */

@@ -13,6 +13,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.ServerStatus;
+import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.sessions.SessionEnding;
 import io.sandrift.server.admin.sessions.SessionsResource;
 import io.sandrift.server.hosting.AttachedHosts;
@@ -36,6 +37,7 @@ public final class AttachmentsResource implements AdminResource {
   private final AccessLists lists;
   private final AttachedHosts hosts;
   private final SessionEnding ending;
+  private final Detachments detachments;
   private final ServerStatus status;
   private final List<String> groupPortals;
   private final ZooKeeperStatus coordination;
@@ -46,6 +48,7 @@ public final class AttachmentsResource implements AdminResource {
       AccessLists lists,
       AttachedHosts hosts,
       SessionEnding ending,
+      Detachments detachments,
       ServerStatus status,
       List<String> groupPortals,
       ZooKeeperStatus coordination,
@@ -54,6 +57,7 @@ public final class AttachmentsResource implements AdminResource {
     this.lists = lists;
     this.hosts = hosts;
     this.ending = ending;
+    this.detachments = detachments;
     this.status = status;
     this.groupPortals = List.copyOf(groupPortals);
     this.coordination = coordination;
@@ -107,16 +111,8 @@ public final class AttachmentsResource implements AdminResource {
     }
   }
 
-  /** The attachment stays until its fence is confirmed, so a repeated request finishes the work. */
   private void detach(Exchange exchange) {
-    Volume volume = volume(exchange);
-    lists
-        .beginDetaching(volume.id(), host(exchange))
-        .ifPresent(
-            attachment -> {
-              ending.fence(volume, attachment);
-              lists.change(volume.id(), list -> list.attached(all -> all.without(attachment)));
-            });
+    detachments.detach(volume(exchange), host(exchange));
     exchange.done();
   }
 

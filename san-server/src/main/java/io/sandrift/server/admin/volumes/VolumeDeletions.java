@@ -1,14 +1,12 @@
 package io.sandrift.server.admin.volumes;
 
-import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.hosting.ServedVolumes;
 import io.sandrift.server.hosting.trash.Trash;
 import io.sandrift.server.iscsi.access.AccessLists;
 import io.sandrift.server.iscsi.access.Attachment;
 import io.sandrift.volume.catalog.Volume;
-import io.sandrift.volume.text.Words;
 import java.time.Duration;
-import java.util.List;
 
 /** Deletes volumes into the trash, as far as the cluster has one. Blocks. */
 public final class VolumeDeletions implements VolumesResource.Deletions {
@@ -18,10 +16,16 @@ public final class VolumeDeletions implements VolumesResource.Deletions {
   private final OlderServers older;
   private final ServedVolumes served;
   private final AccessLists access;
+  private final Detachments detachments;
 
   public VolumeDeletions(
-      Trash trash, OlderServers older, ServedVolumes served, AccessLists access) {
+      Trash trash,
+      OlderServers older,
+      ServedVolumes served,
+      AccessLists access,
+      Detachments detachments) {
     this.access = access;
+    this.detachments = detachments;
     this.trash = trash;
     this.older = older;
     this.served = served;
@@ -31,7 +35,8 @@ public final class VolumeDeletions implements VolumesResource.Deletions {
   public void delete(
       Volume volume, boolean isFinal, boolean keepsSnapshots, boolean mayDisconnect) {
     if (!mayDisconnect) {
-      requireDetached(volume);
+      detachments.requireNone(
+          volume, "detach it first, or repeat with --disconnect (disconnect=true in a request)");
     }
     if (keepsSnapshots) {
       older.requireNone("snapshots can't outlive their volume");
@@ -44,19 +49,6 @@ public final class VolumeDeletions implements VolumesResource.Deletions {
               served.awaitOnline(left, SETTLE_LIMIT);
             },
             () -> served.awaitGone(volume.id(), SETTLE_LIMIT));
-  }
-
-  private void requireDetached(Volume volume) {
-    access.catchUp();
-    List<String> hosts =
-        access.of(volume.id()).attachments().all().stream().map(Attachment::host).toList();
-    if (!hosts.isEmpty()) {
-      throw new Problem(
-          409,
-          "volume-in-use",
-          "volume '%s' is attached to %s; detach it first, or repeat with --disconnect (disconnect=true in a request)"
-              .formatted(volume.name(), Words.listed(hosts)));
-    }
   }
 
   /** A deleted volume's hosts must not return with their old caches when it is restored. */

@@ -7,6 +7,7 @@ import io.sandrift.server.admin.http.AdminRoutes;
 import io.sandrift.server.admin.http.Exchange;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
+import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.volume.catalog.Volume;
 import io.sandrift.volume.catalog.VolumeCatalog;
 import io.sandrift.volume.catalog.VolumeName;
@@ -20,6 +21,7 @@ public final class VolumeStatusResource implements AdminResource {
   private final VolumeCatalog catalog;
   private final VolumeTransitions transitions;
   private final OlderServers older;
+  private final Detachments detachments;
   private final Function<Volume, ObjectNode> views;
   private final ZooKeeperStatus coordination;
 
@@ -30,11 +32,13 @@ public final class VolumeStatusResource implements AdminResource {
       VolumeCatalog catalog,
       VolumeTransitions transitions,
       OlderServers older,
+      Detachments detachments,
       Function<Volume, ObjectNode> views,
       ZooKeeperStatus coordination) {
     this.catalog = catalog;
     this.transitions = transitions;
     this.older = older;
+    this.detachments = detachments;
     this.views = views;
     this.coordination = coordination;
   }
@@ -52,6 +56,8 @@ public final class VolumeStatusResource implements AdminResource {
     VolumeName name = VolumesResource.newName(exchange.body("name").text("name"));
     Volume before = VolumesResource.find(exchange, catalog);
     older.requireNone("volumes can't be renamed");
+    // A platform would ask for its fence under the old name, and take the 404 for success.
+    detachments.requireNone(before, "its platform knows it by this name, so detach it first");
     exchange.context().header("Location", "/v1/volumes/" + name);
     answer(exchange, before, transitions.rename(before, name));
   }

@@ -1,0 +1,67 @@
+package io.sandrift.server.admin.sessions;
+
+import io.sandrift.server.admin.http.Problem;
+import io.sandrift.server.iscsi.access.AccessLists;
+import io.sandrift.server.iscsi.access.Attachment;
+import io.sandrift.volume.catalog.Volume;
+import io.sandrift.volume.text.Words;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * Ends attachments, and guards the changes that an attached host must not live through. Its
+ * sessions don't tell: a host that is cut off has none, and returns with its cache. Blocks.
+ */
+public final class Detachments {
+
+  private final AccessLists lists;
+  private final BiConsumer<Volume, Attachment> fence;
+
+  /**
+   * @param fence see {@link SessionEnding#fence}
+   */
+  public Detachments(AccessLists lists, BiConsumer<Volume, Attachment> fence) {
+    this.lists = lists;
+    this.fence = fence;
+  }
+
+  /**
+   * The attachment stays until its fence is confirmed, so a repeated call finishes the work.
+   *
+   * @throws Problem 503 if a write of the host may still land
+   */
+  public void detach(Volume volume, String host) {
+    lists
+        .beginDetaching(volume.id(), host)
+        .ifPresent(
+            attachment -> {
+              fence.accept(volume, attachment);
+              lists.change(volume.id(), list -> list.attached(all -> all.without(attachment)));
+            });
+  }
+
+  /** Detaches every host of the volume. */
+  public void detachAll(Volume volume) {
+    hosts(volume).forEach(host -> detach(volume, host));
+  }
+
+  /**
+   * @param advice what the user can do instead
+   * @throws Problem 409 if the volume has attachments
+   */
+  public void requireNone(Volume volume, String advice) {
+    List<String> hosts = hosts(volume);
+    if (!hosts.isEmpty()) {
+      throw new Problem(
+          409,
+          "volume-in-use",
+          "volume '%s' is attached to %s; %s"
+              .formatted(volume.name(), Words.listed(hosts), advice));
+    }
+  }
+
+  private List<String> hosts(Volume volume) {
+    lists.catchUp();
+    return lists.of(volume.id()).attachments().all().stream().map(Attachment::host).toList();
+  }
+}
