@@ -38,6 +38,7 @@ import io.sandrift.server.admin.query.PeerQuestions;
 import io.sandrift.server.admin.query.Readiness;
 import io.sandrift.server.admin.query.RedundancyQuery;
 import io.sandrift.server.admin.query.UsageQuery;
+import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.sessions.DisconnectResource;
 import io.sandrift.server.admin.sessions.MoveOperations;
 import io.sandrift.server.admin.sessions.PoliciesResource;
@@ -145,6 +146,7 @@ record AdminStage(
     Distribution distribution = balancing.distribution();
     NodeLoad load = volumes.load();
     SessionEnding ending = new SessionEnding(distribution, volumes.disconnects());
+    Detachments detachments = new Detachments(volumes.access(), ending::fence);
     AccessResource access =
         new AccessResource(catalog, volumes.access(), link, distribution, ending);
     ReplicaAdmission admission =
@@ -283,7 +285,8 @@ record AdminStage(
                                 .flatMap(member -> member.services().stream())
                                 .toList())),
                 quotas,
-                new VolumeDeletions(volumes.trash(), older, volumes.hosting(), volumes.access()))
+                new VolumeDeletions(
+                    volumes.trash(), older, volumes.hosting(), volumes.access(), detachments))
             .showing(all -> clones.addedTo(imports.addedTo(use.fieldsOf(all))))
             .warningOf(history::warnings);
     DisksResource disks =
@@ -304,6 +307,7 @@ record AdminStage(
                 new AttachedHosts(
                     storage.self(), volumes.targets(), cluster.peers().calls(), cluster::servers),
                 ending,
+                detachments,
                 status,
                 settings.get(ServerSettings.PORTALS_GROUP).stream().map(Object::toString).toList(),
                 link,
@@ -311,7 +315,7 @@ record AdminStage(
             imports,
             volumesResource,
             new VolumeStatusResource(
-                catalog, transitions, older, volumesResource::settledView, link),
+                catalog, transitions, older, detachments, volumesResource::settledView, link),
             new TrashResource(
                 volumes.trash(),
                 transitions,
@@ -328,6 +332,7 @@ record AdminStage(
                 parts.add(new SnapshotSizes(snapshots::usage)),
                 volumes.hosting(),
                 mounts,
+                detachments,
                 volumes.imports(),
                 link),
             new LimitsResource(catalog, qos.classes(), use, link),

@@ -12,6 +12,7 @@ import io.sandrift.server.admin.http.RequestBody;
 import io.sandrift.server.admin.http.Role;
 import io.sandrift.server.admin.http.ZooKeeperStatus;
 import io.sandrift.server.admin.query.Snapshot;
+import io.sandrift.server.admin.sessions.Detachments;
 import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
@@ -46,6 +47,7 @@ public final class SnapshotsResource implements AdminResource {
   private final SnapshotSizes sizes;
   private final ServedVolumes served;
   private final Mounts mounts;
+  private final Detachments detachments;
   private final ImportMarks imports;
   private final ZooKeeperStatus coordination;
 
@@ -56,6 +58,7 @@ public final class SnapshotsResource implements AdminResource {
       SnapshotSizes sizes,
       ServedVolumes served,
       Mounts mounts,
+      Detachments detachments,
       ImportMarks imports,
       ZooKeeperStatus coordination) {
     this.room = room;
@@ -64,6 +67,7 @@ public final class SnapshotsResource implements AdminResource {
     this.sizes = sizes;
     this.served = served;
     this.mounts = mounts;
+    this.detachments = detachments;
     this.imports = imports;
     this.coordination = coordination;
   }
@@ -209,7 +213,11 @@ public final class SnapshotsResource implements AdminResource {
     boolean keeps = exchange.parameter("keep").isEmpty() || exchange.flag("keep");
     snapshot.volume().requireLive().requireUnprotected("rolled back");
     ImportResource.requireNoRestore(snapshot.volume(), imports.read(snapshot.volume().id()));
-    if (!exchange.flag("force")) {
+    if (exchange.flag("force")) {
+      detachments.detachAll(snapshot.volume());
+    } else {
+      detachments.requireNone(
+          snapshot.volume(), "detach it first, or repeat with --force (force=true in a request)");
       mounts.requireNone(snapshot.volume());
     }
     Optional<Point> before = snapshots.rollBack(to, keeps);
