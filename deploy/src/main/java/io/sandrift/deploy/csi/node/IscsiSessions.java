@@ -52,6 +52,26 @@ final class IscsiSessions {
         .findAny();
   }
 
+  /** The name of a disk's multipath map, with or without paths. */
+  Optional<String> mapNamed(String wwid) {
+    String uuid = "mpath-3" + wwid.substring("naa.".length());
+    return host.list("/sys/class/block").stream()
+        .filter(
+            name ->
+                name.startsWith("dm-")
+                    && host.read("/sys/class/block/" + name + "/dm/uuid")
+                        .filter(uuid::equals)
+                        .isPresent())
+        .findAny()
+        .map(this::nameOfMap);
+  }
+
+  /** The seconds after which the kernel gives a broken path's commands to another path. */
+  int recoverySeconds(Session session) {
+    return Integer.parseInt(
+        host.read(SESSIONS + "session" + session.number() + "/recovery_tmo").orElse("0"));
+  }
+
   String nameOfMap(String map) {
     return host.read("/sys/class/block/" + map + "/dm/name").orElse(map);
   }

@@ -22,6 +22,7 @@ public final class OpenIscsi implements Disks {
   private static final Logger LOG = LoggerFactory.getLogger(OpenIscsi.class);
   private static final Duration LIMIT = Duration.ofSeconds(45);
   private static final int MOST_PATHS = 4;
+  private static final int LEAST_RECOVERY_SECONDS = 15;
   private static final int NO_SUCH_RECORD = 21;
 
   /** Without multipath, I/O waits for the cluster instead of failing. A fence ends the wait. */
@@ -52,6 +53,9 @@ public final class OpenIscsi implements Disks {
       throw Refusal.precondition(
           "the volume is multipath, and multipathd doesn't run on this node; start it, or use a class without multipath");
     }
+    if (of(key).isEmpty()) {
+      removeFormerMap(login);
+    }
     logIn(key, login, secret, usesMap ? MOST_PATHS : 1);
     Waiting.until(
         "the disk of " + login.target() + " to appear",
@@ -73,8 +77,15 @@ public final class OpenIscsi implements Disks {
       }
     }
     if (usesMap) {
-      of(key).forEach(session -> multipathd("add", "path", session.device()));
-      Waiting.until("multipathd to make a map of " + login.wwid(), () -> map(of(key)).isPresent());
+      Waiting.until("multipathd to make a map of " + login.wwid(), () -> addToMap(of(key)));
+    }
+    if (of(key).stream()
+        .anyMatch(session -> sessions.recoverySeconds(session) < LEAST_RECOVERY_SECONDS)) {
+      disconnect(key);
+      throw Refusal.precondition(
+          "multipathd gives up a path after less than "
+              + LEAST_RECOVERY_SECONDS
+              + " s, so a late write could land; add Sandrift's device section from docs/mounting.md to this node's /etc/multipath.conf");
     }
     return find(key)
         .orElseThrow(() -> Refusal.unavailable("the session to " + login.target() + " has ended"));
@@ -114,6 +125,8 @@ public final class OpenIscsi implements Disks {
     Optional<String> map = map(paths);
     map.ifPresent(name -> multipathd("disablequeueing", "map", name));
     paths.forEach(this::logOut);
+    // Once the sessions are gone, nothing leads to the map. It goes when its last user closes it.
+    map.ifPresent(name -> besideMultipathd("dmsetup", "remove", "--deferred", name));
   }
 
   @Override
@@ -129,10 +142,44 @@ public final class OpenIscsi implements Disks {
               multipathd("del", "map", map).require("remove the multipath map " + map);
             });
     paths.forEach(this::logOut);
-    // The first removes the node records of this iface, whatever their targets.
-    tolerant(
-        iscsiadm("-m", "node", "-I", key, "-o", "delete"), "remove the node records of " + key);
-    iscsiadm("-m", "iface", "-I", key, "-o", "delete");
+    if (iscsiadm("-m", "iface")
+        .require("list the iSCSI ifaces")
+        .lines()
+        .anyMatch(line -> line.startsWith(key + " "))) {
+      tolerant(
+          iscsiadm("-m", "node", "-I", key, "-o", "delete"), "remove the node records of " + key);
+      iscsiadm("-m", "iface", "-I", key, "-o", "delete").require("remove the iSCSI iface " + key);
+    }
+  }
+
+  /**
+   * A fenced pod may hold its map open. New paths would join that map, and let the pod write again.
+   */
+  private void removeFormerMap(Login login) {
+    sessions.mapNamed(login.wwid()).ifPresent(map -> multipathd("del", "map", map));
+    if (sessions.mapNamed(login.wwid()).isPresent()) {
+      throw Refusal.precondition(
+          "an earlier pod still holds the multipath map of "
+              + login.wwid()
+              + "; the volume is mounted when that pod is gone");
+    }
+  }
+
+  /**
+   * Returns whether all connected paths are in a map. Debian's multipathd takes only disks that it
+   * was told of.
+   */
+  private boolean addToMap(List<IscsiSessions.Session> paths) {
+    List<String> outside =
+        paths.stream()
+            .filter(path -> path.isUp() && sessions.mapOf(path.device()).isEmpty())
+            .map(IscsiSessions.Session::device)
+            .toList();
+    for (String device : outside) {
+      besideMultipathd("multipath", "-a", "/dev/" + device);
+      multipathd("add", "path", device);
+    }
+    return outside.isEmpty() && map(paths).isPresent();
   }
 
   private void logIn(String key, Login login, String secret, int paths) {
@@ -180,7 +227,8 @@ public final class OpenIscsi implements Disks {
     set.accept("node.startup", "manual");
     set.accept("node.session.initial_login_retry_max", "2");
     set.accept(
-        "node.session.timeo.replacement_timeout", login.multipath() ? "15" : RECONNECT_SECONDS);
+        "node.session.timeo.replacement_timeout",
+        login.multipath() ? Integer.toString(LEAST_RECOVERY_SECONDS) : RECONNECT_SECONDS);
     set.accept("node.conn[0].timeo.noop_out_interval", "5");
     set.accept("node.session.auth.authmethod", secret.isEmpty() ? "None" : "CHAP");
     if (!secret.isEmpty()) {
@@ -241,6 +289,10 @@ public final class OpenIscsi implements Disks {
         "iscsid",
         LIMIT,
         Stream.of(List.of("iscsiadm"), record, arguments).flatMap(List::stream).toList());
+  }
+
+  private Host.Result besideMultipathd(String... command) {
+    return host.runBeside("multipathd", LIMIT, List.of(command));
   }
 
   private Host.Result multipathd(String... arguments) {
