@@ -192,36 +192,6 @@ groups:
           description: "'sandrift snapshot schedule list' tells of which volumes, and why."
           runbook: docs/snapshots.md#schedules
 
-      - alert: SandriftBackupOverdue
-        expr: max(sandrift_backups_overdue) > 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "scheduled backups are overdue"
-          description: "'sandrift backup status' tells of which volumes, and why."
-          runbook: docs/backup.md#jobs
-
-      - alert: SandriftBackupFailed
-        expr: max(sandrift_backups_failed) > 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "a backup job has failed"
-          description: "'sandrift backup status' tells of which volumes, and why."
-          runbook: docs/backup.md#jobs
-
-      - alert: SandriftBackupVerificationFailed
-        expr: max(sandrift_backups_verification_failed) > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "backups are damaged, or can't be verified"
-          description: "'sandrift backup status' tells of which volumes, and why."
-          runbook: docs/backup.md#jobs
-
       - alert: SandriftMemoryShort
         expr: sandrift_gc_pause_ratio > 0.1 or sandrift_heap_used_bytes / (sandrift_heap_max_bytes > 0) > 0.95
         for: 10m
@@ -242,25 +212,26 @@ groups:
           description: "Mounted volumes are served, but logins, failovers and all changes wait. Start ZooKeeper, or mend the network."
           runbook: docs/operating.md#zookeeper-is-away
 
-      - alert: SandriftCertificateExpiring
-        expr: max by (job) (sandrift_alerts{alert="CertificateExpiring"}) > 0
+      # These two pass on alerts that only the servers can judge.
+      - alert: SandriftCriticalAlert
+        expr: max by (job, alert) (sandrift_alerts{alert=~"DiskMissing|DiskFull|BackupVerificationFailed"}) > 0
         for: 1m
         labels:
-          severity: warning
+          severity: critical
         annotations:
-          summary: "A certificate expires soon"
-          description: "'sandrift cluster alerts' names it."
-          runbook: docs/cluster.md#certificates
+          summary: "Sandrift has raised {{ $labels.alert }}"
+          description: "'sandrift cluster alerts' says what is wrong, and what to do."
+          runbook: docs/operating.md#troubleshooting
 
-      - alert: SandriftZooKeeperMemberDown
-        expr: max by (job) (sandrift_alerts{alert="ZooKeeperMemberDown"}) > 0
+      - alert: SandriftWarningAlert
+        expr: max by (job, alert) (sandrift_alerts{alert=~"BackupOverdue|BackupFailed|CertificateExpiring|ZooKeeperMemberDown|ServerImpaired"}) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "A ZooKeeper member is down"
-          description: "'sandrift cluster members' shows which, and how many more may fail."
-          runbook: docs/cluster.md#voters
+          summary: "Sandrift has raised {{ $labels.alert }}"
+          description: "'sandrift cluster alerts' says what is wrong, and what to do."
+          runbook: docs/operating.md#troubleshooting
 
       - alert: SandriftCatalogOutdated
         expr: max by (job) (sandrift_alerts{alert="CatalogOutdated"}) > 0

@@ -52,6 +52,7 @@ class AlertRulesIT {
   private static final List<String> COLLECTING = List.of("MemoryShort");
   private static final List<String> ROTTEN = List.of("BlocksDamaged", "ChecksumErrors");
   private static final List<String> DIFFERING = List.of("CopiesDiffered");
+  private static final List<String> BACKUPS_LOST = List.of("CriticalAlert", "WarningAlert");
   private static final List<String> SLOW = List.of("LatencyHigh", "Saturated", "Imbalanced");
   private static final List<String> HUNG = List.of("StoreStalled");
   private static final List<String> AFTER_A_HANG = List.of("FlushSlow");
@@ -122,6 +123,7 @@ class AlertRulesIT {
                     COLLECTING,
                     ROTTEN,
                     DIFFERING,
+                    BACKUPS_LOST,
                     SLOW,
                     HUNG,
                     AFTER_A_HANG,
@@ -181,6 +183,26 @@ class AlertRulesIT {
 
     awaitFiring(DIFFERING);
     run("volume delete split --yes --force");
+  }
+
+  @Test
+  @Order(2)
+  void aBackupTargetDisappears() throws Exception {
+    assertThat(prometheus.firing()).doesNotContain("CriticalAlert");
+    Path target = Files.createDirectory(directory.resolve("nas"));
+    run("backup target add nas file://" + target + " --no-encryption");
+    try (BlockDevice volume = single("saved", MIB)) {
+      volume.write(0, ByteBuffer.wrap(DATA, 0, 512));
+    }
+    run("backup create saved --to nas");
+    FaultyDisk.delete(target.resolve("data"));
+    Sandrift.runHere(cluster.liveAdmin(), 1, "backup verify nas");
+    Files.move(target, directory.resolve("unmounted"));
+
+    single("unsaved", MIB).close();
+    run("backup schedule unsaved --to nas --every 1h --keep 1");
+
+    awaitFiring(BACKUPS_LOST);
   }
 
   @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.sandrift.server.monitoring.alert.AlertType;
 import io.sandrift.server.monitoring.metrics.Metric;
 import io.sandrift.server.monitoring.metrics.ServerMetrics;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The dashboard and the alert rules ask for metrics and labels that servers really have. */
@@ -84,6 +87,16 @@ class ObservabilityTest {
           .as("headings of %s", runbook[0])
           .contains(runbook[1]);
     }
+  }
+
+  @Test
+  void theRulesPassOnOnlyAlertsThatExist() throws Exception {
+    Matcher selectors =
+        Pattern.compile("alert=~?\"([\\w|]+)\"")
+            .matcher(Files.readString(OBSERVABILITY.resolve("alerts.yaml")));
+    assertThat(selectors.results().flatMap(found -> Stream.of(found.group(1).split("\\|"))))
+        .isNotEmpty()
+        .isSubsetOf(Stream.of(AlertType.values()).map(AlertType::toString).toList());
   }
 
   private static void check(String expression) {

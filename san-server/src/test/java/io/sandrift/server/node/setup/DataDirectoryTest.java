@@ -110,7 +110,7 @@ class DataDirectoryTest {
 
   @Test
   void anIdentityOfANewerVersionIsRefused() throws Exception {
-    Files.writeString(parent.resolve("server.json"), "{\"format\":2}");
+    Files.writeString(parent.resolve("server.json"), "{\"format\":3}");
     assertThatThrownBy(() -> DataDirectory.open(parent, "")).hasMessageContaining("newer version");
   }
 }
