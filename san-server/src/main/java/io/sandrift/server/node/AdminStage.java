@@ -114,7 +114,11 @@ import java.util.function.Supplier;
  * @param address with the port that it really has
  */
 record AdminStage(
-    HostPort address, NodeStatus status, HistoryRounds history, SnapshotRoom snapshotRoom) {
+    HostPort address,
+    NodeStatus status,
+    HistoryRounds history,
+    SnapshotRoom snapshotRoom,
+    RedundancyQuery redundancies) {
 
   static AdminStage open(
       NodeSettings settings,
@@ -290,7 +294,8 @@ record AdminStage(
             .showing(all -> clones.addedTo(imports.addedTo(use.fieldsOf(all))))
             .warningOf(history::warnings);
     DisksResource disks =
-        new DisksResource(status, questions, volumes.disks().service(), distribution::isRemoved);
+        new DisksResource(
+            status, questions, volumes.disks().service(), distribution::isRemoved, older::find);
     List<AdminResource> resources =
         List.of(
             new VolumeMapResource(catalog, maps, usageQuery, link, redundancies),
@@ -410,7 +415,7 @@ record AdminStage(
         address.getAddress().isAnyLocalAddress()
             ? cluster.peers().advertised()
             : settings.get(ServerSettings.ADMIN_ADDRESS);
-    return new AdminStage(listed.withPort(server.port()), status, rounds, room);
+    return new AdminStage(listed.withPort(server.port()), status, rounds, room, redundancies);
   }
 
   private static JsonNode replaced(ServerId self, String words, Clock clock) {

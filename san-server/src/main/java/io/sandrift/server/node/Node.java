@@ -184,7 +184,7 @@ public final class Node implements AutoCloseable {
     parts.add(new MapUpgrade(ground, cluster, volumes, balancing.view().versions())).start();
     cluster.portals().server().distributeBy(distribution);
     balancing.startRepartition(settings);
-    volumes.disks().service().start();
+    volumes.disks().service().start(admin.redundancies()::copiesOf);
     parts.add(new ScheduleRounds(ground, cluster, volumes, admin.snapshotRoom(), clock)).start();
     // The first things of a stop, while everything still runs.
     AutoCloseable sessions = cluster.portals().server()::endSessions;

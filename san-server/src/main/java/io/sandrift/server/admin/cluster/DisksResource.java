@@ -34,8 +34,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** {@code /v1/disks}: the disks of all servers. Each server changes only its own. */
 public final class DisksResource implements AdminResource {
@@ -48,10 +51,20 @@ public final class DisksResource implements AdminResource {
   private final PeerQuestions peers;
   private final DiskService disks;
   private final Predicate<ServerId> isRemoved;
+  private final Supplier<Set<ServerId>> older;
 
-  /** Answers the other servers from now on. */
+  /**
+   * Answers the other servers from now on.
+   *
+   * @param older the servers of an earlier version, whether they run or not
+   */
   public DisksResource(
-      ServerStatus status, PeerQuestions peers, DiskService disks, Predicate<ServerId> isRemoved) {
+      ServerStatus status,
+      PeerQuestions peers,
+      DiskService disks,
+      Predicate<ServerId> isRemoved,
+      Supplier<Set<ServerId>> older) {
+    this.older = older;
     this.isRemoved = isRemoved;
     this.status = status;
     this.peers = peers;
@@ -145,8 +158,11 @@ public final class DisksResource implements AdminResource {
         || !paths.stream().allMatch(path -> path.startsWith("/") && path.indexOf(0) < 0)) {
       throw new Problem(422, "paths must name at least one mount point, and begin with '/'");
     }
-    List<ServerId> earlier =
-        status.members().stream().filter(member -> !isAble(member)).map(Member::id).toList();
+    Set<ServerId> earlier = new TreeSet<>(older.get());
+    status.members().stream()
+        .filter(member -> !isAble(member))
+        .map(Member::id)
+        .forEach(earlier::add);
     if (!earlier.isEmpty()) {
       throw refused("all servers must know added disks; first upgrade " + Words.listed(earlier));
     }

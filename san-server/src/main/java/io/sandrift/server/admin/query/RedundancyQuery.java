@@ -20,6 +20,7 @@ import io.sandrift.volume.partition.PackedMap;
 import io.sandrift.volume.partition.PartitionMap;
 import io.sandrift.volume.redundancy.Assessments;
 import io.sandrift.volume.redundancy.MaintenanceEffect;
+import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.redundancy.Redundancy;
 import io.sandrift.volume.redundancy.RedundancyWords;
 import io.sandrift.volume.redundancy.Report;
@@ -195,6 +196,16 @@ public final class RedundancyQuery {
   /** Opens a volume at its servers, if they can: closed copies don't say how old they are. */
   public void open(Volume volume) {
     volumes.open(volume.lineage()).exceptionally(failure -> null).join();
+  }
+
+  /** Opens a lineage, and asks the servers about its copies. Empty if it has no volume or map. */
+  public List<PartitionCopies> copiesOf(VolumeId lineage) {
+    Volume volume = mirror.volumesOf(lineage).stream().findFirst().orElse(null);
+    if (volume == null) {
+      return List.of();
+    }
+    open(volume);
+    return survey(List.of(volume)).of(volume).map(Redundancy::partitions).orElse(List.of());
   }
 
   /** Returns when the volume is so, or false when the time is over. */

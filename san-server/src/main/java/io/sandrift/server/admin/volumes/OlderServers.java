@@ -35,7 +35,7 @@ public final class OlderServers {
   }
 
   /** An absent server counts with the version that it ran last. */
-  Set<ServerId> find() {
+  public Set<ServerId> find() {
     List<Member> present = members.get();
     Set<ServerId> older = new TreeSet<>(versions.absentAndOlder(present));
     present.stream()

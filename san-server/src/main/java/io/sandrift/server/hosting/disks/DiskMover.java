@@ -15,9 +15,12 @@ import io.sandrift.volume.catalog.LineageSpec;
 import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.CopyState;
+import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.stripe.StripeLayout;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,8 +34,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,7 +59,6 @@ final class DiskMover {
   private final DiskRegistry registry;
   private final Hosting hosting;
   private final OnlineVolumes volumes;
-  private final Supplier<Set<ServerId>> servers;
   private final BooleanSupplier isStopping;
   private final RandomGenerator random = new SplittableRandom();
   private final Map<Integer, String> problems = new ConcurrentHashMap<>();
@@ -72,14 +74,12 @@ final class DiskMover {
       DiskRegistry registry,
       Hosting hosting,
       OnlineVolumes volumes,
-      Supplier<Set<ServerId>> servers,
       BooleanSupplier isStopping) {
     this.setup = setup;
     this.disks = disks;
     this.registry = registry;
     this.hosting = hosting;
     this.volumes = volumes;
-    this.servers = servers;
     this.isStopping = isStopping;
   }
 
@@ -97,7 +97,10 @@ final class DiskMover {
     restUntil.clear();
   }
 
-  void round() {
+  /**
+   * @param survey asks the servers about the copies of a lineage
+   */
+  void round(Function<VolumeId, List<PartitionCopies>> survey) {
     swept.retainAll(disks.working());
     for (DiskList.Entry entry : registry.list().disks()) {
       int number = entry.number();
@@ -115,7 +118,7 @@ final class DiskMover {
         forEach(number, id -> release(id, number, this::isOutOfSet));
       } else if (disk == null
           && now - outSince.getOrDefault(number, now) >= setup.rebuildAfter().toNanos()) {
-        forEach(number, id -> release(id, number, this::canBeRebuilt));
+        forEach(number, id -> giveUp(id, number, survey));
         rest(number);
       } else if (disk != null && entry.use() != DiskList.Use.ACTIVE) {
         forEach(number, id -> drain(id, disk));
@@ -137,11 +140,26 @@ final class DiskMover {
     return !entry.replicas().contains(setup.server());
   }
 
-  /** While the primary is away, a stale copy may be the last one. */
-  private boolean canBeRebuilt(PartitionEntry entry) {
-    return isOutOfSet(entry)
-        && servers.get().contains(entry.primary())
-        && !disks.takingCopies().isEmpty();
+  /** A stale copy may be the last one, unless the primary says that its own copy works. */
+  static boolean canBeRebuilt(ServerId self, PartitionCopies partition) {
+    PartitionEntry entry = partition.entry();
+    return !entry.inSync().contains(self)
+        && partition.isLed()
+        && partition.at(entry.primary()) == CopyState.IN_SYNC;
+  }
+
+  /** Gives up the copies on a disk that doesn't work, as far as they can be rebuilt. */
+  private void giveUp(VolumeId id, int disk, Function<VolumeId, List<PartitionCopies>> survey)
+      throws StoreException {
+    List<Integer> stale = partitionsOn(id, disk, this::isOutOfSet);
+    if (stale.isEmpty() || disks.takingCopies().isEmpty()) {
+      return;
+    }
+    Map<Integer, PartitionEntry> served =
+        survey.apply(id).stream()
+            .filter(each -> stale.contains(each.number()) && canBeRebuilt(setup.server(), each))
+            .collect(Collectors.toMap(PartitionCopies::number, PartitionCopies::entry));
+    release(id, disk, served.keySet(), served::containsValue);
   }
 
   private interface Work {
@@ -196,7 +214,15 @@ final class DiskMover {
 
   private void release(VolumeId id, int disk, Predicate<PartitionEntry> isDispensable)
       throws StoreException {
-    List<Integer> partitions = partitionsOn(id, disk, isDispensable);
+    release(id, disk, partitionsOn(id, disk, isDispensable), isDispensable);
+  }
+
+  private void release(
+      VolumeId id,
+      int disk,
+      Collection<Integer> partitions,
+      Predicate<PartitionEntry> isDispensable)
+      throws StoreException {
     if (!partitions.isEmpty()) {
       disks.find(disk).ifPresent(swept::remove);
       open(id).release(partitions, isDispensable);

@@ -14,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.partition.PartitionEntry;
 import io.sandrift.volume.partition.PartitionMap;
+import io.sandrift.volume.redundancy.PartitionCopies;
 import io.sandrift.volume.text.Words;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,8 +30,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +66,9 @@ public final class DiskService implements AutoCloseable {
   private final Worker placing = new Worker("disk-homes");
   private final Set<VolumeId> unplaced = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isMoving = new AtomicBoolean();
-  private volatile boolean isMember;
+
+  /** Null until this server is a member. */
+  private volatile @Nullable Function<VolumeId, List<PartitionCopies>> survey;
 
   /**
    * @param servers that are registered now
@@ -92,7 +97,7 @@ public final class DiskService implements AutoCloseable {
     this.watcher =
         new DiskWatcher(
             setup.root(), setup.options(), disks, registry, counters, arrivals::prepare);
-    this.mover = new DiskMover(setup, disks, registry, hosting, volumes, servers, moves::isClosed);
+    this.mover = new DiskMover(setup, disks, registry, hosting, volumes, moves::isClosed);
   }
 
   /** Opens the disks that are there. Called before any volume is opened. */
@@ -104,13 +109,17 @@ public final class DiskService implements AutoCloseable {
     }
   }
 
-  /** Begins the background work. Called once this server is a member. */
-  public void start() {
-    isMember = true;
+  /**
+   * Begins the background work. Called once this server is a member.
+   *
+   * @param survey asks the servers about the copies of a lineage; blocks
+   */
+  public void start(Function<VolumeId, List<PartitionCopies>> survey) {
+    this.survey = survey;
     if (disks.hasAdded() && !isMoving.getAndSet(true)) {
       volumes.known().watch(this::placeSoon);
       disks.onChange(() -> volumes.allHosted().forEach(volume -> placeSoon(volume.spec().id())));
-      moves.every(PAUSE, this::round);
+      moves.every(PAUSE, () -> round(survey));
     }
   }
 
@@ -162,9 +171,7 @@ public final class DiskService implements AutoCloseable {
       LOG.info("{} is added as a disk", mount);
     }
     watcher.lookNow(OPEN_LIMIT);
-    if (isMember) {
-      start();
-    }
+    Optional.ofNullable(survey).ifPresent(this::start);
   }
 
   public boolean has(String name) {
@@ -270,14 +277,14 @@ public final class DiskService implements AutoCloseable {
 
   // ---- Background work.
 
-  private void round() {
+  private void round(Function<VolumeId, List<PartitionCopies>> survey) {
     try {
       for (DiskList.Entry entry : registry.list().disks()) {
         if (entry.use() == DiskList.Use.ABANDONED && !countedOn(entry.number()).isEmpty()) {
           arrivals.withdraw(entry.number());
         }
       }
-      mover.round();
+      mover.round(survey);
       forgetEmptied();
       List.copyOf(unplaced).forEach(id -> placing.execute(() -> place(id)));
     } catch (CatalogException e) {
@@ -386,7 +393,10 @@ public final class DiskService implements AutoCloseable {
     String advice = mover.problem(number).orElse("");
     if (entry.use() == DiskList.Use.ABANDONED) {
       state = "removing";
-    } else if (disk == null || disk.state() == Disk.State.GONE) {
+    } else if (disk != null && disk.state() == Disk.State.GONE) {
+      state = "missing";
+      advice = "is " + path + " mounted? If so, restart the server";
+    } else if (disk == null) {
       state = "missing";
       advice = watcher.refusal(number).orElse("is " + path + " mounted?");
     } else if (disk.state() == Disk.State.HUNG
