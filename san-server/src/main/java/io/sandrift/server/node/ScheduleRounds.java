@@ -5,7 +5,9 @@ import io.sandrift.load.membership.ServerId;
 import io.sandrift.load.task.Rounds;
 import io.sandrift.load.task.Worker;
 import io.sandrift.server.admin.snapshots.SnapshotRoom;
+import io.sandrift.server.hosting.backup.Restores;
 import io.sandrift.server.hosting.snapshot.Snapshots;
+import io.sandrift.server.iscsi.access.ImportMarks;
 import io.sandrift.volume.lineage.SnapshotName;
 import io.sandrift.volume.schedule.ScheduleRunner;
 import io.sandrift.volume.schedule.Schedules;
@@ -28,6 +30,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
   private final Membership membership;
   private final Snapshots snapshots;
   private final SnapshotRoom room;
+  private final ImportMarks imports;
   private final ScheduleRunner runner;
   private final Schedules schedules;
   private final Worker threads = new Worker("schedules", THREADS);
@@ -39,6 +42,7 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
       SnapshotRoom room,
       Clock clock) {
     this.room = room;
+    this.imports = volumes.imports();
     this.self = storage.self();
     this.membership = cluster.membership();
     this.snapshots = volumes.snapshots();
@@ -56,7 +60,13 @@ final class ScheduleRounds implements ScheduleRunner.Actions, AutoCloseable {
 
   @Override
   public void take(SnapshotName name, String schedule) {
-    snapshots.take(List.of(name), schedule, room::require);
+    snapshots.take(
+        List.of(name),
+        schedule,
+        volume -> {
+          Restores.requireRestored(volume.name(), imports.read(volume.id()));
+          room.require(volume);
+        });
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.sandrift.server.admin.volumes.ImportResource;
 import io.sandrift.server.admin.volumes.LabelRequests;
 import io.sandrift.server.admin.volumes.LineageLookup;
 import io.sandrift.server.hosting.ServedVolumes;
+import io.sandrift.server.hosting.backup.Restores;
 import io.sandrift.server.hosting.snapshot.ChangedRanges;
 import io.sandrift.server.hosting.snapshot.Snapshots;
 import io.sandrift.server.iscsi.access.ImportMarks;
@@ -118,7 +119,14 @@ public final class SnapshotsResource implements AdminResource {
     coordination.require();
     RequestBody body = exchange.body("names", Labels.FIELD);
     List<SnapshotName> names = names(body);
-    snapshots.take(names, "", LabelRequests.given(body), room::require);
+    snapshots.take(
+        names,
+        "",
+        LabelRequests.given(body),
+        volume -> {
+          Restores.requireRestored(volume.name(), imports.read(volume.id()));
+          room.require(volume);
+        });
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     names.stream().map(this::brief).forEach(answer.putArray("snapshots")::add);
     exchange.created(ALL + "/" + names.get(0), answer);

@@ -106,6 +106,10 @@ final class CreateTask implements JobTask {
         new DiskPieces(host.disks().open(volume, snapshot, "backup/" + job.id()), volume)) {
       top = send(control, target, registration, part, volume, snapshot, pieces, threads);
     }
+    long losses = Objects.requireNonNull(current(control, part).checkpoint()).losses();
+    if (host.losses(volume) != losses) {
+      throw new CatalogException("the backup begins again, because the volume may have lost data");
+    }
     repository.requireWriter(targets.cluster());
     registration.commit(
         new Root(
@@ -113,12 +117,12 @@ final class CreateTask implements JobTask {
             volume.name().value(),
             volume.lineage().toString(),
             snapshot.number(),
-            Objects.requireNonNull(current(control, part).checkpoint()).losses(),
+            losses,
             snapshot.taken().toEpochMilli(),
             job.order().by().isEmpty(),
             snapshot.sizeBytes(),
             VolumeProperties.write(volume.spec()).put("sizeBytes", snapshot.sizeBytes()),
-            access(volume),
+            access(host.access().of(volume.id())),
             top));
     control.save(current(control, part).finished());
   }
@@ -187,7 +191,7 @@ final class CreateTask implements JobTask {
             : snapshotOf(base, volume);
     BackupJob.Checkpoint saved = part.checkpoint();
     BackupJob.Checkpoint start =
-        saved != null && (since != null || !saved.incremental())
+        saved != null && canContinue(saved, losses, since != null)
             ? saved
             : new BackupJob.Checkpoint(
                 snapshot.number(),
@@ -228,6 +232,11 @@ final class CreateTask implements JobTask {
     }
   }
 
+  /** What was read before a loss of data must not be joined with what is read after it. */
+  static boolean canContinue(BackupJob.Checkpoint saved, long losses, boolean knowsChanges) {
+    return saved.losses() == losses && (knowsChanges || !saved.incremental());
+  }
+
   /** The snapshot that a backup of this volume was made from, if it still exists. */
   private @Nullable Point snapshotOf(Root backup, Volume volume) {
     return host.snapshot(volume, JobSnapshots.name(backup.name().id()))
@@ -266,10 +275,10 @@ final class CreateTask implements JobTask {
         .isPresent();
   }
 
-  private Root.Access access(Volume volume) {
-    AccessList list = host.access().of(volume.id());
+  /** Backups have no attachments, so a volume that they fence is saved as closed. */
+  static Root.Access access(AccessList list) {
     return new Root.Access(
-        list.isOpen(),
+        list.isOpen() && list.attachments().isEmpty(),
         !list.chapUsers().isEmpty(),
         list.rules().stream()
             .map(rule -> new Root.Rule(rule.isAllowed(), rule.initiator(), rule.network()))

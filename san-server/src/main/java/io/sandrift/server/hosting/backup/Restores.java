@@ -14,6 +14,7 @@ import io.sandrift.volume.catalog.VolumeName;
 import io.sandrift.volume.catalog.VolumeProperties;
 import io.sandrift.volume.catalog.VolumeSpec;
 import io.sandrift.volume.catalog.ZooKeeperVolumeCatalog;
+import io.sandrift.volume.lineage.LineageException;
 import io.sandrift.volume.lineage.Point;
 import io.sandrift.volume.lineage.SnapshotName;
 import java.time.Duration;
@@ -74,6 +75,19 @@ public final class Restores {
     return mark.id().startsWith(RestoreTask.RESTORE_MARK)
         ? Optional.of("is being restored from a backup; finish the restore, or delete the volume")
         : Optional.empty();
+  }
+
+  /**
+   * Refuses a snapshot of a half-restored volume, whose clones would be open to hosts.
+   *
+   * @throws LineageException if the volume's mark is that of a restore
+   */
+  public static void requireRestored(VolumeName volume, Optional<ImportMark> mark) {
+    Optional<String> obstacle = mark.filter(its -> !isStandby(its)).flatMap(Restores::obstacle);
+    if (obstacle.isPresent()) {
+      throw new LineageException(
+          LineageException.Reason.REFUSED, "volume '" + volume + "' " + obstacle.get());
+    }
   }
 
   public List<Standby> standbys() {
@@ -274,11 +288,17 @@ public final class Restores {
   /** Opens a standby volume to hosts with its last complete backup, and returns its last state. */
   public Standby promote(Volume volume) {
     String id = volume.id().toString();
-    Standby.Applied complete = standby(volume).applied();
+    Standby found = standby(volume);
+    Standby.Applied complete = found.applied();
     if (complete == null || host.snapshot(volume, complete.snapshot()).isEmpty()) {
       throw BackupException.conflict(
           "standby volume '%s' has no complete backup; wait for one, or delete it and restore"
               .formatted(volume.name()));
+    }
+    if (found.isInDoubt(host.losses(volume))) {
+      throw BackupException.conflict(
+          "standby volume '%s' may have lost data; repeat once it was compared with its backup, or clone %s to use the data as they are"
+              .formatted(volume.name(), new SnapshotName(volume.name(), complete.snapshot())));
     }
     volume.requireUnprotected("promoted");
     tables.changeStandby(id, Standby::beingPromoted);

@@ -38,6 +38,11 @@ public record Standby(
         || (newest.equals(applied.taken()) && losses != applied.losses());
   }
 
+  /** Whether it may differ from its backup. A promotion that has begun must be able to end. */
+  boolean isInDoubt(long losses) {
+    return !promoting && applied != null && applied.losses() != losses;
+  }
+
   Standby having(Applied backup) {
     return promoting ? this : new Standby(volume, target, source, backup, job, false, null);
   }
