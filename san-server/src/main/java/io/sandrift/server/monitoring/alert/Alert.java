@@ -44,6 +44,12 @@ public record Alert(
     return name + "/" + server;
   }
 
+  /** The same alert, about its other volumes only. */
+  public Alert without(List<String> some) {
+    List<String> others = volumes.stream().filter(volume -> !some.contains(volume)).toList();
+    return new Alert(name, severity, server, summary, others, sinceMillis, updatedMillis);
+  }
+
   public boolean is(AlertType type) {
     return name.equals(type.toString());
   }

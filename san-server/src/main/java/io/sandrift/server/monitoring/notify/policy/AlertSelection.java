@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the open alerts with what a channel was told, so that one event makes one message. For
@@ -22,6 +23,11 @@ final class AlertSelection {
 
   /** Copies may be missing for this long after a server's return, as part of the same event. */
   static final Duration RESYNC_WAIT = Duration.ofMinutes(15);
+
+  /** Each volume in these alerts has its own cause, so they are sent again when one joins. */
+  private static final List<AlertType> TOLD_BY_VOLUME =
+      List.of(
+          AlertType.BACKUP_FAILED, AlertType.BACKUP_OVERDUE, AlertType.BACKUP_VERIFICATION_FAILED);
 
   private final Map<String, Long> lastSeenDown = new HashMap<>();
   private Map<String, Alert> open = Map.of();
@@ -52,12 +58,23 @@ final class AlertSelection {
     boolean explainsCopies = !lastSeenDown.isEmpty() || toldOfServerLately(outbox);
     return new Changes(
         open.values().stream()
-            .filter(alert -> channel.wants(alert) && !told.containsKey(alert.key()))
+            .filter(channel::wants)
+            .filter(alert -> isNews(alert, told.get(alert.key()), silences))
             .filter(alert -> alert.is(AlertType.SERVER_DOWN) || !isUnknown(alert, isAbsent))
             .filter(alert -> !(explainsCopies && alert.is(AlertType.COPIES_MISSING)))
-            .filter(alert -> !Silence.cover(silences, alert, Instant.ofEpochMilli(now)))
             .toList(),
         ended(told.values(), isAbsent));
+  }
+
+  private boolean isNews(Alert alert, @Nullable Alert told, List<Silence> silences) {
+    Instant at = Instant.ofEpochMilli(now);
+    if (told == null) {
+      return !Silence.cover(silences, alert, at);
+    }
+    Alert joined = alert.without(told.volumes());
+    return TOLD_BY_VOLUME.stream().anyMatch(alert::is)
+        && !joined.volumes().isEmpty()
+        && !Silence.cover(silences, joined, at);
   }
 
   private boolean toldOfServerLately(Outbox outbox) {

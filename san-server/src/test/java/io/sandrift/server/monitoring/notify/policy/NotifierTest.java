@@ -9,6 +9,7 @@ import static io.sandrift.server.monitoring.alert.AlertType.VOLUME_UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sandrift.server.monitoring.alert.Alert;
+import io.sandrift.server.monitoring.alert.AlertType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -346,5 +347,40 @@ class NotifierTest {
 
   private static void setZooKeeperAway(SimulatedCluster cluster, boolean isAway) {
     cluster.servers.forEach(server -> server.awaySince = isAway ? cluster.now : null);
+  }
+
+  @Test
+  void aSecondVolumesFailedBackupIsAnotherMessage() {
+    openInTurn(AlertType.BACKUP_FAILED, List.of("db"), List.of("db", "log"), List.of("log"));
+
+    assertThat(cluster.messages())
+        .containsExactly("+BackupFailed/", "+BackupFailed/", "-BackupFailed/");
+  }
+
+  @Test
+  void aSilencedVolumeJoinsABackupAlertWithoutAMessage() {
+    cluster.silences.add(new Silence("1", "", "", "log", cluster.now.plusSeconds(3600), "", ""));
+    openInTurn(AlertType.BACKUP_FAILED, List.of("db"), List.of("db", "log"));
+
+    assertThat(cluster.messages()).containsExactly("+BackupFailed/", "-BackupFailed/");
+  }
+
+  @Test
+  void moreUnreachableVolumesAreNoFurtherMessage() {
+    openInTurn(VOLUME_UNREACHABLE, List.of("db"), List.of("db", "log"));
+
+    assertThat(cluster.messages()).containsExactly("+VolumeUnreachable/", "-VolumeUnreachable/");
+  }
+
+  @SafeVarargs
+  private void openInTurn(AlertType type, List<String>... volumes) {
+    long since = cluster.now.toEpochMilli();
+    for (List<String> named : volumes) {
+      cluster.recorded.add(
+          new Alert(type.toString(), "warning", "", "trouble", named, since, since));
+      cluster.run(120);
+      cluster.end(type);
+    }
+    cluster.run(120);
   }
 }
