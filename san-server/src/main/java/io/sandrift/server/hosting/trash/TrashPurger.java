@@ -79,7 +79,7 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
   @Override
   public void removed(Volume volume) {
     if (volume.isInTrash()) {
-      space.expectFreeing();
+      space.notePurged(volume);
     }
   }
 
@@ -103,7 +103,14 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
 
   private void makeRoom() {
     Predicate<Volume> isInTheWay = space.takeRequests();
-    long excess = excessBytes();
+    // This is read first: bytes that are freed in between must not count as excess.
+    long beingFreed = space.bytesBeingFreed();
+    long stored = excessBytes();
+    long excess = stored - beingFreed;
+    if (space.isSettling() || (stored > 0 && excess <= 0)) {
+      // Writes that still find no space ask again.
+      return;
+    }
     List<Volume> chosen =
         excess > 0
             ? PurgeRules.freeing(
@@ -115,7 +122,11 @@ public final class TrashPurger implements VolumeListener, AutoCloseable {
     if (chosen.isEmpty()) {
       chosen = inTrash().stream().filter(isInTheWay).limit(batch).toList();
     }
-    chosen.forEach(volume -> trash.purge(volume, "its space is needed"));
+    for (Volume volume : chosen) {
+      if (trash.purge(volume, "its space is needed")) {
+        space.notePurgedForSpace(volume);
+      }
+    }
     batch = chosen.isEmpty() ? 1 : Math.min(2 * batch, PurgeRules.MOST_VOLUMES);
   }
 

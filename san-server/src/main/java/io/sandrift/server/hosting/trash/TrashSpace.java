@@ -7,6 +7,7 @@ import io.sandrift.volume.catalog.VolumeId;
 import io.sandrift.volume.mirror.CatalogMirror;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -21,12 +22,17 @@ public final class TrashSpace implements SpaceSource {
   /** How long the servers may take to free what was purged. */
   static final Duration FREEING_TIME = Duration.ofSeconds(10);
 
+  /** How long a purge may take to show in a store's usage. */
+  static final Duration SETTLING_TIME = Duration.ofSeconds(2);
+
   private final CatalogMirror mirror;
   private final ToLongFunction<VolumeId> storedBytes;
   private final LongSupplier nanoTime;
   private final Set<ServerId> asked = ConcurrentHashMap.newKeySet();
   private final Set<ServerId> askedForCopies = ConcurrentHashMap.newKeySet();
+  private final Map<VolumeId, Long> purgedAtNanos = new ConcurrentHashMap<>();
   private volatile long freedByNanos;
+  private volatile long settledByNanos;
 
   /**
    * @param storedBytes of a lineage, in this server's store
@@ -37,6 +43,7 @@ public final class TrashSpace implements SpaceSource {
     this.storedBytes = storedBytes;
     this.nanoTime = nanoTime;
     this.freedByNanos = nanoTime.getAsLong();
+    this.settledByNanos = freedByNanos;
   }
 
   /** Counts the lineages that are wholly in the trash. What a clone alone takes isn't known. */
@@ -96,8 +103,39 @@ public final class TrashSpace implements SpaceSource {
   }
 
   /** A volume has left the trash, or is about to, and its space will be free soon. */
-  void expectFreeing() {
+  private void expectFreeing() {
     freedByNanos = nanoTime.getAsLong() + FREEING_TIME.toNanos();
+  }
+
+  /** Notes that some server has purged a volume. */
+  void notePurged(Volume volume) {
+    purgedAtNanos.values().removeIf(this::isOverdue);
+    purgedAtNanos.put(volume.lineage(), nanoTime.getAsLong());
+    expectFreeing();
+  }
+
+  /** Notes that this server has purged a volume to make room. */
+  void notePurgedForSpace(Volume volume) {
+    notePurged(volume);
+    settledByNanos = nanoTime.getAsLong() + SETTLING_TIME.toNanos();
+  }
+
+  /** Whether it is too early to tell what the last purge for space has freed. */
+  boolean isSettling() {
+    return settledByNanos - nanoTime.getAsLong() > 0;
+  }
+
+  /** What this server still stores of the lineages that were just purged. */
+  long bytesBeingFreed() {
+    purgedAtNanos.values().removeIf(this::isOverdue);
+    return purgedAtNanos.keySet().stream()
+        .filter(lineage -> mirror.volumesOf(lineage).isEmpty())
+        .mapToLong(storedBytes)
+        .sum();
+  }
+
+  private boolean isOverdue(long purgedNanos) {
+    return nanoTime.getAsLong() - purgedNanos > FREEING_TIME.toNanos();
   }
 
   /** Tells which volumes are in the way of the writes and copies that asked since the last call. */

@@ -42,6 +42,7 @@ class TrashTest {
   private Volume db;
   private Volume clone;
   private boolean mayBeOutdated;
+  private long nanos;
 
   @BeforeEach
   void fillTheTrash() throws Exception {
@@ -55,7 +56,7 @@ class TrashTest {
     trash =
         new Trash(
             transitions, lineages, mirror, Duration.ofDays(1), this::requireCurrent, id -> {});
-    space = new TrashSpace(mirror, id -> 1, System::nanoTime);
+    space = new TrashSpace(mirror, id -> 100, () -> nanos);
     db = trash.delete(placed("db"), false, false).orElseThrow();
     placed("origin");
     SnapshotName monday = SnapshotName.parse("origin:monday");
@@ -101,10 +102,43 @@ class TrashTest {
     assertThat(trash.list()).contains(db);
   }
 
+  @Test
+  void whatIsPurgedButNotYetFreedIsNoReasonToPurgeMore() {
+    purgeOnce(950);
+    mirror.catchUp();
+    nanos += TrashSpace.SETTLING_TIME.toNanos();
+    purgeOnce(950);
+    assertThat(trash.list()).containsExactly(clone);
+
+    nanos += TrashSpace.FREEING_TIME.toNanos();
+    purgeOnce(950);
+    assertThat(trash.list()).isEmpty();
+  }
+
+  @Test
+  void aWaitingWritePurgesMoreOnlyAfterTheLastPurgeHadTimeToHelp() {
+    space.askFor(SERVERS);
+    purgeOnce();
+    mirror.catchUp();
+    space.askFor(SERVERS);
+    purgeOnce();
+    nanos += TrashSpace.SETTLING_TIME.toNanos();
+    purgeOnce();
+    assertThat(trash.list()).containsExactly(clone);
+
+    space.askFor(SERVERS);
+    purgeOnce();
+    assertThat(trash.list()).isEmpty();
+  }
+
   private void purgeOnce() {
+    purgeOnce(2);
+  }
+
+  private void purgeOnce(long allocated) {
     try (TrashPurger purger =
         new TrashPurger(
-            trash, space, mirror, () -> new StoreUsage(1000, 2, 0), () -> true, CLOCK)) {
+            trash, space, mirror, () -> new StoreUsage(1000, allocated, 0), () -> true, CLOCK)) {
       purger.round();
     }
   }

@@ -12,6 +12,8 @@ import io.sandrift.volume.cli.NameConverter;
 import io.sandrift.volume.cli.Terminal;
 import io.sandrift.volume.text.Words;
 import java.io.Console;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,6 +114,15 @@ final class VolumeDeleteCommand implements Runnable {
     } catch (CommandFailure e) {
       // An older server has no trash, and a platform's token may not see it.
       return;
+    }
+    List<String> older = new ArrayList<>();
+    trash.path("olderServers").forEach(id -> older.add(id.asText()));
+    if (!older.isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "It can't be restored: there is no trash until you upgrade or remove %s.%n",
+              Words.listed(older));
     }
     JsonNode newest = trash.path("volumes").path(0);
     if (trash.path("retentionSeconds").asLong() > 0
