@@ -101,6 +101,17 @@ final class AdminSetup {
     return server;
   }
 
+  /**
+   * @throws SetupException if the token file, the certificate or its key can't be used
+   */
+  static void checkFiles(NodeSettings settings) throws SetupException {
+    String tokenFile = settings.get(ServerSettings.ADMIN_TOKEN_FILE);
+    if (!tokenFile.isEmpty()) {
+      token(tokenFile);
+    }
+    tls(settings);
+  }
+
   private static @Nullable SSLContext tls(NodeSettings settings) throws SetupException {
     String certificate = settings.get(ServerSettings.ADMIN_TLS_CERTIFICATE);
     String key = settings.get(ServerSettings.ADMIN_TLS_KEY);

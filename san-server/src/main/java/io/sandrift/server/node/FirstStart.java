@@ -1,6 +1,7 @@
 package io.sandrift.server.node;
 
 import io.sandrift.server.node.setup.ChapFiles;
+import io.sandrift.server.node.setup.ClusterSecret;
 import io.sandrift.server.node.setup.PeerTls;
 import io.sandrift.server.node.setup.SetupException;
 import io.sandrift.server.settings.HostPort;
@@ -20,6 +21,8 @@ final class FirstStart {
    * @throws SetupException if a later stage would refuse these settings
    */
   static void check(NodeSettings settings) throws SetupException {
+    AdminSetup.checkFiles(settings);
+    ClusterSecret.checkFile(settings);
     ChapFiles.authentication(settings);
     PeerTls.security(settings, new byte[32]);
     // All are held at once, so that two settings with the same port are found too.

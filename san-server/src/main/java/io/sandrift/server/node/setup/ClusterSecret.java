@@ -35,6 +35,16 @@ public final class ClusterSecret {
     return file.isEmpty() ? inZooKeeper(zookeeper) : ofFile(Path.of(file));
   }
 
+  /**
+   * @throws SetupException if the settings name a file that can't be used
+   */
+  public static void checkFile(NodeSettings settings) throws SetupException {
+    String file = settings.get(ServerSettings.CLUSTER_SECRET_FILE);
+    if (!file.isEmpty()) {
+      ofFile(Path.of(file));
+    }
+  }
+
   private static byte[] ofFile(Path file) throws SetupException {
     PrivateFile.requirePrivate(ServerSettings.CLUSTER_SECRET_FILE.key(), file);
     try {
