@@ -180,7 +180,7 @@ final class AdaptivePolicy implements BalancingPolicy {
   public void moved(SessionMove move, boolean succeeded, Instant now) {
     if (succeeded) {
       underWay.succeeded(move.session(), now);
-      history.succeeded(move.session(), now);
+      history.succeeded(move, now);
       return;
     }
     MovesUnderWay.Failed failed = underWay.failed(move.session());
@@ -219,7 +219,7 @@ final class AdaptivePolicy implements BalancingPolicy {
       double change = underWay.change(server.server());
       ServerTrack track = tracks.get(server.server());
       if (track == null) {
-        track = new ServerTrack(rules, server, change);
+        track = new ServerTrack(rules, server, change, now);
         tracks.put(server.server(), track);
       } else {
         track.observe(server, change, mean);
@@ -254,16 +254,20 @@ final class AdaptivePolicy implements BalancingPolicy {
       String service, List<ServerTrack> servers, int room, Instant now) {
     List<SessionMove> moves = new ArrayList<>();
     Set<ServerTrack> done = new HashSet<>();
+    boolean isOnlyHot = false;
     while (moves.size() < room && !budget.isEmpty()) {
       double mean = mean(servers);
       ServerTrack from = source(servers, done, mean, now);
-      if (from == null) {
+      if (from == null || (isOnlyHot && from.temperature() != Temperature.HOT)) {
         return moves;
       }
       Found found = find(service, from, servers, mean, now);
       if (found == null) {
         done.add(from);
-        if (from.temperature() == Temperature.HOT) {
+        boolean isHot = from.temperature() == Temperature.HOT;
+        if (isHot && hasSettlingSession(from, now)) {
+          isOnlyHot = true; // It may soon need the room on the cold servers.
+        } else if (isHot) {
           from.rest(now); // No move is worthwhile, so don't search again in every window.
         }
         continue;
@@ -277,6 +281,12 @@ final class AdaptivePolicy implements BalancingPolicy {
       moves.add(move);
     }
     return moves;
+  }
+
+  private boolean hasSettlingSession(ServerTrack server, Instant now) {
+    Sample sample = server.load().sample();
+    return sample != null
+        && sample.clients().stream().anyMatch(each -> history.isSettling(each.session(), now));
   }
 
   /**
@@ -362,9 +372,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     for (SessionLoad session : sample.clients()) {
       double leaving = from.weight(session.session());
       boolean isWitness = from.needsWitnesses() && from.belief() < LAST_TWO * leaving;
-      if (isWitness
-          || leaving <= rules.leastBenefit()
-          || !mayMove(session, service, from, sample, now)) {
+      if (isWitness || leaving <= rules.leastBenefit() || !mayMove(session, service, sample)) {
         continue;
       }
       for (ServerTrack to : drawn) {
@@ -380,10 +388,8 @@ final class AdaptivePolicy implements BalancingPolicy {
     return best;
   }
 
-  private boolean mayMove(
-      SessionLoad session, String service, ServerTrack from, Sample sample, Instant now) {
+  private boolean mayMove(SessionLoad session, String service, Sample sample) {
     return session.service().equals(service)
-        && history.mayLeave(session.session(), from.isImpaired(), now)
         && !underWay.contains(session.session())
         && !session.since().plus(rules.settle()).isAfter(sample.takenAt());
   }
@@ -449,7 +455,7 @@ final class AdaptivePolicy implements BalancingPolicy {
     Sample destination = to.load().sample();
     if (source == null
         || destination == null
-        || !history.mayGo(session.session(), source.server(), destination.server(), now)
+        || !history.mayGo(session.session(), from, to, now)
         || (from.hasWaits() && destination.waits() == null && predicted(to) >= NEARLY_FULL)) {
       return null;
     }

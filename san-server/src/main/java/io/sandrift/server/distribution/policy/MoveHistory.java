@@ -8,11 +8,16 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says which moves the earlier ones rule out. A moved session stays for a while. After a move that
  * hurt, its session avoids that destination for a day, and no other session takes the same way for
  * a time that doubles with each further harm.
+ *
+ * <p>Servers often come one after another, and the first then gets too many sessions. So a session
+ * may move on early to a server that couldn't be chosen for its move. It may do so only once, and
+ * never back, so servers that come and go can't make it circle.
  */
 final class MoveHistory {
 
@@ -22,10 +27,25 @@ final class MoveHistory {
   /** A session may leave an impaired server this soon after it was moved there. */
   private static final Duration ESCAPE = Duration.ofSeconds(15);
 
+  /** A session may move on to a new server after the residence divided by this. */
+  private static final int EARLY = 8;
+
   private static final Duration AVOIDED = Duration.ofDays(1);
   private static final int MOST_DOUBLINGS = 6;
 
-  private record Stay(Instant until, Instant ifImpaired) {}
+  /**
+   * @param onward null if the session may not move on early
+   */
+  private record Stay(Instant until, Instant ifImpaired, @Nullable Onward onward) {}
+
+  private record Onward(Instant earliest, Instant decidedAt, ServerId origin) {
+
+    boolean allows(ServerTrack to, Instant now) {
+      return !now.isBefore(earliest)
+          && to.availableSince().isAfter(decidedAt)
+          && !to.load().server().equals(origin);
+    }
+  }
 
   private record Placement(String session, ServerId server) {}
 
@@ -33,7 +53,7 @@ final class MoveHistory {
 
   private record Closure(Instant until, int doublings) {}
 
-  private record Checked(Way way, MoveCheck check) {}
+  private record Checked(Way way, MoveCheck check, @Nullable Onward onward) {}
 
   private final AdaptiveRules rules;
   private final Map<String, Stay> stays = new HashMap<>();
@@ -47,21 +67,32 @@ final class MoveHistory {
 
   /** Begins to check a move that has just been decided. */
   void decided(SessionMove move, SessionLoad before, Instant now) {
+    Onward onward =
+        stay(move.session(), now) == null
+            ? new Onward(now.plus(rules.residence().dividedBy(EARLY)), now, move.from())
+            : null;
     checks.put(
         move.session(),
-        new Checked(new Way(move.from(), move.to()), new MoveCheck(before, move.to(), now)));
+        new Checked(
+            new Way(move.from(), move.to()), new MoveCheck(before, move.to(), now), onward));
   }
 
-  void succeeded(String session, Instant now) {
-    stay(session, new Stay(now.plus(rules.residence()), now.plus(ESCAPE)), now);
+  /** Takes note of a move, which may also be an administrator's. */
+  void succeeded(SessionMove move, Instant now) {
+    Checked decided = checks.get(move.session());
+    Onward onward =
+        decided != null && decided.way().equals(new Way(move.from(), move.to()))
+            ? decided.onward()
+            : null;
+    keep(move.session(), new Stay(now.plus(rules.residence()), now.plus(ESCAPE), onward), now);
   }
 
   void failed(String session, Instant now) {
     checks.remove(session);
-    stay(session, new Stay(now.plus(RETRY), now.plus(RETRY)), now);
+    keep(session, new Stay(now.plus(RETRY), now.plus(RETRY), null), now);
   }
 
-  private void stay(String session, Stay stay, Instant now) {
+  private void keep(String session, Stay stay, Instant now) {
     // Entries expire here, because a server that isn't the master never calls observe.
     stays.values().removeIf(each -> !now.isBefore(each.until()));
     stays.put(session, stay);
@@ -96,17 +127,30 @@ final class MoveHistory {
     }
   }
 
-  boolean mayLeave(String session, boolean isServerImpaired, Instant now) {
-    Stay stay = stays.get(session);
-    return stay == null
-        || !now.isBefore(stay.until())
-        || (isServerImpaired && !now.isBefore(stay.ifImpaired()));
+  /** Whether the session must stay, but may soon move on to a new server. */
+  boolean isSettling(String session, Instant now) {
+    Stay stay = stay(session, now);
+    return stay != null && stay.onward() != null && now.isBefore(stay.onward().earliest());
   }
 
-  /** Whether no move that hurt speaks against this one. */
-  boolean mayGo(String session, ServerId from, ServerId to, Instant now) {
+  /** Whether no earlier move speaks against this one. */
+  boolean mayGo(String session, ServerTrack from, ServerTrack to, Instant now) {
+    Stay stay = stay(session, now);
+    boolean mayLeave =
+        stay == null
+            || (from.isImpaired() && !now.isBefore(stay.ifImpaired()))
+            || (stay.onward() != null && stay.onward().allows(to, now));
+    return mayLeave && !hasHurt(session, from.load().server(), to.load().server(), now);
+  }
+
+  private @Nullable Stay stay(String session, Instant now) {
+    Stay stay = stays.get(session);
+    return stay != null && now.isBefore(stay.until()) ? stay : null;
+  }
+
+  private boolean hasHurt(String session, ServerId from, ServerId to, Instant now) {
     Closure closure = closed.isEmpty() ? null : closed.get(new Way(from, to));
-    return (closure == null || !now.isBefore(closure.until()))
-        && (avoided.isEmpty() || !avoided.containsKey(new Placement(session, to)));
+    return (closure != null && now.isBefore(closure.until()))
+        || (!avoided.isEmpty() && avoided.containsKey(new Placement(session, to)));
   }
 }

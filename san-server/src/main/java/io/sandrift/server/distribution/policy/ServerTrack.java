@@ -89,6 +89,7 @@ final class ServerTrack {
   private double outstanding;
   private boolean isStuck;
   private final Instant knownSince;
+  private final Instant availableSince;
   private Temperature temperature = Temperature.NORMAL;
   private int above;
   private int below;
@@ -102,7 +103,8 @@ final class ServerTrack {
    * @param first a load that has a sample
    * @param underWay the pressure that unfinished moves will add; negative for load that leaves
    */
-  ServerTrack(AdaptiveRules rules, ServerLoad first, double underWay) {
+  ServerTrack(AdaptiveRules rules, ServerLoad first, double underWay, Instant now) {
+    this.availableSince = now;
     this.rules = rules;
     this.load = first;
     this.measured = SampleWindow.of(first);
@@ -329,6 +331,11 @@ final class ServerTrack {
   /** The pressure that one outstanding command causes here; above 0. */
   double pressurePerCommand() {
     return Math.max(LEAST, pressure) / Math.max(LEAST, outstanding);
+  }
+
+  /** Since when the policy could send sessions to the server without a break. */
+  Instant availableSince() {
+    return availableSince;
   }
 
   ServerLoad load() {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -42,6 +43,9 @@ final class LinkedCluster {
 
   /** The server that serves ten times slower than its pressure says; -1 for none. */
   int deceiving = -1;
+
+  /** The servers that take no sessions. */
+  final Set<Integer> draining = new HashSet<>();
 
   final List<SessionMove> moves = new ArrayList<>();
   private final BalancingPolicy policy;
@@ -116,7 +120,14 @@ final class LinkedCluster {
       }
       loads.add(
           new ServerLoad(
-              id(server), Liveness.ALIVE, false, Set.of(), own, FORMULA.of(own), 0, now));
+              id(server),
+              Liveness.ALIVE,
+              draining.contains(server),
+              Set.of(),
+              own,
+              FORMULA.of(own),
+              0,
+              now));
     }
     view = SystemLoad.of(now, loads);
   }

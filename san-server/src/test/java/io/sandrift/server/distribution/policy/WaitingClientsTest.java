@@ -1,6 +1,8 @@
 package io.sandrift.server.distribution.policy;
 
 import static io.sandrift.server.distribution.policy.LinkedCluster.id;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -25,6 +27,52 @@ class WaitingClientsTest {
     cluster.run(660);
     assertThat(places(cluster)).containsExactly(4, 4, 4);
     assertThat(cluster.moves).hasSize(8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 4", "2, 5", "3, 10", "4, 20", "5, 60"})
+  void aServerThatComesLateGetsItsShareOfSessionsThatWereJustMoved(long seed, int lateSeconds) {
+    LinkedCluster cluster = new LinkedCluster(seed, 12, 0, 0);
+    cluster.draining.addAll(List.of(1, 2));
+    cluster.run(20);
+    cluster.draining.remove(1);
+    cluster.run(lateSeconds);
+    cluster.draining.remove(2);
+    cluster.run(40);
+    assertThat(places(cluster)).containsExactly(4, 4, 4);
+    cluster.run(600);
+    assertThat(cluster.moves).hasSizeLessThanOrEqualTo(10);
+  }
+
+  @Test
+  @Tag("S10")
+  void aSessionMovesOnEarlyOnlyOnce() {
+    LinkedCluster cluster = new LinkedCluster(1, 24, 0, 0, 0);
+    cluster.draining.addAll(List.of(2, 3));
+    cluster.run(35);
+    cluster.draining.remove(2);
+    cluster.run(40);
+    cluster.draining.remove(3);
+    cluster.run(40);
+    assertThat(
+            cluster.moves.stream().collect(groupingBy(SessionMove::session, counting())).values())
+        .contains(2L)
+        .allMatch(moves -> moves <= 2);
+  }
+
+  @Test
+  @Tag("S10")
+  void aSessionDoesNotReturnEarlyToAServerThatWasAwayForAMoment() {
+    LinkedCluster cluster = new LinkedCluster(1, 12, 0);
+    cluster.run(20);
+    cluster.draining.add(0);
+    cluster.run(2);
+    cluster.draining.clear();
+    cluster.mbits[0] = 125;
+    cluster.run(100);
+    assertThat(places(cluster)).containsExactly(6, 6);
+    cluster.run(60);
+    assertThat(cluster.sessionsAt(0)).isGreaterThan(6);
   }
 
   @ParameterizedTest
