@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
  */
 final class RunningServer implements AutoCloseable {
 
-  private static final Duration READY_WITHIN = Duration.ofSeconds(60);
+  /** A demo starts three servers, which takes minutes on an overloaded machine. */
+  private static final Duration READY_WITHIN = Duration.ofSeconds(240);
+
   private static final Pattern URL_AT_END =
       Pattern.compile("(iscsi://([0-9.]+):(\\d+)/(iqn\\.[^/ ]+)/0)\\s*$");
   private static final Pattern ADMIN = Pattern.compile("http://([0-9.]+:\\d+)");

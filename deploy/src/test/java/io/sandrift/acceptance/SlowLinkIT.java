@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests servers whose hosts wait for the link, which the kernel's pacing makes slow. */
-@Timeout(300)
+@Timeout(600)
 @EnabledOnOs(OS.LINUX)
 class SlowLinkIT {
 
