@@ -138,7 +138,17 @@ public final class AttachmentsResource implements AdminResource {
     if (!list.isOpen() && list.rules().isEmpty()) {
       return;
     }
-    for (AttachedHosts.Contact contact : hosts.survey(volume.id()).contacts()) {
+    AttachedHosts.Survey survey = hosts.survey(volume.id());
+    if (list.attachments().isEmpty() && !survey.silent().isEmpty()) {
+      throw new Problem(
+          503,
+          "hosts without an attachment may use volume '"
+              + volume.name()
+              + "' at "
+              + Words.listed(survey.silent())
+              + ", from where no answer comes; repeat, or close the volume with --disconnect");
+    }
+    for (AttachedHosts.Contact contact : survey.contacts()) {
       if (AttachmentName.idOf(contact.initiator()).isEmpty()
           && !lists.isPass(volume.id(), contact.initiator())) {
         throw new Problem(
