@@ -32,6 +32,14 @@ public interface VolumeCatalog {
   /** All volumes by name, including the {@linkplain Volume#isDeleted deleted} ones. */
   List<Volume> list();
 
+  /** The names of the volumes that are not deleted. */
+  default Set<VolumeName> names() {
+    return list().stream()
+        .filter(volume -> !volume.isDeleted())
+        .map(Volume::name)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
   /** The keys of all volumes, in one request. */
   default Set<VolumeName> keys() {
     return list().stream().map(Volume::key).collect(Collectors.toUnmodifiableSet());
