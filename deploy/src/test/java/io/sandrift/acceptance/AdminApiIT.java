@@ -337,6 +337,13 @@ class AdminApiIT {
     JsonNode document = json(cluster.server(1), "/v1/openapi.json");
     OpenApiCheck check = new OpenApiCheck(document);
     List<String> wrong = new ArrayList<>(check.examples());
+    cluster.sandrift(
+        "backup",
+        "target",
+        "add",
+        "nas",
+        "file://" + Files.createDirectory(files.resolve("nas")),
+        "--no-encryption");
     String names = "{\"names\":[\"api:described\"]}";
     wrong.addAll(exchanged(check, "post", "/v1/snapshots", "/v1/snapshots", names, 201));
     try (Initiator initiator = initiator("described");
@@ -363,6 +370,7 @@ class AdminApiIT {
                   .replace("{name}", "api")
                   .replace("{snapshot}", "api:described")
                   .replace("{service}", "standard")
+                  .replace("{target}", "nas")
                   .replace("api/recovery", "api/recovery?from=server-1")
                   .replace("{kind}", "size?text=1GiB")
                   .replace("{id}", known.getOrDefault(collection, "1"));
