@@ -1,23 +1,22 @@
 package io.sandrift.server.store;
 
 /**
- * Decides whether I/O is done on the calling thread or on a thread of its own, by how long it has
- * been taking. Pure: time comes in as numbers. Safe for all threads; a lost update costs a little
- * accuracy and nothing else.
+ * Decides from recent latencies whether I/O runs on the calling thread or in a thread pool. The
+ * class reads no clock: callers pass in durations. It is thread-safe without locks; a lost update
+ * only costs a little accuracy.
  *
  * <pre>
- *              many slow ones among 64 of a kind
- *   INLINE ─────────────────────────────────────────▶ POOLED
- *      ◀───────────────────────────────────────────────
- *       next to none among 64 of that kind, or no more of it
+ *            8 of 64 reads, or of 64 writes, are slow
+ *   INLINE ─────────────────────────────────────────────────────────▶ POOLED
+ *          ◀─────────────────────────────────────────────────────────
+ *            at most 1 of 64 is slow, or that kind of call has stopped
  * </pre>
  *
- * <p>Slow means longer than it takes when nothing has to be waited for that another thread could
- * wait for better: that one waited for a disk, and so would the next. One alone says nothing, as a
- * thread may be suspended at any point.
+ * <p>A call is slow if it takes so long that it must have waited for the disk, as the next one
+ * probably will. A single slow call proves nothing, since a thread may be descheduled at any time.
  *
- * <p>Where the system tells that a read needs the disk, only that read leaves the calling thread,
- * and its wait isn't timed.
+ * <p>Where the operating system reports that a read misses the page cache, only that read leaves
+ * the calling thread, and its wait isn't timed.
  */
 final class IoDispatcher {
 
@@ -36,7 +35,7 @@ final class IoDispatcher {
   private static final long SLOW_WRITE_NANOS = 1_000_000;
 
   /**
-   * The time that a copy may take for each byte on top of that: 1 GB/s, far below the speed of
+   * The time allowed for each byte on top of those limits. It equals 1 GB/s, far below the speed of
    * memory.
    */
   private static final long NANOS_PER_BYTE = 1;
@@ -73,7 +72,10 @@ final class IoDispatcher {
     return mayBeInline && !reads.areSlow && !writes.areSlow;
   }
 
-  /** Whether a read should ask the page cache first, which costs a tenth of a short one. */
+  /**
+   * Whether a read should first check that its data are cached. The check costs a tenth of a short
+   * read.
+   */
   boolean expectsMisses() {
     return hitsInARow < HITS_UNTIL_TRUST;
   }

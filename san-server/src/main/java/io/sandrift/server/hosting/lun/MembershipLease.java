@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How long this server may assume that it is a member, and is thus notified of every change.
+ * Tracks how long this server may assume that it is still a cluster member, and is thus notified of
+ * every change.
  *
- * <p>Once in a while ZooKeeper is asked whether the membership still stands. If it does, then it
- * had heard from this server after the question was sent, and so will not end the membership before
- * the session timeout has passed since then. Two thirds of that are the lease: the rest is for
- * clocks that differ in speed, and for what ZooKeeper's own members know of each other.
+ * <p>The server periodically asks ZooKeeper whether its membership exists. A positive answer proves
+ * that ZooKeeper heard from the server after the query was sent, so the session can't expire until
+ * one session timeout after that time. The lease lasts two thirds of the timeout. The last third
+ * allows for clock drift, and for delays among ZooKeeper's own servers.
  *
  * <pre>
  *   asked ─────── answered ─────────── lease ends ──────── membership may end, and others go on
@@ -47,10 +48,10 @@ final class MembershipLease {
   }
 
   /**
-   * ZooKeeper has confirmed a membership.
+   * Extends the lease after ZooKeeper has confirmed a membership.
    *
-   * @param askedNanos when it was asked
-   * @return whether it is another one than before
+   * @param askedNanos when the query was sent
+   * @return whether the membership differs from the previous one
    */
   boolean confirm(long membership, long askedNanos) {
     boolean isNew = membership != term.membership();
@@ -58,7 +59,7 @@ final class MembershipLease {
     return isNew;
   }
 
-  /** There is no membership now. */
+  /** Ends the lease, because the membership is gone. */
   void end() {
     term = new Term(0, nanoClock.getAsLong());
   }

@@ -26,23 +26,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's part in the agreement on one unit. All but the constructor is confined to {@code
- * units}, and so is what follows every answer; one thing is done at a time:
+ * Keeps this server in agreement with the others on one logical unit's shared SCSI state, such as
+ * its reservations. The state is stored in ZooKeeper and spread in two phases: every server first
+ * adopts it as pending, and then settles it (puts it into effect).
  *
- * <pre>
- *   change:   write the next state with compare-and-set ─▶ all take it over ─▶ all settle ─▶ answer
- *               └─ another was first: read, take over, settle; then once more
- *   refresh:  read ─▶ all take over what is there ─▶ (power was lost? write what is left) ─▶ settle
- * </pre>
+ * <ul>
+ *   <li>A change writes the next state with compare-and-set, runs both phases, and then answers. If
+ *       another server wrote first, it spreads that server's state and tries again.
+ *   <li>A refresh reads the stored state and runs both phases. If all servers were down since the
+ *       state was written, it drops the volatile parts.
+ * </ul>
  *
- * A refresh is due when this server's membership begins, when another's ends (it may have died
- * between writing and telling), and when a state stays pending for long.
+ * <p>A refresh is due when this server's membership begins, when another's ends (that server may
+ * have died between writing a state and spreading it), and when a state stays pending for long. A
+ * state that aborts tasks needs one more step before it is settled: see {@link LoginFence}.
  *
- * <p>A state that ends tasks has one more step before it is settled: see {@link LoginFence}.
+ * <p>One change or refresh runs at a time. All methods and callbacks run on {@code thread}, unless
+ * noted.
  */
 final class UnitAgreement {
 
-  /** Changes that wait; more are BUSY. */
+  /** The maximum number of queued changes; further ones are answered with BUSY. */
   static final int MAX_WAITING = 64;
 
   /** Maximum attempts at a change that conflicts with others; then the answer is BUSY. */
@@ -74,11 +78,11 @@ final class UnitAgreement {
   private boolean needsRefresh;
   private long pendingSinceNanos;
 
-  /** A queued change, and the future for its result. */
+  /** A queued change, and the listener for its result. */
   private record Waiting<R>(UnitChange<R> change, Listener<R> listener) {}
 
   /**
-   * @param limit for one change to reach everybody, or to be BUSY
+   * @param limit how long a change may take to reach all servers before it is answered with BUSY
    */
   UnitAgreement(
       VolumeId volume,

@@ -19,20 +19,21 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One attempt to have all primaries of some lineages count new points from the same moment on.
- * Blocks; throws {@link RetryableSnapshotException}.
+ * One attempt to cut snapshots of some lineages at the same instant on all their primaries. The
+ * methods block, and throw {@link RetryableSnapshotException} if the attempt fails.
  *
  * <pre>
- * LEARN     each reads the points
- * HOLD      each lets no write in, and waits for those under way
- * RELEASE   each says whether it was still holding
- * (flush)
- * CONFIRM   each is still the process that held: no power cut came before the flush
+ *   LEARN     each primary reads the new snapshot points from ZooKeeper
+ *   HOLD      each holds back new writes, and waits for those in flight
+ *   RELEASE   each admits writes again, and reports whether it was still holding them
+ *   (flush)
+ *   CONFIRM   each confirms that it hasn't restarted, so no power cut came before the flush
  * </pre>
  *
- * <p>If all were, there was a moment when all held. The maps are then read again: a takeover
- * changes its entry before it serves, so unchanged primaries prove that nobody else took writes.
- * That needs no lease and no clock.
+ * <p>If every primary was still holding writes at RELEASE, there was an instant at which all held
+ * them. The partition maps are then read again. A new primary changes its entry before it serves,
+ * so unchanged primaries prove that no other server accepted writes. This needs no lease and no
+ * clock.
  */
 final class Cut {
 

@@ -4,13 +4,13 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
-/** What comes back for a {@link Message}. */
+/** The answer to a {@link Message}. */
 public sealed interface Answer {
 
-  /** Answers without particulars. */
+  /** Answers that carry no data. */
   enum Plain implements Answer {
     DONE,
-    /** The link isn't the one that the receiver follows, or its epoch is over. */
+    /** The receiver doesn't follow this link, the epoch is outdated, or it can't do this now. */
     REFUSED,
     /** The receiver's store has failed. Version 0.2 also says so if it is full. */
     FAILED,
@@ -30,11 +30,11 @@ public sealed interface Answer {
   record Granted(long process, Map<PartitionId, LinkId> left) implements Answer {}
 
   /**
-   * To {@link Message.Open}.
+   * Answers {@link Message.Open}.
    *
-   * @param record what the disk says of the copy
-   * @param marks pieces that it has changed; all that it has, if the primary's marks don't reach
-   *     back far enough
+   * @param record the receiver's persistent replica state
+   * @param marks the pieces that the receiver has changed; also all its allocated pieces, if the
+   *     primary's marks don't reach back far enough
    */
   record Opened(long process, ReplicaRecord record, BitSet marks) implements Answer {}
 
@@ -51,14 +51,14 @@ public sealed interface Answer {
   enum Standing implements Answer {
     SURE,
     UNSURE,
-    /** A disk that knows nothing of the partition. */
+    /** The receiver has no usable record of the partition, as on a new disk. */
     NONE
   }
 
   /**
-   * To {@link Message.Settle}.
+   * Answers {@link Message.Settle}.
    *
-   * @param unfinished what the old primary has sent and perhaps not to everybody
+   * @param unfinished the ranges of the old primary's writes that may not have reached all replicas
    */
   record Settled(List<Range> unfinished) implements Answer {}
 }

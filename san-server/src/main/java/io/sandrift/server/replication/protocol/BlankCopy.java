@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Gives a member of a blank entry its first record, without which it could not lead later.
+ * Saves the first record of a replica whose entry is blank (the partition never had a primary).
+ * Without a record, the replica could not become primary later.
  *
  * <p>The entry was read after this process started, and was still blank. So this server has lost no
  * write of the partition, even if its disk is new. If another member has become primary since, this
- * one is out of the set, and the record says no more than that it was once empty.
+ * one is out of the in-sync set, and the record says only that it was once empty.
  */
 final class BlankCopy {
 

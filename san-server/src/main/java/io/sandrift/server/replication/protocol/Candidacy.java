@@ -7,21 +7,22 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Whether a replica may lead, as far as its data go. Only members of the set have all that was
- * acknowledged. One that may have lost writes leads only if no other member can have kept them:
- * each says that it is unsure itself, or has an empty disk.
+ * Decides whether a replica's data are recent enough for it to become primary. Only members of the
+ * in-sync set have all acknowledged writes. An unsure member (one that may have lost writes)
+ * qualifies only if every other member reports that it is unsure too, or has an empty disk.
  *
- * <p>A member that stays silent may never return. So after a wait the unsure copy leads anyway. It
- * has all that was flushed, and its {@link Takeover} counts the loss of the rest.
+ * <p>A member that doesn't answer may never return. So after a timeout the unsure replica becomes
+ * primary anyway. It has all flushed data, and its {@link Takeover} records the possible loss of
+ * the rest.
  */
 final class Candidacy {
 
-  /** Between two questions to the same member. */
+  /** The interval between two queries to the same member. */
   private static final long PAUSE = Duration.ofMillis(500).toNanos();
 
   /**
-   * However short the wait is, and however long this process was paused, members are asked this
-   * often. A running one can then open the volume and answer.
+   * Members are asked at least this many times, even if the timeout is short or this process was
+   * paused. That gives a running member time to open the volume and answer.
    */
   private static final int LEAST_QUESTIONS = 7;
 
@@ -46,7 +47,9 @@ final class Candidacy {
     this.askAt = replica.now();
   }
 
-  /** Asks the other members if need be; to be called again until it is true. */
+  /**
+   * Whether this replica may become primary. Asks the other members if necessary; the caller polls.
+   */
   boolean mayLead(long now) {
     PartitionEntry entry = replica.entry();
     ReplicaRecord record = replica.copy().record();
@@ -95,7 +98,7 @@ final class Candidacy {
                   && (answer == Answer.Standing.UNSURE || answer == Answer.Standing.NONE)) {
                 noBetter.add(server);
               } else if (answer == Answer.Standing.SURE) {
-                // This replica will take over once it reaches ZooKeeper.
+                // That member has all writes, and will take over once it reaches ZooKeeper.
                 waitFrom(replica.now());
               }
             });

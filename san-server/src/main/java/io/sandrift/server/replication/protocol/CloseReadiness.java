@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-/** Whether a replica may be closed; the worst comes last. */
+/** Whether a replica may be closed. The constants are ordered from best to worst. */
 public enum CloseReadiness {
   READY,
 

@@ -3,12 +3,12 @@ package io.sandrift.server.replication.protocol;
 /** The data of a read or write. Replicas pass it on and never look at it. */
 public interface Content {
 
-  /** Of a {@linkplain LocalCopy#readToCopy copy}: whether no further part follows. */
+  /** Whether this is the last part that {@link LocalCopy#readToCopy} returns for its piece. */
   default boolean isLastPart() {
     return true;
   }
 
-  /** Whether writing it frees space, and as a rule takes none. */
+  /** Whether the content is a hole: writing it frees space, and normally allocates none. */
   default boolean isEmpty() {
     return false;
   }

@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-/** Runs something when all of several steps have ended, any of which may end at once. */
+/** Runs a callback when all steps have ended. A step may end synchronously. */
 final class Countdown {
   private final Runnable then;
   private int left = 1;

@@ -2,5 +2,5 @@ package io.sandrift.server.replication.protocol;
 
 import io.sandrift.load.membership.ServerId;
 
-/** A piece in which the copy at a server differs from the copy that counts. */
+/** A piece in which a server's replica differs from the authoritative replica. */
 public record Difference(ServerId server, Range range) {}

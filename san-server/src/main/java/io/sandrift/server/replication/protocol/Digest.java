@@ -3,10 +3,8 @@ package io.sandrift.server.replication.protocol;
 import java.util.List;
 
 /**
- * Stands for data, so that two copies can be compared without sending them.
- *
- * @see LocalCopy#digestHistory
- * @see LocalCopy#digestChecksums
+ * Hashes of data, so that two replicas can be compared without sending the data. @see
+ * LocalCopy#digestHistory @see LocalCopy#digestChecksums
  */
 public record Digest(List<Long> words) {
   /** The word of a piece that has a damaged block, and so can't be compared. */

@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rules that keep an old data directory and an old catalog from counting as current. Pure.
+ * The rules that detect a data directory or a catalog that was restored from an older copy. Pure.
  *
- * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. Whichever
- * is behind was put back from a copy.
+ * <p>Each server keeps a counter on its disk and in ZooKeeper, and raises both together. The side
+ * with the lower value was restored.
  */
 public final class Freshness {
   /** The rules that servers use. */
@@ -22,7 +22,10 @@ public final class Freshness {
   /** The record of a copy of unknown age. The next join compares all its pieces. */
   public static final ReplicaRecord OLD_COPY = new ReplicaRecord(1, Long.MAX_VALUE, true);
 
-  /** A recovery adds this to epochs and counters, to get past all that absent servers may know. */
+  /**
+   * A recovery adds this to epochs and counters, so that they exceed any value that an absent
+   * server has saved.
+   */
   public static final long JUMP = 1_000_000;
 
   /** The result of comparing a server's disk with ZooKeeper. */
@@ -39,8 +42,10 @@ public final class Freshness {
   }
 
   /**
-   * @param confirmed the last value that the disk knows ZooKeeper to have taken
-   * @param sent the last value that was sent, which the disk had first
+   * Compares the counter on a server's disk with the one in ZooKeeper.
+   *
+   * @param confirmed the last value that ZooKeeper confirmed, according to the disk
+   * @param sent the last value sent to ZooKeeper; it is saved on the disk before it is sent
    */
   public Age compareCounters(long confirmed, long sent, long inZooKeeper) {
     if (inZooKeeper < confirmed && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED)) {
@@ -56,7 +61,10 @@ public final class Freshness {
     return inZooKeeper < saved && rules.has(SafetyRule.OLD_CATALOGS_ARE_REFUSED);
   }
 
-  /** The entry once a server's copy has turned out to be old; the same if it isn't in the set. */
+  /**
+   * Returns the entry with a server's outdated replica removed from the in-sync set, if it is in
+   * it.
+   */
   public PartitionEntry withoutOldCopy(PartitionEntry entry, ServerId server) {
     if (!entry.inSync().contains(server)) {
       return entry;
@@ -87,15 +95,19 @@ public final class Freshness {
   }
 
   /**
-   * Whether the newest entry that these servers have saved is the last one under which writes were
-   * acknowledged. Whoever went on from it is one of its replicas, and saved the next one first.
+   * Whether no write can have been acknowledged under an entry newer than {@code newest}, the
+   * newest that the answering servers have saved. A later primary would be one of its replicas, and
+   * would have saved the next entry before it served.
    */
   public boolean isDecided(PartitionEntry newest, Set<ServerId> answering) {
     return answering.containsAll(MissingDisk.without(newest.replicas()))
         || !rules.has(SafetyRule.RECOVERY_HEARS_ALL_REPLICAS);
   }
 
-  /** The entry in a rebuilt catalog. Other servers leave the set, unless that would empty it. */
+  /**
+   * Returns the entry for a rebuilt catalog. Servers that didn't answer leave the in-sync set,
+   * unless that would empty it.
+   */
   public PartitionEntry recovered(PartitionEntry newest, Set<ServerId> answering) {
     List<ServerId> set = newest.inSync().stream().filter(answering::contains).toList();
     PartitionEntry recovered =
@@ -106,7 +118,10 @@ public final class Freshness {
     return answering.containsAll(newest.replicas()) ? blankLike(newest, recovered) : recovered;
   }
 
-  /** The remaining members of a blank entry may have no record, and then couldn't lead. */
+  /**
+   * Keeps a blank entry blank: its remaining members may have no record, and otherwise couldn't
+   * become primary.
+   */
   private PartitionEntry blankLike(PartitionEntry before, PartitionEntry after) {
     return before.isBlank() && rules.has(SafetyRule.RECOVERIES_KEEP_ENTRIES_BLANK)
         ? after.blank()

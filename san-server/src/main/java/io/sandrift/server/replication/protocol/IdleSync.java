@@ -6,18 +6,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Syncs a volume's copies at this server once nobody writes them, and records that they are clean.
- * A clean copy loses nothing in a power cut, so it needn't wait for the others before it leads.
+ * Syncs a volume's local replicas once the volume is idle, and records that they are clean. A clean
+ * replica loses nothing in a power cut, so it can become primary without waiting for the others.
  *
- * <p>One serves all partitions of a volume: the first write after a pause waits for the disk, and
- * single partitions pause all the time.
+ * <p>One instance covers all partitions of a volume. The first write to a clean volume waits for
+ * the disk, and single partitions are idle too often to pay that each time.
  */
 public final class IdleSync {
 
-  /** The pause after which a flushed volume becomes clean. */
+  /** A flushed volume is synced and marked clean after this idle time. */
   private static final long PAUSE_IF_FLUSHED = Duration.ofSeconds(1).toNanos();
 
-  /** The same for one that its hosts don't flush. Syncing that takes real work. */
+  /**
+   * The idle time for a volume with unflushed writes. It is longer, since that sync is expensive.
+   */
   private static final long PAUSE = Duration.ofSeconds(10).toNanos();
 
   /** The volume on this server's disk. */
@@ -27,14 +29,17 @@ public final class IdleSync {
 
     boolean isClean();
 
-    /** Holds until the next {@link LocalCopy#write}, which durably undoes it before it begins. */
+    /**
+     * Marks the volume clean. The next {@link LocalCopy#write} durably removes the mark before it
+     * begins.
+     */
     void setClean();
   }
 
   private final Disk disk;
   private final List<Replica> replicas = new ArrayList<>();
 
-  /** Counts replicas that came and went, and includes the writes of those that went. */
+  /** Counts added and removed replicas, plus the writes of the removed ones. */
   private long changes;
 
   private long lastActivity;
@@ -46,7 +51,7 @@ public final class IdleSync {
     this.disk = disk;
   }
 
-  /** Whether a power cut could take something from the volume's replicas here. */
+  /** Whether a power cut could lose writes of the volume's local replicas. */
   public boolean isDirty() {
     return !replicas.isEmpty() && !disk.isClean();
   }

@@ -5,15 +5,15 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pieces that another copy still lacks, and the order in which it gets them. Pieces that free
- * space go first. A copy that runs out of space keeps its backlog: the join <em>stands</em>, and
- * tries one piece now and then.
+ * The pieces that a joining replica still lacks, and the order in which they are copied. Pieces
+ * that free space go first. If the replica runs out of space, the join stalls ({@link
+ * #isStanding}): it keeps its backlog, and retries one piece periodically.
  */
 final class JoinBacklog {
-  /** Between two attempts of a join that stands. */
+  /** The interval between two retries of a stalled join. */
   static final long RETRY = Duration.ofSeconds(2).toNanos();
 
-  /** A piece whose turn has come. */
+  /** The next piece to copy. */
   record Next(Range piece, PieceCopier.Mode mode) {}
 
   private final LocalCopy source;
@@ -37,10 +37,11 @@ final class JoinBacklog {
   }
 
   /**
-   * Begins the backlog of a replica that is out of the set.
+   * Fills the backlog of a replica that is not in the in-sync set.
    *
-   * @param written the pieces that it may have got from an earlier join; taken over
-   * @param isNew whether it has never been in sync
+   * @param written the pieces that it may have from an earlier join; this object keeps and changes
+   *     the bit set
+   * @param isNew whether the replica has never been in sync
    */
   void begin(BitSet differing, BitSet written, boolean isNew) {
     BitSet allocated = source.allocated();
@@ -81,7 +82,7 @@ final class JoinBacklog {
         range, isWorthComparing ? PieceCopier.Mode.UNLESS_EQUAL : PieceCopier.Mode.ALWAYS);
   }
 
-  /** A piece that doesn't wait for its turn, and is under way until {@link #ended}. */
+  /** Starts a piece ahead of the queue. It counts as in flight until {@link #ended}. */
   Next outOfTurn(Range piece) {
     underWay++;
     return new Next(piece, PieceCopier.Mode.ALWAYS);
@@ -111,7 +112,8 @@ final class JoinBacklog {
     isStanding = true;
     retryAt = now + RETRY;
     if (mayHoldTrimmedData) {
-      // Only a read finds the trimmed pieces of allocated units, so this is done once, and late.
+      // Only a read can find trimmed pieces inside allocated units. That is expensive, so it is
+      // done once, when space has run out.
       mayHoldTrimmedData = false;
       mayFree = (BitSet) pieces.clone();
       nextToFree = 0;

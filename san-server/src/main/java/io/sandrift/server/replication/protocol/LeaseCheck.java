@@ -6,9 +6,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases an answer once it is certain that no other server has taken over since the request
- * arrived. The proof is the leases of all members or, where clocks can't be relied on, {@link
- * LeaseRenewals} that were requested after the request.
+ * Delays an answer until it is certain that no other server has taken over since the request
+ * arrived. The proof is a valid lease from every member or, where clocks can't be relied on, a
+ * renewal ({@link LeaseRenewals}) that was requested after the request arrived.
  */
 final class LeaseCheck {
 
@@ -29,7 +29,10 @@ final class LeaseCheck {
     this.members = members;
   }
 
-  /** Until when answers may go if the members stay the same; {@code now} if none may. */
+  /**
+   * Returns until when the leases allow answers, if the members stay the same; {@code now} if they
+   * allow none.
+   */
   long sureUntil(long now) {
     long left = Leases.SERVE;
     for (SecondaryLink member : members) {
@@ -62,13 +65,15 @@ final class LeaseCheck {
   }
 
   /**
-   * @param answer run when it may go, perhaps before this returns
+   * @param answer runs when the request may be answered, perhaps before this returns
    */
   void whenSure(Runnable answer) {
     whenSure(needNextRenewal(), answer);
   }
 
-  /** The same for a request that has {@linkplain #askFromNow asked} earlier. */
+  /**
+   * Like {@link #whenSure(Runnable)}, for a request that has called {@link #askFromNow} earlier.
+   */
   void whenSure(long renewal, Runnable answer) {
     if (isSure(renewal)) {
       answer.run();

@@ -38,7 +38,7 @@ final class LeaseRenewals {
   private boolean isWell = true;
 
   /**
-   * @param replicas all of this server; maintained by the caller
+   * @param replicas all replicas of this server; maintained by the caller
    */
   LeaseRenewals(
       ServerId self,
@@ -52,7 +52,7 @@ final class LeaseRenewals {
     this.renewAt = environment.now();
   }
 
-  /** Renewals from this number on are still to be asked for. */
+  /** Returns the number that the next renewal will get. */
   long next() {
     return next;
   }
@@ -62,7 +62,7 @@ final class LeaseRenewals {
   }
 
   /**
-   * @param isWell false while the store hangs: then nobody is asked
+   * @param isWell false while the store hangs; no leases are requested then
    */
   void tick(boolean isWell) {
     this.isWell = isWell;
@@ -76,7 +76,10 @@ final class LeaseRenewals {
     }
   }
 
-  /** So that an answer visits only the replicas that its sender shares, not all. */
+  /**
+   * Groups the replicas by peer, so that a peer's answer is passed only to the replicas that it
+   * shares.
+   */
   private Map<ServerId, List<Replica>> byPeer() {
     Map<ServerId, List<Replica>> shared = new TreeMap<>();
     for (Replica replica : replicas.values()) {
@@ -89,7 +92,10 @@ final class LeaseRenewals {
     return shared;
   }
 
-  /** Asks servers that are new to this one now: a short join ends before the next renewal. */
+  /**
+   * Requests leases from new peers at once, since a short join ends before the next periodic
+   * renewal.
+   */
   void meet(PartitionEntry entry) {
     for (ServerId server : entry.replicas()) {
       if (isWell && !server.equals(self) && asked.add(server)) {

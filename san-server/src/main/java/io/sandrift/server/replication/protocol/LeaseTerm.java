@@ -8,7 +8,7 @@ final class LeaseTerm {
 
   private long until;
 
-  /** Of a lease: the highest number among the {@link LeaseRenewals} that were granted. */
+  /** For a lease, the highest renewal number ({@link LeaseRenewals}) that was granted. */
   private long renewal;
 
   /**

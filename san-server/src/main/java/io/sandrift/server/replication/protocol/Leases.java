@@ -8,15 +8,17 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 
 /**
- * What this server has been granted by others, and has promised them. One lease with each server
- * covers all partitions that this one leads and the other one follows.
+ * The leases that this server holds as a primary, and the promises not to take over that it has
+ * given as a secondary. One lease for each peer covers all partitions where this server is primary
+ * and the peer is secondary.
  *
  * <pre>
  *   primary     asks ├──────── may serve ────────┤  1.0 s
  *   secondary      answers ├──────── takes nothing over ────────┤  1.5 s
  * </pre>
  *
- * So the promise outlasts the lease as long as no clock is more than half as fast again as another.
+ * <p>The promise outlasts the lease as long as no clock runs more than 1.5 times as fast as
+ * another.
  */
 final class Leases {
 
@@ -29,30 +31,34 @@ final class Leases {
   private final Map<ServerRun, LeaseTerm> granted = new HashMap<>();
   private final Map<ServerRun, LeaseTerm> promised = new HashMap<>();
 
-  /** The links that this server has left, kept until their primary knows that. */
+  /**
+   * The links that this server has left as a secondary, kept until their primary confirms that it
+   * knows.
+   */
   private final Map<ServerId, Map<PartitionId, LinkId>> left = new HashMap<>();
 
-  /** The links that each other server has left, by its last answer. */
+  /** The links that each secondary has left, according to its last answer. */
   private final Map<ServerId, Map<PartitionId, LinkId>> heard = new HashMap<>();
 
   /**
-   * @param process this run of the server
+   * @param process identifies this process of the server
    */
   Leases(long process, SafetyRule.Book rules) {
     this.process = process;
     this.rules = rules;
   }
 
-  /** How a primary asks for a lease, or for more of it. */
+  /** Builds a primary's request for a new or renewed lease. */
   Message.AskLease ask(ServerId server) {
     return new Message.AskLease(process, heard.getOrDefault(server, Map.of()));
   }
 
-  /** A secondary promises; the promise begins with this answer. */
+  /** Grants a lease as a secondary. The promise not to take over runs from now. */
   Answer.Granted answer(ServerId primary, Message.AskLease ask, long now) {
     Map<PartitionId, LinkId> toTell = left.computeIfAbsent(primary, by -> new HashMap<>());
     ask.heard().forEach(toTell::remove);
-    // Kept after it expires, for replicas that let others take over first.
+    // An expired promise is kept for a while: replicas later in the takeover order count their
+    // delay from its end.
     promised.values().removeIf(term -> !term.holds(now - PROMISE));
     promised
         .computeIfAbsent(new ServerRun(primary, ask.process()), by -> new LeaseTerm(now))
@@ -62,9 +68,9 @@ final class Leases {
   }
 
   /**
-   * The primary's lease begins when it asked.
+   * Records a granted lease. It runs from the time of the request, not of the answer.
    *
-   * @param renewal the number that {@link LeaseRenewals} gave it
+   * @param renewal the number that {@link LeaseRenewals} gave the request
    * @param askedAt on this server's clock
    */
   void granted(ServerId secondary, Answer.Granted answer, long renewal, long askedAt) {
@@ -74,7 +80,10 @@ final class Leases {
     heard.put(secondary, answer.left());
   }
 
-  /** The lease that a run of a secondary grants; renewed for as long as that run goes on. */
+  /**
+   * Returns the lease from one process of a secondary. Renewals extend the same object while that
+   * process lives.
+   */
   LeaseTerm from(ServerRun secondary, long now) {
     if (!granted.containsKey(secondary)) {
       granted
@@ -86,7 +95,9 @@ final class Leases {
     return granted.computeIfAbsent(secondary, by -> new LeaseTerm(now));
   }
 
-  /** Until when a run of a primary counts on this server; in the past if it doesn't. */
+  /**
+   * Returns when the promise to a primary's process ends; {@code now} or earlier if there is none.
+   */
   long promisedTo(ServerRun primary, long now) {
     LeaseTerm term = promised.get(primary);
     return term == null ? now : term.until();

@@ -11,7 +11,7 @@ import java.util.Comparator;
  */
 public record LinkId(long since, long number) implements Comparable<LinkId> {
 
-  /** Older than any. */
+  /** Sorts before every real link. */
   static final LinkId NONE = new LinkId(0, 0);
 
   @Override

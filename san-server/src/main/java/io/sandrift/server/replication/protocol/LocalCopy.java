@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one partition in this server's store, their marks, and what its disk says of the
- * replica. What is handed in is called when the operation has ended, perhaps before the call
- * returns, on the thread that drives the replica.
+ * One partition in this server's store: its data, its marks (the resync bitmap), and its {@link
+ * ReplicaRecord}. A callback runs when its operation has ended, perhaps before the call returns, on
+ * the thread that drives the replica.
  */
 public interface LocalCopy {
 
@@ -17,7 +17,7 @@ public interface LocalCopy {
   enum Written {
     DONE,
     FULL,
-    /** Too much waits for the disk. */
+    /** Too many requests are waiting for the disk. */
     BUSY,
     FAILED
   }
@@ -28,16 +28,16 @@ public interface LocalCopy {
   void read(Range range, View view, Consumer<@Nullable Content> then);
 
   /**
-   * Reads a part of all that is kept of a {@link #piece}, its snapshots included. A copy that has
-   * written all parts is equal there.
+   * Reads the next part of a {@link #piece} for a resync, snapshots included. A replica that has
+   * written all parts has an identical piece.
    *
-   * @param after the part before; null for the first
-   * @param then gets null if it can't be read
+   * @param after the previous part; null for the first
+   * @param then gets null if the part can't be read
    */
   void readToCopy(Range piece, @Nullable Content after, Consumer<@Nullable Content> then);
 
   /**
-   * Reads what isn't damaged of a range, in the view of that number.
+   * Reads the undamaged sectors of a range, in the given view.
    *
    * @param then gets null if the store has failed, or the view isn't known yet
    */
@@ -51,8 +51,8 @@ public interface LocalCopy {
   void digestHistory(Range piece, Consumer<@Nullable Digest> then);
 
   /**
-   * Digests the checksums of what views show of a range, in one word for each piece. Equal data
-   * give equal words, however they are stored.
+   * Digests the checksums of a range as the given views see it, into one word for each piece. Equal
+   * data give equal words, however they are stored.
    *
    * @param then gets null if the store has failed, or a view isn't known
    */
@@ -61,7 +61,7 @@ public interface LocalCopy {
   /** The numbers of all views: the volume, its snapshots and its clones. */
   List<Long> views();
 
-  /** Whether a sync makes durable all that can be read. Not so after one has failed. */
+  /** Whether a sync makes all readable data durable. This is false after a failed sync. */
   boolean isCacheTrusted();
 
   /** Whether the store has no space for another unit. */
@@ -74,14 +74,14 @@ public interface LocalCopy {
   void write(Range range, Content content, Consumer<Written> then);
 
   /**
-   * Makes durable what was written.
+   * Makes completed writes durable.
    *
-   * @param then gets false if that failed; then all later ones fail until the process starts again,
-   *     unless it only lacked space
+   * @param then gets false if the sync failed. All later syncs then fail until the process
+   *     restarts, unless the cause was lack of space.
    */
   void sync(Consumer<Boolean> then);
 
-  /** The pieces that may hold anything but zeros; the caller's to change. */
+  /** Returns the pieces that may hold nonzero data. The caller may change the result. */
   BitSet allocated();
 
   /** The number of the piece that holds a byte. */
@@ -96,15 +96,15 @@ public interface LocalCopy {
   /** The pieces that were changed since the marks were last cleared. */
   BitSet marks();
 
-  /** From now on writes mark a second set of marks. */
+  /** Starts a second bitmap of marks for all later writes. */
   void turnMarks();
 
   /** Drops the marks from before {@link #turnMarks}. */
   void dropMarks();
 
-  /** As last saved. */
+  /** Returns the record that was saved last. */
   ReplicaRecord record();
 
-  /** Durable when {@code then} is run. */
+  /** Saves the record, and runs {@code then} once it is durable. */
   void save(ReplicaRecord record, Runnable then);
 }

@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clears the marks once in a while, when all replicas are in sync: new writes mark a second bitmap,
- * earlier ones end, all copies become durable, and the first bitmap is dropped. Done by the primary
- * alone.
+ * Periodically clears the marks (the resync bitmap) while all replicas are in sync. The primary
+ * drives the steps: new writes switch to a second bitmap, earlier writes complete, all replicas
+ * sync, and the first bitmap is dropped.
  *
- * <p>With the sync each server raises its counter. So a disk that goes back is either recognised by
- * its counter, or lacks only writes that the other copies still have marked.
+ * <p>With the sync, each server raises its counter (see {@link Freshness}). So a disk that is
+ * restored from an older copy is either recognised by its counter, or lacks only writes that the
+ * other replicas still have marked.
  */
 final class MarkClearing {
   /** The answer to a sync from a copy that is durable, but whose server can't raise its counter. */
@@ -30,7 +31,10 @@ final class MarkClearing {
   private long earlier;
   private long next;
 
-  /** The number of the next write when this clearing began, and when the last whole one did. */
+  /**
+   * The next write's number at the start of this clearing, and at the start of the last completed
+   * one.
+   */
   private long begunAt;
 
   private long clearedAt;
@@ -48,7 +52,7 @@ final class MarkClearing {
     return step != null;
   }
 
-  /** Has the next tick begin a clearing. */
+  /** Makes the next tick begin a clearing. */
   void hasten() {
     next = replica.now();
     clearedAt = 0;
@@ -82,7 +86,10 @@ final class MarkClearing {
     replica.copy().clear(newStep, epoch, this::doneHere);
   }
 
-  /** On a volume that nobody flushes, this is where a failed sync shows. */
+  /**
+   * Drops a member whose step failed. On a volume that nobody flushes, only this detects a failed
+   * sync.
+   */
   private void answered(SecondaryLink member, Answer answer) {
     if (answer != Answer.Plain.DONE && answer != KEEP_MARKS) {
       primaryRole.lost(member);

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Message {
 
   /**
-   * Asks for a lease on all partitions that the sender leads and the other one follows.
+   * Asks for a lease on all partitions where the sender is primary and the receiver is secondary.
    *
-   * @param process tells this process of the sender from others
-   * @param heard the links that an earlier answer named as left, and that the sender has given up
+   * @param process distinguishes this process of the sender from its others
+   * @param heard the links that an earlier answer reported as left, and that the sender has given
+   *     up
    */
   record AskLease(long process, Map<PartitionId, LinkId> heard) implements Message {}
 
@@ -22,7 +23,8 @@ public sealed interface Message {
   }
 
   /**
-   * A primary opens a link: the receiver shuts older ones, ends what they brought, and follows.
+   * A primary opens a link. The receiver leaves older links, waits for their writes to complete,
+   * and follows the new one.
    *
    * @param cleared the epoch that the primary's marks reach back to
    */
@@ -36,9 +38,11 @@ public sealed interface Message {
       implements OfPartition {}
 
   /**
-   * @param number counts the leader's writes
-   * @param finished all writes with smaller numbers have ended everywhere
-   * @param id of a request that may be carried out only once
+   * Replicates a write.
+   *
+   * @param number the primary's sequence number for the write
+   * @param finished all writes with smaller numbers have ended on all replicas
+   * @param id identifies a request that must be executed at most once
    */
   record Write(
       PartitionId partition,
@@ -50,7 +54,7 @@ public sealed interface Message {
       @Nullable RequestId id)
       implements OfPartition {}
 
-  /** The receiver's copy is whole: it makes it durable, and records that it was in sync. */
+  /** Ends a resync: the receiver syncs its replica, and records that it is in sync. */
   record Complete(PartitionId partition, LinkId link, PartitionEntry entry, RequestIds.Known ids)
       implements OfPartition {}
 
@@ -58,8 +62,8 @@ public sealed interface Message {
   record Confirm(PartitionId partition, LinkId link) implements OfPartition {}
 
   /**
-   * The primary holds the range, and asks what the receiver can read of it in the view of that
-   * number.
+   * Asks for the sectors of a range that the receiver can still read in a view. The primary has
+   * locked the range.
    */
   record AskSalvage(PartitionId partition, LinkId link, Range range, long view)
       implements OfPartition {}
@@ -67,17 +71,19 @@ public sealed interface Message {
   /** The sender has found damage in its replica, and asks the primary to repair the range. */
   record AskMending(PartitionId partition, Range range, long view) implements OfPartition {}
 
-  /** The primary holds the piece, and asks for the receiver's {@link LocalCopy#digestHistory}. */
+  /** Asks for the receiver's {@link LocalCopy#digestHistory}. The primary has locked the piece. */
   record AskHistoryDigest(PartitionId partition, LinkId link, Range piece) implements OfPartition {}
 
-  /** The primary holds the range, and asks for the receiver's {@link LocalCopy#digestChecksums}. */
+  /**
+   * Asks for the receiver's {@link LocalCopy#digestChecksums}. The primary has locked the range.
+   */
   record AskChecksumDigest(PartitionId partition, LinkId link, Range range, List<Long> views)
       implements OfPartition {}
 
   /** The sender scrubs its copy, and asks the primary to compare a range in all copies. */
   record AskComparison(PartitionId partition, Range range) implements OfPartition {}
 
-  /** The marks are cleared, one step after the other. */
+  /** Asks for one step of {@link MarkClearing}. */
   record Clear(PartitionId partition, LinkId link, Step step, long epoch) implements OfPartition {
 
     public enum Step {
@@ -88,9 +94,10 @@ public sealed interface Message {
   }
 
   /**
-   * The sender leads no longer, and the receiver needn't wait for its promise to end.
+   * The sender has stopped being primary, so the receiver may take over without waiting for its
+   * promise to expire.
    *
-   * @param isWhole whether the sender's copy is equal to the receiver's, so that it stays in the
+   * @param isWhole whether the sender's replica equals the receiver's, and so stays in the in-sync
    *     set
    */
   record Release(PartitionId partition, LinkId link, PartitionEntry entry, boolean isWhole)
@@ -103,8 +110,8 @@ public sealed interface Message {
   record AskStanding(PartitionId partition, PartitionEntry entry) implements OfPartition {}
 
   /**
-   * The sender wants to take over: the receiver leaves the old primary, and says what is
-   * unfinished.
+   * The sender wants to take over. The receiver leaves the old primary, and reports its unfinished
+   * writes.
    */
   record Settle(PartitionId partition, PartitionEntry entry) implements OfPartition {}
 }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one piece of another copy equal to the primary's, and holds its range meanwhile. */
+/** Copies one piece from the primary to another replica, and locks its range meanwhile. */
 final class PieceCopier {
   /** When the piece is sent. */
   enum Mode {
     ALWAYS,
     /** The other copy may have it from a join that was interrupted. */
     UNLESS_EQUAL,
-    /** Only if that takes no space there. */
+    /** The piece is sent only if it is empty, and so needs no space at the receiver. */
     IF_EMPTY
   }
 
@@ -57,7 +57,7 @@ final class PieceCopier {
     return pieces;
   }
 
-  /** Copies pieces to members of the set. Each member then has them, or is lost. */
+  /** Copies pieces to in-sync members. Afterwards each member has them, or is marked as lost. */
   void copyAll(Map<SecondaryLink, List<Range>> pieces, Runnable then) {
     Countdown left = new Countdown(then);
     pieces.forEach(
@@ -87,7 +87,7 @@ final class PieceCopier {
         });
   }
 
-  /** One piece on its way. */
+  /** The transfer of one piece. */
   private final class Transfer {
     private final SecondaryLink member;
     private final Range piece;
@@ -141,14 +141,15 @@ final class PieceCopier {
 
     private void hasRead(@Nullable Content content) {
       if (content == null && member.isCounted && !member.isLost) {
-        // This copy has failed, and the other one has all that was acknowledged.
+        // The primary's replica has failed, and the member has all acknowledged writes.
         primaryRole.stepDown();
         then.ended(Result.FAILED, null);
       } else if (content == null || member.isClosed()) {
         member.hasFailed = true;
         fail();
       } else if (member.isCounted && !content.isLastPart()) {
-        // Between two parts its snapshots may be wrong, and a member of the set may take over.
+        // Between two parts the member's snapshots may be inconsistent, and an in-sync member could
+        // take over at that moment. So it must leave the set first.
         fail();
       } else if (mode == Mode.IF_EMPTY && !content.isEmpty() && content.isLastPart()) {
         // A piece of several parts is sent to its end, since its first part has pinned its layers.

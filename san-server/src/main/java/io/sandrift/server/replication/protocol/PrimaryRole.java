@@ -15,15 +15,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A partition's primary, from its takeover until it is replaced or gives the lead away. */
+/**
+ * A replica's role as the partition's primary, from its takeover until it is replaced or hands
+ * over.
+ */
 public final class PrimaryRole {
 
-  /** More requests at a time are answered with BUSY. */
+  /** Requests in flight beyond this number are answered with BUSY. */
   static final int MAX_UNDER_WAY = 4096;
 
-  /** Works out what COMPARE AND WRITE or OR puts in place of what is there. */
+  /** Computes the data that COMPARE AND WRITE or an OR write stores, from the existing data. */
   public interface Change {
-    /** Returns null if what is there isn't what was expected. */
+    /** Returns the new data, or null on a miscompare. */
     @Nullable Content of(Content there);
 
     /** The data that {@link #of} has accepted, valid until the change ends; null if unknown. */
@@ -42,7 +45,7 @@ public final class PrimaryRole {
     }
   }
 
-  /** A request that has come in and isn't answered. */
+  /** An admitted request that has not been answered yet. */
   private final class Request {
     private final Reply reply;
     private boolean isFlush;
@@ -75,17 +78,17 @@ public final class PrimaryRole {
   private final MarkClearing clearing;
   private List<Runnable> flushes = new ArrayList<>();
 
-  /** The last epoch by which a server came into the set. */
+  /** The last epoch at which a server was added to the in-sync set. */
   private long grownAt;
 
   private boolean isOver;
   private @Nullable ServerId successor;
 
-  /** Until when reads may be answered without asking; for the threads that read. */
+  /** Until when the leases allow reads to be answered. Reading threads access it. */
   private volatile long sureUntil;
 
   /**
-   * @param settled the other members of the set, each with what may differ there
+   * @param settled the other in-sync members, each with the ranges in which it may differ
    * @param isResumed see {@link Replica#resume}
    */
   PrimaryRole(Replica replica, Map<ServerId, List<Range>> settled, boolean isResumed) {
@@ -103,7 +106,9 @@ public final class PrimaryRole {
         (server, unfinished) -> joining.begin(membership.open(server, true), unfinished));
   }
 
-  /** The epoch at which this server began to lead; requests by older entries are refused. */
+  /**
+   * The epoch at which this server became primary. Requests routed by an older epoch are refused.
+   */
   long since() {
     return since;
   }
@@ -198,7 +203,9 @@ public final class PrimaryRole {
     }
   }
 
-  /** The local copy can't be read: another member leads, if there is one. */
+  /**
+   * Handles a failed read of the local replica: another member becomes primary, if there is one.
+   */
   public void readFailed(Reply reply) {
     Request request = admit(since, reply);
     if (request != null) {
@@ -206,7 +213,7 @@ public final class PrimaryRole {
     }
   }
 
-  /** Has {@link #mayAnswer} go by the members and leases as they are now. */
+  /** Updates the deadline that {@link #mayAnswer} checks, from the current members and leases. */
   void publishLease() {
     long now = replica.now();
     sureUntil = isOver ? now : leaseCheck.sureUntil(now);
@@ -238,10 +245,10 @@ public final class PrimaryRole {
   }
 
   /**
-   * Carried out once, however often it is sent with the same id.
+   * Executes a read-modify-write at most once, however often it is sent with the same id.
    *
-   * @param first the epoch by which it was sent for the first time
-   * @param id null if it may be carried out twice
+   * @param first the epoch at which it was first sent
+   * @param id null if it may be executed twice
    */
   public void change(
       long epoch, long first, Range range, Change change, @Nullable RequestId id, Reply reply) {
@@ -305,8 +312,8 @@ public final class PrimaryRole {
     if (content != null) {
       Content expected = change.expected();
       if (id != null && expected != null && new Refusal(request, hold).refuses(false)) {
-        // A write with an id can't be refused for lack of space. Writing the present data again
-        // can, and takes the space for it.
+        // A write with an id can't be rolled back if a replica is full. So rewrite the existing
+        // data first: that write may be refused, and it allocates the space.
         write(request, hold, expected, null, () -> write(request, hold, content, id));
       } else {
         write(request, hold, content, id);
@@ -352,7 +359,7 @@ public final class PrimaryRole {
       return;
     }
     Refusal refusal = new Refusal(request, hold);
-    // A member would remember an id as carried out, so such a write can't be taken back.
+    // A member records the id as executed, so a write with an id can't be rolled back.
     writes.write(
         hold.range,
         content,
@@ -372,7 +379,10 @@ public final class PrimaryRole {
         });
   }
 
-  /** Fails a write that lacks space if the set can't spare a copy, or would gain nothing by it. */
+  /**
+   * Refuses a write that lacks space if too few replicas would remain without the full one, or if
+   * only the primary would remain and it is full too.
+   */
   private final class Refusal implements ReplicatedWrites.WhenFull {
     private final Request request;
     private final RangeLocks.Hold hold;
@@ -416,7 +426,10 @@ public final class PrimaryRole {
     };
   }
 
-  /** The members' answers to the write are as good as a confirmation, where there are no leases. */
+  /**
+   * Acknowledges a write. Without leases, the members' answers to it already prove that this server
+   * is still primary.
+   */
   private void acknowledge(Request request) {
     if (replica.hasLeases()) {
       leaseCheck.whenSure(() -> request.end(RequestOutcome.DONE));
@@ -425,7 +438,10 @@ public final class PrimaryRole {
     }
   }
 
-  /** Makes all acknowledged writes durable here; the sender asks the other members, too. */
+  /**
+   * Makes all acknowledged writes durable on this replica. The sender flushes the other members
+   * itself.
+   */
   void flush(long epoch, Reply reply) {
     Request request = admit(epoch, reply);
     if (request != null) {
@@ -434,7 +450,10 @@ public final class PrimaryRole {
     }
   }
 
-  /** A join that completes from here on ends with a sync of its own, which covers this flush. */
+  /**
+   * Syncs the local replica. A join that completes later ends with its own sync, which covers this
+   * flush.
+   */
   private void flush(Request request, long epoch) {
     if (epoch < grownAt) {
       request.end(RequestOutcome.MOVED);
@@ -469,16 +488,19 @@ public final class PrimaryRole {
     return new Request(reply);
   }
 
-  /** Only a primary that is alone tells of its failure; stepping down answers MOVED. */
+  /**
+   * Steps down, which answers the request with MOVED. Only a primary without other members reports
+   * the failure itself.
+   */
   private void fail(Request request, RequestOutcome outcome) {
     stepDown();
     request.end(outcome);
   }
 
   /**
-   * This server's own copy has failed, or is full. Other members may have what it lacks, so it
-   * can't go on with them: one of them leads, or this server anew, and alone. Without other members
-   * it stays.
+   * Gives up the primary role because the local replica has failed or is full. Other members may
+   * have writes that it lacks, so it can't continue with them: one of them takes over, or this
+   * server takes over again alone. A primary without other members keeps its role.
    */
   void stepDown() {
     if (isOver) {
@@ -493,14 +515,17 @@ public final class PrimaryRole {
     }
   }
 
-  /** Gives the lead to another member, once all that is under way has ended; false if none can. */
+  /**
+   * Hands the primary role to another member once the writes in flight have ended. Returns false if
+   * no member can take it.
+   */
   boolean handOver() {
     successor = next();
     becomeQuiet();
     return successor != null || isOver;
   }
 
-  /** Gives the lead to that member, if it is in sync. */
+  /** Hands the primary role to the given member, if it is in sync. */
   public void handOver(ServerId to) {
     if (mayLead(to)) {
       successor = to;
@@ -515,7 +540,7 @@ public final class PrimaryRole {
     }
   }
 
-  /** How many pieces each joining replica still lacks, unless its join stands. */
+  /** How many pieces each joining replica still lacks. Stalled joins are left out. */
   public Map<ServerId, Integer> piecesToCopy() {
     Map<ServerId, Integer> pieces = new HashMap<>();
     for (SecondaryLink member : membership.members()) {
@@ -528,7 +553,7 @@ public final class PrimaryRole {
     return pieces;
   }
 
-  /** The replicas whose joins stand, because their servers have no space. */
+  /** The servers whose joins have stalled for lack of space. */
   public Set<ServerId> withoutSpace() {
     return membership.members().stream()
         .filter(member -> member.backlog.isStanding())
@@ -563,8 +588,9 @@ public final class PrimaryRole {
   }
 
   /**
-   * Flushes aren't waited for: they may take long, and are repeated at the successor. A change of
-   * the entry is, as it would make the successor's fail.
+   * Completes a pending handover once nothing is in flight. It doesn't wait for flushes, which may
+   * take long and are repeated at the successor. It does wait for a change of the entry, which
+   * would make the successor's compare-and-set fail.
    */
   private void becomeQuiet() {
     if (successor != null
@@ -609,13 +635,13 @@ public final class PrimaryRole {
     changed();
   }
 
-  /** A replica has become whole. */
+  /** Called when a replica has finished its resync. */
   void completed() {
     membership.change();
     changed();
   }
 
-  /** A link is shut. */
+  /** Called when a link has been closed. */
   void closed(SecondaryLink member) {
     if (!isOver) {
       writes.closed(member);
@@ -623,7 +649,7 @@ public final class PrimaryRole {
     }
   }
 
-  /** Leases or members have changed: what waits for them looks again. */
+  /** Rechecks the waiting requests after a change of leases or members. */
   void changed() {
     if (isOver) {
       return;

@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Compares a range in all copies of the set by their checksums, while the primary holds it, and
- * repairs the pieces that differ. The primary's copy counts, since hosts have been reading it,
- * unless two secondaries agree against it. Used once.
+ * Compares a range in all in-sync replicas by their checksums, while the primary has it locked, and
+ * repairs the pieces that differ. The primary's replica is authoritative, since hosts have been
+ * reading it, unless two secondaries agree against it. Used once.
  */
 final class RangeComparison {
   private final Replica replica;
@@ -151,7 +151,10 @@ final class RangeComparison {
     return Objects.requireNonNull(digests.get(member.server)).words().get(piece);
   }
 
-  /** The marks have a join repair whichever copy leaves the set meanwhile. */
+  /**
+   * Marks the differing pieces first, so that a resync repairs any replica that leaves the set
+   * meanwhile.
+   */
   private void repair(List<Difference> differences, Map<SecondaryLink, List<Range>> repairs) {
     differences.forEach(difference -> replica.store().mark(difference.range()));
     Answer compared = new Answer.Compared(differences);

@@ -32,9 +32,9 @@ final class RangeLocks {
   private boolean isTelling;
 
   /**
-   * Takes a range.
+   * Locks a range.
    *
-   * @param then run once it is taken, perhaps before this returns; gets what to release
+   * @param then gets the lock once it is granted, perhaps before this returns
    */
   void take(Range range, Consumer<Hold> then) {
     Hold hold = new Hold(range, then);

@@ -21,8 +21,8 @@ final class RangeRepair {
   private RequestOutcome outcome = RequestOutcome.DONE;
 
   /**
-   * @param reply DONE if reading again is worth it, FAILED if no copy has all of it, BUSY if one
-   *     couldn't be asked
+   * @param reply gets DONE if the read should be retried, FAILED if some sector is lost in all
+   *     replicas, BUSY if a replica couldn't be asked
    */
   RangeRepair(
       Replica replica,
@@ -59,8 +59,9 @@ final class RangeRepair {
               if (own == null) {
                 reply.end(
                     RequestOutcome
-                        .DONE); // not damaged data but a failing store: the next read will report
-                // it
+                        .DONE); // The store is failing, which is not data damage. The next read
+                                // will report
+                // it.
               } else {
                 gather(part, own, List.copyOf(primaryRole.membership().members()).iterator(), true);
               }

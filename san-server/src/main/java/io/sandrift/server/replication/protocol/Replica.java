@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's copy of one partition, and its part in the set.
+ * This server's replica of one partition, and its role in the replica set.
  *
  * <pre>
  *            link accepted              promise over, in the set
@@ -34,7 +34,10 @@ public final class Replica {
     LEADING
   }
 
-  /** Time for the other members to open the volume, or for a takeover. */
+  /**
+   * How long a newly opened replica allows for the other members to open the volume, or for a
+   * takeover.
+   */
   private static final long STARTING = Duration.ofSeconds(5).toNanos();
 
   private final long openedAt;
@@ -51,13 +54,16 @@ public final class Replica {
   private final RequestIds ids = new RequestIds();
   private PartitionEntry entry;
 
-  /** The newest entry that is being saved, or was. */
+  /** The epoch of the newest entry that is saved, or being saved. */
   private long savingEpoch;
 
   /** Until when this server has promised not to take over, whomever it follows now. */
   private long promisedUntil;
 
-  /** Whether the ids match the copy: this process was whole under the primary that it replaces. */
+  /**
+   * Whether the request ids match the data. They do if this process was in sync under the primary
+   * that it replaces.
+   */
   private boolean knowsIds;
 
   private @Nullable Takeover takeover;
@@ -114,8 +120,9 @@ public final class Replica {
   }
 
   /**
-   * The entry's primary begins at once: if its compare-and-set succeeds, nobody has led before, and
-   * no lease exists. The other members give it a head start.
+   * Elects the first primary of a new partition. The entry's primary begins at once: if its
+   * compare-and-set succeeds, there was no primary before, so no lease exists. The other members
+   * give it a head start.
    */
   private void leadFirst(BlankCopy blank, long now) {
     if (!blank.isRecorded()) {
@@ -129,7 +136,10 @@ public final class Replica {
     }
   }
 
-  /** Secondaries try in the order of the set: two at once couldn't settle, and one would be out. */
+  /**
+   * Returns this replica's takeover delay. Secondaries try in the order of the in-sync set: two
+   * that tried at once would refuse each other, and one would drop out of the set.
+   */
   private long headStartOfOthers() {
     return Math.max(0, entry.inSync().indexOf(self()) - 1) * Takeover.SETTLING;
   }
@@ -140,7 +150,7 @@ public final class Replica {
         || (following != null && host.leases().promisedTo(following.primary, now) - now > 0);
   }
 
-  /** An entry was read, or another server has told it. */
+  /** Handles an entry that was read from ZooKeeper, or received from another server. */
   public void learn(PartitionEntry newer) {
     if (!mustSaveFirst(newer)) {
       adopt(newer);
@@ -191,7 +201,7 @@ public final class Replica {
   /**
    * Begins to take over.
    *
-   * @param released the old primary, if it has given the lead away in order
+   * @param released the old primary, if it has handed over cleanly
    */
   void takeOver(@Nullable ServerId released, String reason) {
     List<Range> unfinished = secondary.unfinished();
@@ -203,9 +213,10 @@ public final class Replica {
   }
 
   /**
-   * Leads again at once and with the same set, if this server is the primary and its copy has no
-   * marks. No promise is in the way: if the compare-and-set succeeds, nobody else has led since.
-   * Unmarked copies are equal; a member that turns out to have marks is taken out, and joins again.
+   * Becomes primary again at once with the same in-sync set, if the entry names this server as
+   * primary and its replica has no marks. It needn't wait for a promise to expire: if the
+   * compare-and-set succeeds, no other server has been primary since. Replicas without marks are
+   * equal; a member that turns out to have marks is removed, and joins again.
    */
   public void resume() {
     if (mayFollow()
@@ -227,7 +238,7 @@ public final class Replica {
   }
 
   public CloseReadiness readiness() {
-    // A new replica would not know of a failed sync, and could record the copy as sure.
+    // A reopened replica would not know of a failed sync, and could record that it has all writes.
     if (copy.hasFailed() || takeover != null || (primaryRole != null && !primaryRole.isIdle())) {
       return CloseReadiness.BUSY;
     }
@@ -243,7 +254,8 @@ public final class Replica {
     if (canBeCleared) {
       return CloseReadiness.MARKED;
     }
-    // Closed with marks, the set would shrink to one copy at the next opening.
+    // If the replica were closed with marks, the in-sync set would shrink to one at the next
+    // opening.
     return entry.inSync().size() > 1 && isSureMember() ? CloseReadiness.BUSY : CloseReadiness.READY;
   }
 
@@ -269,14 +281,18 @@ public final class Replica {
     }
   }
 
-  /** ZooKeeper names this server: what the old primary had brought ends, then it opens. */
+  /**
+   * Continues a takeover that ZooKeeper has accepted: waits for the old primary's writes to
+   * complete, and then starts serving.
+   */
   private void prepare(Takeover mine) {
     secondary.reigns(entry.epoch());
     copy.whenQuiet(step(mine, () -> recordLead(mine)));
   }
 
   /**
-   * Only an unsure copy waits for its disk: to others a lost record costs a longer join at worst.
+   * Records that the new primary is in sync. Only an unsure replica waits until the record is
+   * durable; for the others, a lost record at worst means a longer resync.
    */
   private void recordLead(Takeover mine) {
     Runnable open =
@@ -286,7 +302,8 @@ public final class Replica {
                 around()
                     .fence(partition, step(mine, () -> lead(mine.settled(), mine.isResumed()))));
     if (copy.record().isUnsure()) {
-      // The entry counts the loss, so it is saved before the record forgets it.
+      // The entry records the possible loss of writes, so it is saved before the record's unsure
+      // flag is cleared.
       around().saveEntry(partition, step(mine, () -> copy.inSync(entry.epoch(), 0, open)));
     } else {
       copy.inSync(entry.epoch(), 0, () -> {});
@@ -324,15 +341,18 @@ public final class Replica {
     }
   }
 
-  /** Gives the lead to another member, once all that is under way has ended; false if none can. */
+  /**
+   * Hands the primary role to another member once the writes in flight have ended. Returns false if
+   * no member can take it.
+   */
   public boolean handOver() {
     return primaryRole != null && primaryRole.handOver();
   }
 
   /**
-   * Takes no part any more.
+   * Closes the replica.
    *
-   * @param quiet run once nothing is being written
+   * @param quiet runs once no write is in flight
    */
   void close(Runnable quiet) {
     isClosed = true;
@@ -351,7 +371,7 @@ public final class Replica {
   }
 
   void follow(ServerId primary) {
-    // Until the primary asks for its first lease.
+    // This promise covers the time until the primary asks for its first lease.
     promise();
     become(Role.FOLLOWING, "accepts a link of " + primary);
   }
@@ -360,7 +380,7 @@ public final class Replica {
     secondary.leave(reason);
   }
 
-  /** A link is shut; what was promised to its primary still holds. */
+  /** Called when this secondary has left a link. The promise to its primary stays in force. */
   void left(FollowedPrimary old, String reason) {
     long until = host.leases().promisedTo(old.primary, now());
     if (until - promisedUntil > 0) {
@@ -379,7 +399,7 @@ public final class Replica {
     around().changed(partition, role, entry.epoch(), reason);
   }
 
-  /** Another server says something. */
+  /** Handles a message from another server. */
   void handle(ServerId from, Message.OfPartition message, Consumer<Answer> reply) {
     if (message instanceof Message.AskComparison comparison && primaryRole != null) {
       primaryRole.compare(comparison.range(), reply);
@@ -432,7 +452,7 @@ public final class Replica {
     }
   }
 
-  /** Makes durable what was acknowledged; every member of the set is asked. */
+  /** Makes acknowledged writes durable on this replica. The sender asks every in-sync member. */
   public void flush(long epoch, Reply reply) {
     if (primaryRole != null) {
       primaryRole.flush(epoch, reply);
@@ -441,15 +461,21 @@ public final class Replica {
     }
   }
 
-  /** The primary's side, for requests; null if this server doesn't lead. On any thread. */
+  /**
+   * Returns the primary role, which serves requests; null if this server isn't primary. On any
+   * thread.
+   */
   public @Nullable PrimaryRole leading() {
     return primaryRole;
   }
 
-  /** Answers a member that asks whether this copy has everything, by the entry of that epoch. */
+  /**
+   * Answers a member that asks whether this replica has all acknowledged writes as of the given
+   * epoch.
+   */
   void tellStanding(long epoch, Consumer<Answer> reply) {
     if (blankCopy != null && entry.isBlank() && epoch == entry.epoch()) {
-      promise(); // so that this member doesn't compete with the one that asks
+      promise(); // The promise keeps this member from competing with the one that asks.
       blankCopy.answer(reply);
     } else {
       reply.accept(candidacy.standing(epoch));

@@ -16,9 +16,10 @@ public interface ReplicaEnvironment {
   long now();
 
   /**
-   * Sends a message; it may arrive late, or after later ones, or not at all.
+   * Sends a message. It may arrive late, out of order, or not at all.
    *
-   * @param then gets LOST once that is known; while it isn't, nothing
+   * @param then gets the answer, or LOST once the connection is known to be broken; it isn't called
+   *     until then
    */
   void send(ServerId server, Message message, Consumer<Answer> then);
 
@@ -27,7 +28,7 @@ public interface ReplicaEnvironment {
     return true;
   }
 
-  /** Runs something once the requests that have arrived together were all handed in. */
+  /** Runs a task after all requests of the current batch have been submitted. */
   default void afterBatch(Runnable then) {
     then.run();
   }
@@ -35,8 +36,8 @@ public interface ReplicaEnvironment {
   /**
    * Replaces an entry if it still has the epoch of {@code from}.
    *
-   * @param then gets the entry as it was read after that, or nothing if ZooKeeper can't be asked;
-   *     the change may be made then, even later
+   * @param then gets the entry as read afterwards, or nothing if ZooKeeper is unreachable. In that
+   *     case the change may have been made, or may still be made later.
    */
   void change(
       PartitionId partition,
@@ -45,10 +46,10 @@ public interface ReplicaEnvironment {
       Consumer<Optional<PartitionEntry>> then);
 
   /**
-   * Shuts out the logins that have ended or were replaced: the former primary may have been the
-   * only one to know.
+   * Fences the logins that have ended or were replaced, since only the former primary may have
+   * known of them.
    *
-   * @param then run once that is done; it waits for ZooKeeper
+   * @param then runs once that is done, which needs ZooKeeper
    */
   void fence(PartitionId partition, Runnable then);
 
@@ -69,14 +70,14 @@ public interface ReplicaEnvironment {
   void raiseCounter(Consumer<Boolean> then);
 
   /**
-   * Has a piece of a join copied when its turn has come.
+   * Queues the copying of one piece of a resync.
    *
-   * @param inSync how many copies the partition has; the fewest go first
-   * @param copy calls what it gets once, at its end, with what it has sent, or null
+   * @param inSync how many in-sync replicas the partition has; partitions with the fewest go first
+   * @param copy copies the piece, and then calls its argument once, with the content sent or null
    */
   void inTurn(
       PartitionId partition, ServerId to, int inSync, Consumer<Consumer<@Nullable Content>> copy);
 
-  /** A replica has another role. */
+  /** Reports that a replica's role has changed. */
   void changed(PartitionId partition, Replica.Role role, long epoch, String reason);
 }

@@ -3,15 +3,15 @@ package io.sandrift.server.replication.protocol;
 import io.sandrift.load.membership.ServerId;
 
 /**
- * What all replicas of one run of a server share.
+ * The state that all replicas in one server process share.
  *
  * @param self this server
- * @param process tells this run from others
+ * @param process distinguishes this process from the server's others
  * @param hasLeases whether clocks can be relied on; otherwise members are asked for each batch
  * @param clearEvery how often marks are cleared, in nanoseconds
- * @param startedAt when this run began
- * @param unsureWait how long an unsure copy waits for silent members, in nanoseconds
- * @param rules all of them, except in a simulation
+ * @param startedAt when this process started
+ * @param unsureWait how long an unsure replica waits for silent members, in nanoseconds
+ * @param rules the safety rules in force: all, except in a simulation
  */
 record ReplicaHost(
     ServerId self,

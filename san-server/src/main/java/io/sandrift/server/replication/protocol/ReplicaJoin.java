@@ -7,19 +7,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings another copy to the primary's: from the moment its link is accepted it gets every write,
- * and besides the pieces that differ, each while its range is held. A copy without space keeps its
- * link, and gets only what frees space until it has some again.
+ * Resyncs another replica from the primary. Once the replica has accepted its link, it gets every
+ * new write, and the pieces that differ, each under a range lock. A replica that runs out of space
+ * keeps its link, and gets only writes that free space until it has space again.
  */
 final class ReplicaJoin {
 
-  /** Pieces of one member that are under way at a time. */
+  /** The maximum number of pieces in flight to one member. */
   static final int AT_ONCE = 8;
 
-  /** For a copy to end what it had under way, and to become durable. */
+  /** The timeout for a joining replica to complete its earlier writes, and for its final sync. */
   static final long PATIENCE = Duration.ofSeconds(10).toNanos();
 
-  /** For a member that has to open the volume before it answers. */
+  /** The timeout for a member that must open the volume before it answers. */
   private static final long PATIENCE_WITH_RESUMING = Duration.ofSeconds(3).toNanos();
 
   private final Replica replica;
@@ -45,7 +45,7 @@ final class ReplicaJoin {
   }
 
   /**
-   * @param unfinished what may differ, if the member is in the set already
+   * @param unfinished the ranges that may differ, if the member is in the in-sync set already
    */
   void begin(SecondaryLink member, List<Range> unfinished) {
     long patienceWithMembers = isResumed ? PATIENCE_WITH_RESUMING : SecondaryLink.PATIENCE;
@@ -91,7 +91,7 @@ final class ReplicaJoin {
               ? (BitSet) opened.marks().clone()
               : new BitSet(),
           opened.record().isNone());
-      // Writes that were sent before the link was there, and land here later.
+      // These writes began before the link was open, and reach the primary's replica later.
       ranges.taken().forEach(member.backlog::add);
     }
     goOn(member);
@@ -109,7 +109,7 @@ final class ReplicaJoin {
     return pieces;
   }
 
-  /** Has a join that stands try again. */
+  /** Retries stalled joins. */
   void tick() {
     for (SecondaryLink member : List.copyOf(primaryRole.membership().members())) {
       if (member.backlog.isStanding()) {
@@ -125,7 +125,7 @@ final class ReplicaJoin {
         break;
       }
       if (member.isCounted) {
-        // Clients wait for these.
+        // Client requests wait for these pieces, so they bypass the resync queue.
         copy(member, next, sent -> {});
       } else {
         replica
@@ -146,18 +146,18 @@ final class ReplicaJoin {
         complete(member);
       } else if (!member.isSyncing) {
         member.isSyncing = true;
-        // What this copy has from its time as the only one has no marks, so it must not go back.
-        // If that fails, the join is needed all the more.
+        // Data that the primary wrote as the only replica have no marks, so it syncs them lest it
+        // lose them later. If the sync fails, the join continues: it is needed all the more.
         replica.copy().sync(isDone -> sync(member));
       }
     }
   }
 
   /**
-   * Takes back a write that a joining member has, and for which the primary had no space. If the
-   * join began anew each time, a full server could never be emptied.
+   * Rolls back a write that reached a joining member, but for which the primary had no space. If
+   * each such write restarted the join, a full server could never be drained.
    *
-   * @return false if it is too late for that
+   * @return false if the join is past its copying step
    */
   boolean takeBack(SecondaryLink member, Range written) {
     if (member.step != SecondaryLink.Step.COPYING) {
@@ -182,7 +182,10 @@ final class ReplicaJoin {
         });
   }
 
-  /** The long flush, during which others needn't wait; the short one comes with the completion. */
+  /**
+   * Runs the long sync at the end of a join, while requests continue. The short one in {@link
+   * #complete} then has little left to write.
+   */
   private void sync(SecondaryLink member) {
     if (member.isClosed()) {
       return;

@@ -23,14 +23,17 @@ public record ReplicaRecord(long member, long cleared, boolean isUnsure) {
     return member == 0;
   }
 
-  /** Whether marks that were cleared at this epoch name all that this copy has missed. */
+  /**
+   * Whether another replica's marks, last cleared at the given epoch, cover all writes that this
+   * one has missed.
+   */
   boolean isCoveredBy(long othersCleared) {
     return !isNone() && othersCleared <= member;
   }
 
   /**
-   * @param sourceCleared of the copy that this one was made equal to: its marks reach back no
-   *     further
+   * @param sourceCleared the epoch at which the resync's source last cleared its marks; this
+   *     replica's marks reach back no further
    */
   ReplicaRecord inSync(long epoch, long sourceCleared) {
     return new ReplicaRecord(Math.max(member, epoch), Math.max(cleared, sourceCleared), false);

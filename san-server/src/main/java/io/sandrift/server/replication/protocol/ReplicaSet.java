@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaSet {
 
-  /** Between two attempts to change the entry. */
+  /** The pause between two attempts to change the entry. */
   private static final long PAUSE = Duration.ofMillis(100).toNanos();
 
-  /** Between the end of a link and the next one. */
+  /** The pause between closing a link and opening the next to the same server. */
   private static final long REST = Duration.ofMillis(500).toNanos();
 
-  /** The same after a store was full, or has failed. */
+  /** The pause before the next link if the member's store was full, or has failed. */
   private static final long REST_AFTER_FAILURE = Duration.ofSeconds(5).toNanos();
 
-  /** For how long the lease of a member may be over before it counts as lost. */
+  /** A member counts as lost once its lease has been expired for this long. */
   private static final long GRACE = Duration.ofMillis(250).toNanos();
 
   private final Replica replica;
@@ -47,7 +47,7 @@ final class ReplicaSet {
   private boolean isChanging;
   private long changeFrom;
 
-  /** The entry with other replicas that is asked for; void once another change has come first. */
+  /** The requested entry with a new placement. It is ignored once another change has come first. */
   private @Nullable PartitionEntry placed;
 
   ReplicaSet(Replica replica, PrimaryRole primaryRole) {
@@ -56,7 +56,7 @@ final class ReplicaSet {
     this.changeFrom = replica.now();
   }
 
-  /** All that the primary has a link to, or wants one; follows what happens. */
+  /** Returns a live view of the primary's links, including those still being opened. */
   Collection<SecondaryLink> members() {
     return members.values();
   }
@@ -65,7 +65,10 @@ final class ReplicaSet {
     return members.get(server);
   }
 
-  /** Whether a replica has become whole, and may be in the set already or soon. */
+  /**
+   * Whether a replica has finished copying, and is about to be added to the in-sync set or may be
+   * in it already.
+   */
   boolean isGrowing() {
     for (SecondaryLink member : members.values()) {
       if (member.step.compareTo(SecondaryLink.Step.COPYING) > 0
@@ -88,7 +91,7 @@ final class ReplicaSet {
             .allMatch(member -> !member.isLost && member.step == SecondaryLink.Step.COMPLETE);
   }
 
-  /** A member of the set, or one that wants to join, gets a new link. */
+  /** Creates a link to an in-sync member, or to a replica that is to join. */
   SecondaryLink open(ServerId server, boolean isCounted) {
     SecondaryLink member =
         new SecondaryLink(server, new LinkId(primaryRole.since(), ++links), isCounted, replica);
@@ -96,7 +99,7 @@ final class ReplicaSet {
     return member;
   }
 
-  /** The other server is silent, refuses, or has failed. */
+  /** Drops a member that has timed out, refused a message, or failed. */
   void lost(SecondaryLink member) {
     if (member.isClosed()) {
       return;
@@ -109,7 +112,10 @@ final class ReplicaSet {
     change();
   }
 
-  /** A run of the other server has answered: links that another run had accepted are gone. */
+  /**
+   * Notes which process of a server has answered. A link that another of its processes accepted is
+   * lost.
+   */
   void heard(ServerId server, long process) {
     SecondaryLink member = members.get(server);
     if (member != null
@@ -154,13 +160,13 @@ final class ReplicaSet {
     return member.withoutLeaseSince != 0 && now - member.withoutLeaseSince > GRACE;
   }
 
-  /** Other servers are to hold the partition. */
+  /** Requests that these servers hold the partition. */
   void place(List<ServerId> servers) {
     placed = replica.entry().placedAt(servers);
     change();
   }
 
-  /** Brings the entry nearer to what is the case. */
+  /** Writes the next pending change of the entry: a removal, an addition, or a new placement. */
   void change() {
     if (isChanging || primaryRole.isOver() || replica.now() - changeFrom < 0) {
       return;
@@ -197,7 +203,8 @@ final class ReplicaSet {
       }
     }
     if (!gone.isEmpty()) {
-      // Also if it isn't in this entry: an addition that was sent may still be made of it.
+      // Raise the epoch even if the member isn't in this entry: an addition that was sent earlier
+      // could otherwise still succeed.
       return entry.without(gone);
     }
     SecondaryLink.Step whole =

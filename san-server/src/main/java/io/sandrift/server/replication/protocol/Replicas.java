@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All replicas of one run of a server, and the leases that they share. Whoever drives it calls
- * {@link #tick} several times a second, and hands in what other servers send, one call at a time.
+ * All replicas in one server process, and the leases that they share. The caller calls {@link
+ * #tick} several times a second, and passes in messages from other servers, one call at a time.
  */
 public final class Replicas {
 
@@ -22,7 +22,7 @@ public final class Replicas {
   private final Map<Replica, IdleSync> syncOf = new HashMap<>();
   private final Set<IdleSync> syncs = new LinkedHashSet<>();
 
-  /** Replicas that go by all rules, and clear their marks once a minute. */
+  /** Creates replicas that follow all safety rules, and clear their marks once a minute. */
   public Replicas(
       ServerId self,
       long process,
@@ -70,7 +70,7 @@ public final class Replicas {
   }
 
   /**
-   * Takes up a partition that has a replica here.
+   * Adds the local replica of a partition.
    *
    * @param entry as read after this process has started
    * @param sync shared by the partitions that one sync makes durable
@@ -85,9 +85,9 @@ public final class Replicas {
   }
 
   /**
-   * Gives a replica up.
+   * Closes and removes a replica.
    *
-   * @param quiet run once nothing is being written to its copy
+   * @param quiet runs once no write to it is in flight
    */
   public void remove(Replica replica, Runnable quiet) {
     replicas.remove(replica.partition(), replica);
@@ -106,16 +106,19 @@ public final class Replicas {
     return replicas.size();
   }
 
-  /** Gives the lead away wherever another member can have it; returns those replicas. */
+  /**
+   * Starts a handover of every primary role that another member can take, and returns those
+   * replicas.
+   */
   public List<Replica> handOverAll() {
     return replicas.values().stream().filter(Replica::handOver).toList();
   }
 
   /**
-   * Time has gone on.
+   * Runs the periodic work.
    *
-   * @param isWell whether this server's store answers reads and writes within a second; otherwise
-   *     it neither asks for leases nor grants any, and the others go on without it
+   * @param isWell whether this server's store answers reads and writes within a second. If not, the
+   *     server neither requests nor grants leases, and the others continue without it.
    */
   public void tick(boolean isWell) {
     host.renewals().tick(isWell);
@@ -141,7 +144,7 @@ public final class Replicas {
     host.renewals().meet(entry);
   }
 
-  /** Another server says something. */
+  /** Handles a message from another server. */
   public void handle(ServerId from, Message message, Consumer<Answer> reply) {
     if (message instanceof Message.AskLease ask) {
       reply.accept(

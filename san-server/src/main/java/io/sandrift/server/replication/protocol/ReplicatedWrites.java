@@ -10,13 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary's writes that are under way: first to all members, and when all have answered, to its
- * own copy. So no read at the primary can show a write that may yet vanish.
+ * The primary's writes in flight. Each goes to all members first, and to the primary's own replica
+ * when all have answered. So no read at the primary returns a write that a failover could still
+ * lose.
  */
 final class ReplicatedWrites {
   /** Decides about a write for which a member of the set has no space. */
   interface WhenFull {
-    /** That copy leaves the set. */
+    /** The full replica leaves the in-sync set, and the write continues. */
     WhenFull DROP_THE_COPY =
         new WhenFull() {
           @Override
@@ -37,7 +38,7 @@ final class ReplicatedWrites {
      */
     boolean refuses(boolean isFullHere);
 
-    /** Makes the range of a refused write at these members what it is at the primary. */
+    /** Rolls back a refused write at these members, by copying its range from the primary. */
     void takeBack(List<SecondaryLink> members, Runnable then);
   }
 
@@ -110,7 +111,10 @@ final class ReplicatedWrites {
       }
     }
 
-    /** The write stays unfinished meanwhile, so that a takeover would settle its range. */
+    /**
+     * Rolls back a refused write. It counts as unfinished meanwhile, so that a takeover would
+     * resync its range.
+     */
     private void takeBack() {
       if (isTakingBack) {
         return;
@@ -147,7 +151,7 @@ final class ReplicatedWrites {
   private final Collection<SecondaryLink> members;
   private final Consumer<SecondaryLink> lost;
 
-  /** By number. */
+  /** Ordered by write number. */
   private final Queue<UnderWay> underWay = new ArrayDeque<>(2);
 
   private long next = 1;
@@ -164,9 +168,9 @@ final class ReplicatedWrites {
   }
 
   /**
-   * Writes everywhere; the range is taken.
+   * Writes to all replicas. The caller has locked the range.
    *
-   * @param then gets what became of it here, once it is everywhere
+   * @param then gets the result of the local write, once all replicas have answered
    */
   void write(
       Range range, Content content, @Nullable RequestId id, Consumer<LocalCopy.Written> then) {
@@ -207,13 +211,13 @@ final class ReplicatedWrites {
     write.goOn();
   }
 
-  /** A piece for a member that joins; its range is taken. */
+  /** Builds the message that copies a piece to a member. The caller has locked the range. */
   Message.Write copy(SecondaryLink member, Range range, Content content) {
     return new Message.Write(
         replica.partition(), member.link, next++, finished(), range, content, null);
   }
 
-  /** A member of the set has accepted its link: it gets what waits for it. */
+  /** Sends the waiting writes to an in-sync member that has just accepted its link. */
   void opened(SecondaryLink member) {
     for (UnderWay write : new ArrayList<>(underWay)) {
       if (write.awaited.contains(member)) {
@@ -231,7 +235,10 @@ final class ReplicatedWrites {
     }
   }
 
-  /** Whether copies may differ in a range that isn't held, until a refused write is taken back. */
+  /**
+   * Whether a refused write in the range is being rolled back. Replicas may differ there, although
+   * it isn't locked.
+   */
   boolean isTakingBack(Range range) {
     return underWay.stream().anyMatch(each -> each.isRefused && each.write.range().overlaps(range));
   }

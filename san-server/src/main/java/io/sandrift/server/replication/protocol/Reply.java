@@ -1,6 +1,6 @@
 package io.sandrift.server.replication.protocol;
 
-/** Told once how a request ended. */
+/** Receives the outcome of a request, once. */
 @FunctionalInterface
 public interface Reply {
   void end(RequestOutcome outcome);

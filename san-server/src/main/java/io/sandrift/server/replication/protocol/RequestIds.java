@@ -23,7 +23,7 @@ public final class RequestIds {
   /** A nexus has no more requests than this in flight. */
   static final int EACH = 64;
 
-  /** Beyond these, the nexus that has been silent longest is forgotten. */
+  /** Beyond this many nexuses, the least recently used one is forgotten. */
   static final int NEXUSES = 1024;
 
   private final Map<String, Set<RequestId>> byNexus = new LinkedHashMap<>(16, 0.75f, true);
@@ -59,7 +59,7 @@ public final class RequestIds {
     since = epoch;
   }
 
-  /** For a replica that joins: the oldest first. */
+  /** Returns the ids to send to a joining replica, the oldest first. */
   Known known() {
     List<RequestId> all = new ArrayList<>();
     byNexus.values().forEach(all::addAll);

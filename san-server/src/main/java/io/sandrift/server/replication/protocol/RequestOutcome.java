@@ -3,7 +3,10 @@ package io.sandrift.server.replication.protocol;
 /** The result of a request, as reported to its sender. */
 public enum RequestOutcome {
   DONE,
-  /** Not here, or not by this map: look for a newer one, and ask again. */
+  /**
+   * This server isn't the primary, or the sender's map is outdated. The sender fetches a newer map
+   * and retries.
+   */
   MOVED,
   /** COMPARE AND WRITE found other bytes. */
   MISCOMPARE,

@@ -4,23 +4,30 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The rules that a schedule is known for which loses or shows wrong data without them. A server
- * goes by all of them; the simulation leaves out one at a time, and must notice.
+ * The protocol's safety rules. For each, a known order of events loses data or returns wrong data
+ * without it. A server follows all rules; the simulation turns off one at a time, and must detect
+ * the fault.
  */
 enum SafetyRule {
   /** A primary answers reads only while no other can have taken over. */
   READS_NEED_THE_LEASE,
-  /** So it acknowledges writes: the copies that answered may have lost them since, with power. */
+  /**
+   * A primary acknowledges writes only under a lease: the replicas that answered may have lost
+   * power since.
+   */
   ACKNOWLEDGEMENTS_NEED_THE_LEASE,
   /**
    * A read is answered in the term in which it began, because a secondary's data may still be
    * overwritten by a resync.
    */
   READS_END_WITH_THEIR_TERM,
-  /** Without leases: a renewal that was asked for before a request came says nothing of it. */
+  /** Without leases, only a renewal requested after a request arrived can confirm that request. */
   CONFIRMATIONS_ARE_YOUNGER_THAN_REQUESTS,
 
-  /** A new process can't know what the one before it promised. */
+  /**
+   * A restarted server waits for one promise period, since it can't know what its last process
+   * promised.
+   */
   A_NEW_PROCESS_PROMISES,
   /** An answer that renews the lease for all partitions names those that its sender has left. */
   LEASES_NAME_WHAT_WAS_LEFT,
@@ -38,22 +45,33 @@ enum SafetyRule {
   THE_PRIMARY_WRITES_LAST,
   /** A member that doesn't answer is out of the set before anything is acknowledged without it. */
   LOST_MEMBERS_ARE_TAKEN_OUT_FIRST,
-  /** A restarted primary can't know what it had under way. */
+  /**
+   * A restarted primary takes over at a new epoch, since it can't know which writes it had in
+   * flight.
+   */
   A_RESTART_IS_A_TAKEOVER,
 
-  /** A data directory that was put back lacks later writes, whatever its records say. */
+  /** A data directory restored from an older copy lacks later writes, whatever its records say. */
   OLD_DISKS_LEAVE_THEIR_SETS,
 
-  /** Otherwise a disk can go back to before writes whose marks are gone, and nothing shows it. */
+  /**
+   * Otherwise a disk could be restored, undetected, to a state before writes whose marks were
+   * cleared.
+   */
   CLEARINGS_RAISE_THE_COUNTER,
 
   /** A restored ZooKeeper names copies as in sync that were dropped since. */
   OLD_CATALOGS_ARE_REFUSED,
 
-  /** A server that was away when ZooKeeper was copied can't tell that it was restored. */
+  /**
+   * A server that was down when ZooKeeper was backed up can't detect that the backup was restored.
+   */
   MEMBERS_ARE_CHECKED_FIRST,
 
-  /** Otherwise no disk shows that a primary went on without a member. */
+  /**
+   * A primary saves an entry before it acts on it. Otherwise no disk shows that it continued
+   * without a member.
+   */
   ENTRIES_ARE_SAVED_FIRST,
 
   /** A replica that doesn't answer a recovery may have gone on alone. */
@@ -74,7 +92,7 @@ enum SafetyRule {
   MEMBERS_ARE_WHOLE,
   /** ZooKeeper may have made a change whose answer was lost. */
   AN_ADDITION_COUNTS_ONCE_SENT,
-  /** Others lack what was acknowledged without them. */
+  /** A replica outside the in-sync set lacks the writes that were acknowledged without it. */
   ONLY_MEMBERS_LEAD,
   /** After a failed handover, the primary may have resumed the lead and continued alone. */
   LATE_RELEASES_ARE_VOID,
@@ -84,13 +102,16 @@ enum SafetyRule {
   /** Otherwise a flush succeeds although writes before it were lost with the power. */
   LOSSES_ARE_COUNTED,
 
-  /** A clean copy leads after a power cut without asking, so it must have everything. */
+  /**
+   * A clean replica becomes primary after a power cut without asking the others, so it must have
+   * all writes.
+   */
   COPIES_ARE_SYNCED_BEFORE_THEY_COUNT_AS_CLEAN,
 
-  /** The sync that would make a copy clean may have missed that write. */
+  /** A write during the sync keeps the replica dirty, since the sync may have missed it. */
   A_WRITE_DURING_THE_SYNC_STAYS_DIRTY,
 
-  /** The kernel forgets what it couldn't write, and the next sync succeeds. */
+  /** After a failed sync the kernel drops the unwritten pages, and the next sync succeeds. */
   FAILED_SYNCS_ARE_RECORDED,
   /** A new disk is empty, whatever ZooKeeper says of its server. */
   EMPTY_DISKS_DONT_LEAD,
@@ -103,7 +124,9 @@ enum SafetyRule {
   BLANK_COPIES_ARE_RECORDED_FIRST,
   /** After a power cut, the ledger drops the records of a volume that the store has forgotten. */
   BLANK_COPIES_ARE_SYNCED_FIRST,
-  /** Leftovers in one copy would differ from the others' zeros, without a mark. */
+  /**
+   * Leftover data in one replica would differ from the others' zeros, and no mark would show it.
+   */
   ONLY_EMPTY_COPIES_ARE_BLANK,
   /** Otherwise a volume that was never opened has no copy that may lead. */
   RECOVERIES_KEEP_ENTRIES_BLANK,
@@ -116,15 +139,18 @@ enum SafetyRule {
    */
   FLUSHES_ARE_CONFIRMED,
   /**
-   * A write that the old primary had sent to only one member is on all or none when the next
-   * primary opens.
+   * A write that the old primary had sent to only some members is on all or none when the next
+   * primary serves.
    */
   UNFINISHED_WRITES_ARE_SETTLED,
 
-  /** A member whose primary dies while it evens out a takeover no longer knows what may differ. */
+  /**
+   * If a new primary dies during the resync after its takeover, a member no longer knows which
+   * ranges may differ.
+   */
   ONLY_WHOLE_COPIES_SETTLE;
 
-  /** Which rules a replica goes by. */
+  /** The set of rules that a replica follows. */
   static final class Book {
 
     /** All rules, as servers use them. */

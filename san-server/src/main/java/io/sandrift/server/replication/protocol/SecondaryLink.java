@@ -9,22 +9,22 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Another server as its primary sees it, for as long as one link to it lasts. */
+/** The primary's state about one secondary, for the lifetime of one link. */
 final class SecondaryLink {
 
   /** After this time without an answer the other server counts as lost. */
   static final long PATIENCE = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The same for writes, which may queue at a busy disk. A server that hangs, or whose disk does,
-   * loses its lease long before.
+   * The timeout for writes, which may queue at a busy disk. A server that hangs, or whose disk
+   * hangs, loses its lease long before.
    */
   static final long PATIENCE_WITH_WRITES = Duration.ofSeconds(10).toNanos();
 
-  /** The same for what waits for a disk to become durable. */
+  /** The timeout for messages that wait for a sync. */
   static final long PATIENCE_WITH_SYNCS = Duration.ofMinutes(5).toNanos();
 
-  /** How far the other copy is. */
+  /** The progress of the secondary's resync. */
   enum Step {
     /** The link isn't accepted yet. */
     OPENING,
@@ -35,7 +35,7 @@ final class SecondaryLink {
     COMPLETE
   }
 
-  /** Compared by identity. */
+  /** A message that awaits its answer. Instances are compared by identity. */
   private final class Question implements Consumer<Answer> {
     private final long until;
     private final Consumer<Answer> then;
@@ -58,26 +58,29 @@ final class SecondaryLink {
   final LinkId link;
   private final ReplicaEnvironment environment;
 
-  /** The oldest first, which is mostly the next to be answered. */
+  /** Unanswered messages, the oldest first, since it is usually answered next. */
   private final Queue<Question> questions = new ArrayDeque<>(2);
 
   Step step = Step.OPENING;
 
-  /** Whether it is in the set, or may be: the primary does nothing without it. */
+  /**
+   * Whether the member is, or may be, in the in-sync set. The primary acknowledges nothing without
+   * it.
+   */
   boolean isCounted;
 
-  /** Counted, but silent or refusing: it is being taken out of the set. */
+  /**
+   * Whether a counted member has timed out or refused, and is being removed from the in-sync set.
+   */
   boolean isLost;
 
-  /** Which run of the other server has accepted the link. */
+  /** The process of the other server that accepted the link. */
   long process;
 
   /** The lease that the member has granted; none before it has accepted the link. */
   @Nullable LeaseTerm lease;
 
-  /**
-   * Without leases: a renewal of this number or a higher one was asked of it, or is about to be.
-   */
+  /** Without leases, the lowest renewal number that the latest request to this member will have. */
   long awaitedRenewal;
 
   /** When the lease was first seen to have ended, or 0. */
@@ -104,8 +107,10 @@ final class SecondaryLink {
   }
 
   /**
-   * @param patience after how long it counts as lost
-   * @param then gets REFUSED if the link is closed before the answer
+   * Sends a message to the member.
+   *
+   * @param patience the timeout after which the member counts as lost
+   * @param then gets the answer, or REFUSED if the link is closed first
    */
   void ask(Message message, long patience, Consumer<Answer> then) {
     Question question = new Question(environment.now() + patience, then);
@@ -113,7 +118,10 @@ final class SecondaryLink {
     environment.send(server, message, question);
   }
 
-  /** Whether it is out of the set and gets its backlog, so that it may miss a write for now. */
+  /**
+   * Whether the replica is being resynced outside the in-sync set, so that a write may go to its
+   * backlog.
+   */
   boolean isCatchingUp() {
     return !isCounted && step == Step.COPYING && !isClosed;
   }
@@ -132,7 +140,7 @@ final class SecondaryLink {
     return isLost || step.compareTo(Step.COPYING) <= 0 ? null : lease;
   }
 
-  /** Whether it has granted a lease that was asked for later than that. */
+  /** Whether the member has granted a lease that was requested after the given time. */
   boolean hasGrantedAfter(long askedAt) {
     return lease != null && lease.holds(askedAt + Leases.SERVE);
   }

@@ -123,8 +123,8 @@ final class SecondaryRole {
   }
 
   /**
-   * Data that a failed sync has left only in the cache must be written again, even if they are
-   * equal.
+   * Refuses after a failed sync: data that are only in the cache must be written again, even if
+   * they are equal.
    */
   private void digestHistory(Message.AskHistoryDigest ask, Consumer<Answer> reply) {
     if (replica.store().isCacheTrusted()) {
@@ -140,7 +140,10 @@ final class SecondaryRole {
             digest != null && follows(link) ? new Answer.Digested(digest) : Answer.Plain.REFUSED);
   }
 
-  /** The link is looked at last: another primary doesn't hold the range. */
+  /**
+   * Checks the link after the read, because the range is locked only as long as the sender is
+   * primary.
+   */
   private void salvage(Message.AskSalvage ask, Consumer<Answer> reply) {
     replica
         .store()
@@ -192,7 +195,7 @@ final class SecondaryRole {
           if (isDone
               && clear.step() == Message.Clear.Step.SYNC
               && replica.rules().has(SafetyRule.CLEARINGS_RAISE_THE_COUNTER)) {
-            // A join drops no marks, so it goes on either way.
+            // A join drops no marks, so it continues even if the counter can't be raised.
             replica
                 .around()
                 .raiseCounter(
@@ -206,8 +209,9 @@ final class SecondaryRole {
   }
 
   /**
-   * A primary without a replica doesn't know its links. Any later term of its own has a newer
-   * entry, which this replica has learned if it follows that term.
+   * Handles a release from a primary that has lost its replica, and so doesn't know its link. The
+   * epoch shows whether the release is outdated: if this replica follows a later term of the same
+   * server, it has a newer entry.
    */
   private void releaseAnyLink(ServerId from, PartitionEntry entry) {
     replica.learn(entry);
@@ -270,7 +274,9 @@ final class SecondaryRole {
         });
   }
 
-  /** From now on what the link brings is refused, and the primary is told with the next lease. */
+  /**
+   * Leaves the link. Its later messages are refused, and the next lease answer tells the primary.
+   */
   void leave(String reason) {
     FollowedPrimary old = following;
     if (old != null) {

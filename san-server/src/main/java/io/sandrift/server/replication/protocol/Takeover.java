@@ -12,9 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of the set becomes its primary: it settles with the members that still follow the old
- * one, writes the entry by which the set is itself and those, and ends what the old primary had
- * brought. Nothing is opened before all of that.
+ * Makes an in-sync member the primary. First it settles with the members that still follow the old
+ * primary: they leave it, and report their unfinished writes. Then it writes an entry whose in-sync
+ * set is itself and those members. The new primary serves only after that, and after the old
+ * primary's writes to its replica have completed.
  */
 final class Takeover {
 
@@ -24,13 +25,13 @@ final class Takeover {
    */
   static final long SETTLING = Duration.ofMillis(300).toNanos();
 
-  /** The same for a new partition, whose members must first open the volume and sync it. */
+  /** The timeout for a new partition, whose members must first open the volume and sync it. */
   static final long FIRST_SETTLING = Duration.ofSeconds(5).toNanos();
 
   /** How long a new partition waits for a member that can't be reached at all. */
   private static final long UNREACHABLE = Duration.ofSeconds(1).toNanos();
 
-  /** Between two attempts to write the entry. */
+  /** The pause between two attempts to write the entry. */
   private static final long PAUSE = Duration.ofMillis(100).toNanos();
 
   private final Replica replica;
@@ -49,9 +50,9 @@ final class Takeover {
   private @Nullable PartitionEntry wanted;
 
   /**
-   * @param unfinished what the old primary had sent here, and perhaps not to others; null if this
-   *     server can't know, and so settles with nobody
-   * @param released the old primary, if it has given the lead away in order
+   * @param unfinished the ranges of writes that the old primary sent here, and perhaps not to the
+   *     others; null if they are unknown, in which case no other member is asked
+   * @param released the old primary, if it has handed over cleanly
    */
   Takeover(Replica replica, @Nullable List<Range> unfinished, @Nullable ServerId released) {
     this.replica = replica;
@@ -176,12 +177,12 @@ final class Takeover {
             });
   }
 
-  /** Whether this is what the takeover has written, and not another one's entry. */
+  /** Whether this takeover wrote the entry, and not another server. */
   boolean hasWritten(PartitionEntry entry) {
     return entry.equals(wanted);
   }
 
-  /** The other members, each with what may differ there. */
+  /** Returns the other members, each with the ranges in which it may differ. */
   Map<ServerId, List<Range>> settled() {
     Map<ServerId, List<Range>> others = new HashMap<>();
     boolean sends = replica.rules().has(SafetyRule.UNFINISHED_WRITES_ARE_SETTLED);

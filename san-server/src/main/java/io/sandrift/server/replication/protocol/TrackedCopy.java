@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The local copy, with a count of what is being written there, and its record. */
+/** Wraps the local replica's store, counts its writes in flight, and caches its record. */
 final class TrackedCopy {
 
   private final LocalCopy copy;
@@ -15,7 +15,9 @@ final class TrackedCopy {
   private long writes;
   private long syncedWrites;
 
-  /** Whether the last sync has failed. One that only lacked space is followed by good ones. */
+  /**
+   * Whether the last sync has failed. After a failure for lack of space, later syncs can succeed.
+   */
   private boolean hasFailed;
 
   TrackedCopy(LocalCopy copy, SafetyRule.Book rules) {
@@ -51,8 +53,8 @@ final class TrackedCopy {
   }
 
   /**
-   * Makes durable what was written. If that fails, the copy is unsure until it has joined again,
-   * whatever restarts.
+   * Makes completed writes durable. If that fails, the replica is unsure until it has joined again,
+   * even across restarts.
    */
   void sync(Consumer<Boolean> then) {
     long ended = writes - writing;
@@ -61,7 +63,7 @@ final class TrackedCopy {
           hasFailed = !isDone;
           syncedWrites = isDone ? ended : syncedWrites;
           if (!isDone && !record.isUnsure() && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED)) {
-            // Not waited for: the disk that has just failed may never take it.
+            // Don't wait for the save: the disk has just failed, and may never complete it.
             save(record.unsure(), () -> {});
           }
           then.accept(isDone);
@@ -86,7 +88,7 @@ final class TrackedCopy {
     }
   }
 
-  /** The copy has all that was acknowledged at this epoch. */
+  /** Records that the replica has all writes that were acknowledged at this epoch. */
   void inSync(long epoch, long sourceCleared, Runnable then) {
     ReplicaRecord sure = record.inSync(epoch, sourceCleared);
     save(hasFailed && rules.has(SafetyRule.FAILED_SYNCS_ARE_RECORDED) ? sure.unsure() : sure, then);
