@@ -1,0 +1,163 @@
+package PVE::Storage::Custom::Sandrift::Catalog;
+
+# The disks and snapshots of one storage, by Proxmox's names. These names are labels: Sandrift's own
+# names are random, and never change.
+
+use v5.36;
+
+use JSON;
+use Time::Local qw(timegm);
+
+use PVE::Storage::Custom::Sandrift::Api;
+
+my $STORAGE = 'proxmox/storage';
+my $NAME = 'proxmox/name';
+my $BASE = 'proxmox/base';
+my $MIB = 1 << 20;
+
+sub new ($class, $api, $host, $storeid) {
+    return bless { api => $api, host => $host, storeid => $storeid }, $class;
+}
+
+# Returns all disks. Each has name, base, bytes, used and created, and its id and path in the API.
+sub disks ($self, %options) {
+    return $self->_select($NAME, %options);
+}
+
+sub find ($self, $name, %options) {
+    my @found = $self->_select("$NAME=$name", %options);
+    die 'the Sandrift volumes '
+        . join(' and ', map { $_->{id} } @found)
+        . " are all labelled $NAME=$name; change that with 'sandrift volume label'\n"
+        if @found > 1;
+    return $found[0];
+}
+
+sub disk ($self, $name, %options) {
+    return $self->find($name, %options) // die "storage '$self->{storeid}' has no disk '$name'\n";
+}
+
+sub require_free ($self, $name) {
+    die "storage '$self->{storeid}' already has a disk '$name'\n" if $self->find($name);
+    return;
+}
+
+sub create ($self, $name, $bytes, %properties) {
+    return $self->_create($name, undef, %properties, sizeBytes => _rounded($bytes));
+}
+
+# The base is the template's name, if the clone's full name is to begin with it.
+sub clone ($self, $name, $snapshot, $base) {
+    return $self->_create($name, $base, from => $snapshot->{id});
+}
+
+# Returns the new size.
+sub grow ($self, $disk, $bytes) {
+    my $size = _rounded($bytes);
+    $self->{api}->request(PUT => "$disk->{path}/size", body => { sizeBytes => $size });
+    return $size;
+}
+
+# Renames a disk or a snapshot.
+sub set_name ($self, $item, $name) {
+    $self->{api}->request(PUT => "$item->{path}/labels", body => { labels => { $NAME => $name } });
+    return;
+}
+
+sub remove ($self, $disk) {
+    $self->{api}->request(DELETE => "$disk->{path}?withSnapshots=true", tolerate => ['not-found']);
+    return;
+}
+
+# Returns the snapshots that Proxmox took, the oldest first. Each has name, bytes, created, id and path.
+sub snapshots ($self, $disk) {
+    my $query = { volume => $disk->{id}, label => $NAME, sizes => 'false' };
+    return map { _item('snapshots', $_, $_->{taken}) } $self->{api}->list(snapshots => $query);
+}
+
+sub find_snapshot ($self, $disk, $name) {
+    my @found = grep { $_->{name} eq $name } $self->snapshots($disk);
+    die "several snapshots of $disk->{id} are labelled $NAME=$name;"
+        . " change that with 'sandrift snapshot label'\n"
+        if @found > 1;
+    return $found[0];
+}
+
+sub snapshot ($self, $disk, $name) {
+    return $self->find_snapshot($disk, $name) // die "disk '$disk->{name}' has no snapshot '$name'\n";
+}
+
+sub require_free_snapshot ($self, $disk, $name) {
+    die "disk '$disk->{name}' already has a snapshot '$name'\n" if $self->find_snapshot($disk, $name);
+    return;
+}
+
+# The random name can only exist if a server took this snapshot, and its answer was lost.
+sub take_snapshot ($self, $disk, $name) {
+    $self->require_free_snapshot($disk, $name);
+    my $id = "$disk->{id}:pve-" . $self->{host}->random_hex(6);
+    $self->{api}->request(
+        POST => '/v1/snapshots',
+        body => { names => [$id], labels => { $NAME => $name } },
+        tolerate => ['snapshot-exists'],
+    );
+    return;
+}
+
+# A server may list a session for a moment after its logout.
+sub remove_snapshot ($self, $snapshot) {
+    $self->{api}->request(
+        DELETE => $snapshot->{path},
+        tolerate => ['not-found'],
+        await => ['snapshot-in-use'],
+    );
+    return;
+}
+
+# If a second server did it, the guest could start before a slow first server does it again.
+sub roll_back ($self, $snapshot) {
+    $self->{api}->request(
+        POST => "$snapshot->{path}/rollback?keep=false",
+        once => 1,
+        await => ['volume-in-use'],
+    );
+    return;
+}
+
+sub _create ($self, $name, $base, %fields) {
+    $self->require_free($name);
+    my ($vmid) = $name =~ /-(\d+)-/x;
+    my $id = $self->{api}->quota->{prefix} . "$vmid-" . $self->{host}->random_hex(6);
+    my %labels = ($STORAGE => $self->{storeid}, $NAME => $name, $base ? ($BASE => $base) : ());
+    $self->{api}->request(
+        POST => '/v1/volumes',
+        body => { %fields, name => $id, open => JSON::false, labels => \%labels },
+    );
+    return;
+}
+
+sub _select ($self, $selector, %options) {
+    my $query = { label => "$STORAGE=$self->{storeid},$selector" };
+    return map { _item('volumes', $_, $_->{created}) } $self->{api}->list(volumes => $query, %options);
+}
+
+sub _item ($kind, $json, $time) {
+    my $id = PVE::Storage::Custom::Sandrift::Api::checked('name', $json->{name}, qr/[a-z\d.:-]+/x);
+    my ($year, $month, $day, $hour, $minute, $sec) = $time =~ /(\d+)/gx;
+    return {
+        id => $id,
+        path => "/v1/$kind/$id",
+        name => $json->{labels}{$NAME},
+        base => $json->{labels}{$BASE},
+        bytes => 0 + PVE::Storage::Custom::Sandrift::Api::checked('size', $json->{sizeBytes}, qr/\d+/x),
+        used => $json->{dataBytes} // 0,
+        created => timegm($sec, $minute, $hour, $day, $month - 1, $year),
+    };
+}
+
+# Sandrift's smallest volume has 1 MiB, and an EFI disk has less.
+sub _rounded ($bytes) {
+    return $MIB * (int(($bytes + $MIB - 1) / $MIB) || 1);
+}
+
+1;

@@ -1,0 +1,204 @@
+package PVE::Storage::Custom::Sandrift::Initiator;
+
+# Disks by the kernel's initiator, through iscsiadm and multipathd. Each disk has an iface of its own,
+# which carries its attachment's initiator name. Nothing is discovered, and nothing logs in at boot.
+# The state is always read from sysfs, because device names are reused.
+
+use v5.36;
+
+use List::Util qw(all any first pairmap);
+
+my $SESSIONS = '/sys/class/iscsi_session';
+my $MOST_PATHS = 4;
+my $NO_SUCH_RECORD = 21;
+my $NO_SUCH_PROGRAM = 127;
+my $APPEAR_SECONDS = 20;
+
+# udev opens a disk for a moment after its last writer has closed it.
+my $CLOSE_SECONDS = 3;
+
+# Without multipath, I/O waits for the cluster instead of failing.
+my $RECONNECT_SECONDS = 86_400;
+
+# With multipath, a write on a lost path must be dead before another path repeats it.
+my $SWITCH_SECONDS = 15;
+
+sub new ($class, $host) {
+    return bless { host => $host }, $class;
+}
+
+# Returns the sessions of all ifaces whose names begin so.
+sub sessions ($self, $prefix) {
+    my $host = $self->{host};
+    return map { $self->_session($_) }
+        grep { index($host->text("$SESSIONS/$_/ifacename"), $prefix) == 0 }
+        $host->names($SESSIONS, qr/session\d+/x);
+}
+
+# Logs in, unless that is done, and returns a path that can only ever lead to this disk.
+# The login has initiator, target, portals, user, secret, multipath, bytes, and wwid if it is known.
+sub log_in ($self, $iface, $login) {
+    my $host = $self->{host};
+    die "the disk is multipath, and multipathd doesn't run on this node; install multipath-tools\n"
+        if $login->{multipath} && ($host->run(qw(multipathd show daemon)))[0];
+    $self->_add_sessions($iface, $login);
+    my $are_scanned = sub {
+        my @up = grep { $_->{is_up} } $self->sessions($iface);
+        return @up && all { $_->{wwid} } @up;
+    };
+    $self->_await("the disk of $login->{target}", $are_scanned);
+    my @paths = grep { $_->{wwid} } $self->sessions($iface);
+    for my $path (@paths) {
+        die "$path->{target} shows the disk $path->{wwid}, which isn't the expected one;"
+            . " check that $path->{portal} belongs to this cluster\n"
+            if $path->{target} ne $login->{target} || $path->{wwid} ne ($login->{wwid} // $path->{wwid});
+    }
+    $host->run(qw(udevadm settle --timeout=10));
+    if ($login->{multipath}) {
+        $host->run(qw(multipathd add path), $_->{device}) for grep { !$_->{map} } @paths;
+        $self->_await("a multipath map of $login->{target}", sub { $self->_map($iface) });
+    }
+    $self->await_size($iface, $login->{bytes});
+    return $self->_await("udev's link to $login->{target}", sub { $self->_stable_path($iface) });
+}
+
+# Returns when the device has at least that size.
+sub await_size ($self, $iface, $bytes) {
+    my $host = $self->{host};
+    my $fits = sub ($device) { 512 * ($host->text("/sys/class/block/$device/size") || 0) >= $bytes };
+    for my $path (grep { $_->{is_up} && !$fits->($_->{device}) } $self->sessions($iface)) {
+        $self->_must("rescan $path->{target}", qw(iscsiadm -m session -r), $path->{number}, '--rescan');
+    }
+    my $map = $self->_map($iface);
+    $self->_must('resize the multipath map', qw(multipathd resize map), $self->_name_of($map))
+        if $map && !$fits->($map);
+    $self->_await("the size of $bytes bytes", sub { $fits->($self->_device($iface)) });
+    return;
+}
+
+sub is_open ($self, $iface) {
+    my $device = $self->_device($iface) or return 0;
+    return !$self->{host}->await($CLOSE_SECONDS, sub { !$self->{host}->is_open($device) });
+}
+
+sub log_out ($self, $iface) {
+    my $host = $self->{host};
+    my @paths = $self->sessions($iface);
+    my $device = $self->_device($iface);
+
+    # The flush of a fenced disk would hang.
+    $host->run(qw(blockdev --flushbufs), "/dev/$device") if $device && any { $_->{is_up} } @paths;
+    if (my $map = $self->_map($iface)) {
+        my $name = $self->_name_of($map);
+        $host->run(qw(multipathd disablequeueing map), $name);
+        $self->_must("remove the multipath map $name", qw(multipathd del map), $name);
+    }
+    for my $path (@paths) {
+        my ($code, $output) = $host->run(qw(iscsiadm -m session -r), $path->{number}, '--logout');
+        die "can't log out of $path->{target}: $output\n" if $code && $code != $NO_SUCH_RECORD;
+    }
+    $host->run(qw(iscsiadm -m), $_, '-I', $iface, qw(-o delete)) for qw(node iface);
+    return;
+}
+
+sub _add_sessions ($self, $iface, $login) {
+    my %present = map { $_->{portal} => 1 } $self->sessions($iface);
+    if (!%present) {
+
+        # An earlier attachment's records would keep the iface's former name.
+        $self->log_out($iface);
+        my @iface = (qw(iscsiadm -m iface -I), $iface);
+        $self->_must('create an iSCSI iface', @iface, qw(-o new));
+        $self->_must(
+            'name an iSCSI iface',
+            @iface, qw(-o update -n iface.initiatorname -v), $login->{initiator}
+        );
+    }
+    my @failures;
+    for my $portal (grep { !$present{$_} } $login->{portals}->@*) {
+        last if keys %present >= ($login->{multipath} ? $MOST_PATHS : 1);
+        my @node = (qw(iscsiadm -m node -T), $login->{target}, '-p', $portal, '-I', $iface);
+        $self->_must('create a node record', @node, qw(-o new));
+        $self->_must('set a node record', @node, qw(-o update), _settings($login));
+        my ($code, $output) = $self->{host}->run(@node, '--login');
+        push @failures, "$portal: $output" if $code;
+        $present{$portal} = 1 if !$code;
+    }
+    die "can't log in to $login->{target}; check that this node reaches the portals: @failures\n"
+        if !%present;
+    warn "no login at $_\n" for @failures;
+    return;
+}
+
+sub _settings ($login) {
+    return pairmap { ('-n', $a, '-v', $b) } (
+        'node.startup' => 'manual',
+        'node.session.initial_login_retry_max' => 2,
+        'node.session.timeo.replacement_timeout' => $login->{multipath}
+        ? $SWITCH_SECONDS
+        : $RECONNECT_SECONDS,
+        'node.conn[0].timeo.noop_out_interval' => 5,
+        'node.session.auth.authmethod' => 'CHAP',
+        'node.session.auth.username' => $login->{user},
+        'node.session.auth.password' => $login->{secret},
+    );
+}
+
+sub _session ($self, $name) {
+    my $host = $self->{host};
+    my $number = substr $name, length 'session';
+    my $connection = "/sys/class/iscsi_connection/connection$number:0";
+    my $address = $host->text("$connection/persistent_address");
+    my ($device) = map { $host->names("$SESSIONS/$name/device/$_/" . s/target//xr . ':0/block', qr/\w+/x) }
+        $host->names("$SESSIONS/$name/device", qr/target[\d:]+/x);
+    my $block = '/sys/class/block';
+    my @holders = $device ? $host->names("$block/$device/holders", qr/dm-\d+/x) : ();
+    return {
+        number => $number,
+        iface => $host->text("$SESSIONS/$name/ifacename") =~ /([\w-]+)/xa ? $1 : q{},
+        initiator => $host->text("$SESSIONS/$name/initiatorname"),
+        target => $host->text("$SESSIONS/$name/targetname"),
+        is_up => $host->text("$SESSIONS/$name/state") eq 'LOGGED_IN',
+        portal => ($address =~ /:/x ? "[$address]:" : "$address:")
+            . $host->text("$connection/persistent_port"),
+        device => $device // q{},
+        wwid => $device ? $host->text("$block/$device/device/wwid") : q{},
+        map => (first { $host->text("$block/$_/dm/uuid") =~ /\Ampath-/x } @holders) // q{},
+    };
+}
+
+sub _map ($self, $iface) {
+    return first { $_ } map { $_->{map} } $self->sessions($iface);
+}
+
+sub _name_of ($self, $map) {
+    return $self->{host}->text("/sys/class/block/$map/dm/name") =~ /\A(\w[\w.-]*)\z/xa ? $1 : $map;
+}
+
+# A map may also hold a single path, which can't be used directly then.
+sub _device ($self, $iface) {
+    my @paths = $self->sessions($iface);
+    return (first { $_ } (map { $_->{map} } @paths), (map { $_->{device} } @paths)) // q{};
+}
+
+sub _stable_path ($self, $iface) {
+    my $host = $self->{host};
+    my $device = $self->_device($iface);
+    return first { (readlink($host->path($_)) // q{}) eq "../../$device" }
+        map { "/dev/disk/by-id/$_" } $host->names('/dev/disk/by-id', qr/(?:dm-uuid|scsi|wwn)-[\w-]+/x);
+}
+
+sub _await ($self, $what, $condition) {
+    return $self->{host}->await($APPEAR_SECONDS, $condition)
+        || die "$what didn't appear within $APPEAR_SECONDS s; see this node's journal\n";
+}
+
+# The error leaves out the arguments, which may hold a secret.
+sub _must ($self, $action, @command) {
+    my ($code, $output) = $self->{host}->run(@command);
+    die "can't $action: $command[0] isn't installed\n" if $code == $NO_SUCH_PROGRAM;
+    die "can't $action: $command[0] ended with $code: $output\n" if $code;
+    return;
+}
+
+1;

@@ -1,0 +1,461 @@
+package PVE::Storage::Custom::SandriftPlugin;
+
+# Sandrift as a storage of Proxmox VE. This module translates Proxmox's calls, whose signatures it
+# must follow. Later versions of Proxmox may pass more arguments, so each signature ends with @.
+
+use v5.36;
+
+use JSON;
+use List::Util qw(max min);
+
+use PVE::Storage::Custom::Sandrift::Activation;
+use PVE::Storage::Custom::Sandrift::Api;
+use PVE::Storage::Custom::Sandrift::Catalog;
+use PVE::Storage::Custom::Sandrift::Host;
+use PVE::Storage::Custom::Sandrift::Stream;
+
+use parent qw(PVE::Storage::Plugin);
+
+my $NEWEST_API = 15;
+my $LIST_SECONDS = 10;
+my $TOKEN = 'sandrift-token';
+my $BASE_SNAPSHOT = '__base__';
+my $FORMAT = 'raw+size';
+
+# The states of a disk in which it has a feature.
+my %FEATURES = (
+    snapshot => { current => 1, snap => 1 },
+    clone => { base => 1, snap => 1 },
+    template => { current => 1 },
+    copy => { base => 1, current => 1, snap => 1 },
+    rename => { current => 1 },
+    sparseinit => { base => 1, current => 1 },
+);
+
+push @PVE::Storage::Plugin::SHARED_STORAGE, type();    ## no critic (ProhibitPackageVars)
+
+# Configuration
+
+sub api (@) {
+    return min(PVE::Storage->APIVER, $NEWEST_API);
+}
+
+sub type (@) {
+    return 'sandrift';
+}
+
+sub plugindata (@) {
+    return {
+        content => [{ images => 1, rootdir => 1 }, { images => 1, rootdir => 1 }],
+        format => [{ raw => 1 }, 'raw'],
+        'sensitive-properties' => { $TOKEN => 1 },
+    };
+}
+
+sub properties (@) {
+    return {
+        'sandrift-addresses' => {
+            type => 'string',
+            description => 'The admin APIs of the servers, separated by commas.',
+        },
+        $TOKEN => {
+            type => 'string',
+            description => 'The token of an admin who is bound to a prefix.',
+        },
+        'sandrift-ca' => {
+            type => 'string',
+            description => "The file of the authority that signed the servers' certificates.",
+        },
+        'sandrift-cluster' => {
+            type => 'string',
+            description => "The cluster's id. It is filled in when the storage is added.",
+        },
+        'sandrift-replicas' => {
+            type => 'integer',
+            minimum => 1,
+            maximum => 3,
+            description => "The number of copies of new disks. The default is the cluster's.",
+        },
+        'sandrift-multipath' => {
+            type => 'boolean',
+            description => 'Whether nodes reach new disks by several paths.',
+        },
+    };
+}
+
+sub options (@) {
+    my @all = (keys properties()->%*, qw(nodes disable content format bwlimit));
+    return { map { $_ => { optional => $_ ne 'sandrift-addresses' } } @all };
+}
+
+sub on_add_hook ($class, $storeid, $scfg, %sensitive) {
+    my $token = $sensitive{$TOKEN} // die "$TOKEN is missing\n";
+    $scfg->{'sandrift-cluster'} = $class->_check($storeid, $scfg, $token);
+    $class->host->save(_token_file($storeid), $token);
+    return;
+}
+
+# Before API 13, Proxmox passes only the changes.
+sub on_update_hook ($class, $storeid, $update, %sensitive) {
+    my $scfg = PVE::Storage::config()->{ids}{$storeid};
+    return $class->on_update_hook_full($storeid, $scfg, $update, [], \%sensitive);
+}
+
+sub on_update_hook_full ($class, $storeid, $scfg, $update, $delete, $sensitive, @) {
+    my $token = $sensitive->{$TOKEN};
+    die "$TOKEN can be replaced, but not removed\n" if exists $sensitive->{$TOKEN} && !defined $token;
+    my @deleted = ($delete // [])->@*;
+
+    # A storage can be disabled while its cluster is away.
+    return if !defined $token && !grep { /\Asandrift-(?:addresses|ca|cluster)\z/x } keys %$update, @deleted;
+    my %next = (%$scfg, %$update);
+    delete @next{@deleted};
+    $update->{'sandrift-cluster'} = $class->_check($storeid, \%next, $token);
+    $class->host->save(_token_file($storeid), $token) if defined $token;
+    return;
+}
+
+sub on_delete_hook ($class, $storeid, @) {
+    $class->host->remove(_token_file($storeid));
+    return;
+}
+
+# The storage
+
+sub activate_storage (@) {
+    return 1;
+}
+
+sub deactivate_storage (@) {
+    return 1;
+}
+
+sub get_identity ($class, $scfg, $storeid, @) {
+    return $class->_api($storeid, $scfg)->quota->{clusterId};
+}
+
+sub status ($class, $storeid, $scfg, @) {
+    my $api = $class->_api($storeid, $scfg);
+    my $quota = $api->quota;
+    my $replicas = $scfg->{'sandrift-replicas'}
+        // $api->request(GET => '/v1/volume-defaults', timeout => $LIST_SECONDS)->{replicas};
+    my $used = $quota->{usedBytes} // 0;
+    my $free = int($quota->{freeBytes} / $replicas);
+    $free = min($free, max(0, $quota->{quotaBytes} - $used)) if $quota->{quotaBytes};
+    return ($used + $free, $free, $used, 1);
+}
+
+sub list_images ($class, $storeid, $scfg, $vmid = undef, $vollist = undef, @) {
+    my @images;
+    for my $disk ($class->_catalog($storeid, $scfg)->disks(timeout => $LIST_SECONDS)) {
+        my $volname = _volname($disk->{base}, $disk->{name});
+        my $owner = eval { ($class->parse_volname($volname))[2] } or next;
+        my $volid = "$storeid:$volname";
+        next if $vollist ? !grep { $_ eq $volid } @$vollist : defined $vmid && $owner != $vmid;
+        my %image = (volid => $volid, vmid => $owner, format => 'raw', parent => $disk->{base});
+        push @images, { %image, size => $disk->{bytes}, used => $disk->{used}, ctime => $disk->{created} };
+    }
+    return \@images;
+}
+
+# Names
+
+sub parse_volname ($class, $volname, @) {
+    my $rest = qr/-(\d+)-[\w.-]+/xa;
+    my ($base, $base_vmid, $name, $kind, $vmid) = $volname =~ m{\A(?:(base$rest)/)?((vm|base)$rest)\z}x
+        or die "'$volname' is no name of a Sandrift disk, such as vm-100-disk-0\n";
+    return ('images', $name, $vmid, $base, $base_vmid, $kind eq 'base', 'raw');
+}
+
+sub path ($class, $scfg, $volname, $storeid, $snapname = undef, @) {
+    my ($type, $name, $vmid) = $class->parse_volname($volname);
+    my $link = PVE::Storage::Custom::Sandrift::Activation::link_of(
+        _storeid($storeid), $name, _snapname($snapname),
+    );
+    my $path = $class->host->path($link);
+    return wantarray ? ($path, $vmid, $type) : $path;
+}
+
+sub qemu_blockdev_options ($class, $scfg, $storeid, $volname, $machine = undef, $options = undef, @) {
+    my $path = $class->path($scfg, $volname, $storeid, ($options // {})->{'snapshot-name'});
+    return { driver => 'host_device', filename => $path };
+}
+
+sub volume_has_feature ($class, $scfg, $feature, $storeid, $volname, $snapname = undef, @) {
+    my $is_base = ($class->parse_volname($volname))[5];
+    my $state = $is_base ? 'base' : 'current';
+    return ($FEATURES{$feature} // {})->{ $snapname ? 'snap' : $state };
+}
+
+# Disks
+
+sub alloc_image ($class, $storeid, $scfg, $vmid, $format, $name, $kib, @) {
+    die "Sandrift holds raw disks only, and not $format\n" if $format ne 'raw';
+    $name ||= $class->find_free_diskname($storeid, $scfg, $vmid);
+    $class->_catalog($storeid, $scfg)->create(
+        $class->_new_name($name, $vmid), $kib * 1024,
+        $scfg->{'sandrift-replicas'} ? (replicas => 0 + $scfg->{'sandrift-replicas'}) : (),
+        multipath => $scfg->{'sandrift-multipath'} ? JSON::true : JSON::false,
+    );
+    return $name;
+}
+
+sub free_image ($class, $storeid, $scfg, $volname, @) {
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->find($name) or return $activation->forget;
+    return $activation->while_detached($disk, sub { $catalog->remove($disk) });
+}
+
+sub volume_size_info ($class, $scfg, $storeid, $volname, $timeout = undef, @) {
+    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->disk($name, timeout => $timeout || $LIST_SECONDS);
+    return wantarray ? ($disk->{bytes}, 'raw', $disk->@{qw(used base created)}) : $disk->{bytes};
+}
+
+sub volume_resize ($class, $scfg, $storeid, $volname, $bytes, $running = undef, $snapname = undef, @) {
+    die "a snapshot can't be resized\n" if $snapname;
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $size = $catalog->grow($catalog->disk($name), $bytes);
+    $activation->await_size($size);
+    return $size;
+}
+
+sub rename_volume ($class, $scfg, $storeid, $volname, $vmid, $new_name = undef, @) {
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    die "a template's disk can't be renamed: its clones are named after it\n" if $name =~ /\Abase-/x;
+    $new_name = $class->_new_name($new_name || $class->find_free_diskname($storeid, $scfg, $vmid));
+    $catalog->require_free($new_name);
+    my $disk = $catalog->disk($name);
+    $activation->while_detached($disk, sub { $catalog->set_name($disk, $new_name) });
+    return "$storeid:" . _volname($disk->{base}, $new_name);
+}
+
+sub create_base ($class, $storeid, $scfg, $volname, @) {
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $new_name = $name =~ s/\Avm-/base-/xr;
+    die "disk '$name' is a template already\n" if $new_name eq $name;
+    $catalog->require_free($new_name);
+    my $disk = $catalog->disk($name);
+    my $convert = sub {
+
+        # The guest may have written since an earlier attempt took its snapshot.
+        my $earlier = $catalog->find_snapshot($disk, $BASE_SNAPSHOT);
+        $catalog->remove_snapshot($earlier) if $earlier;
+        $catalog->take_snapshot($disk, $BASE_SNAPSHOT);
+        $catalog->set_name($disk, $new_name);
+    };
+    $activation->while_detached($disk, $convert);
+    return _volname($disk->{base}, $new_name);
+}
+
+sub clone_image ($class, $scfg, $storeid, $volname, $vmid, $snapname = undef, @) {
+    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
+    die "only a template or a snapshot can be cloned\n" if !$snapname && $name !~ /\Abase-/x;
+    my $snapshot = $catalog->snapshot($catalog->disk($name), $snapname || $BASE_SNAPSHOT);
+    my $new_name = $class->find_free_diskname($storeid, $scfg, $vmid);
+    my $base = $snapname ? undef : $name;
+    $catalog->clone($new_name, $snapshot, $base);
+    return _volname($base, $new_name);
+}
+
+# Activation
+
+sub activate_volume ($class, $storeid, $scfg, $volname, $snapname = undef, @) {
+    my (undef, $activation) = $class->_open($storeid, $scfg, $volname);
+    $activation->activate(_snapname($snapname));
+    return 1;
+}
+
+sub deactivate_volume ($class, $storeid, $scfg, $volname, $snapname = undef, @) {
+    my (undef, $activation) = $class->_open($storeid, $scfg, $volname);
+    $activation->deactivate(_snapname($snapname));
+    return 1;
+}
+
+sub map_volume ($class, $storeid, $scfg, $volname, $snapname = undef, @) {
+    $class->activate_volume($storeid, $scfg, $volname, $snapname);
+    return scalar $class->path($scfg, $volname, $storeid, $snapname);
+}
+
+# Snapshots
+
+sub volume_snapshot_needs_fsfreeze (@) {
+    return 1;
+}
+
+sub volume_snapshot ($class, $scfg, $storeid, $volname, $snapname, @) {
+    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
+    return $catalog->take_snapshot($catalog->disk($name), _snapname($snapname));
+}
+
+sub volume_snapshot_delete ($class, $scfg, $storeid, $volname, $snapname, @) {
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $snapshot = $catalog->find_snapshot($catalog->disk($name), $snapname) or return;
+    $activation->deactivate(_snapname($snapname));
+    return $catalog->remove_snapshot($snapshot);
+}
+
+sub volume_snapshot_info ($class, $scfg, $storeid, $volname, @) {
+    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->find($name) or return {};
+    my %info;
+    for my $each ($catalog->snapshots($disk)) {
+        $info{ $each->{name} } =
+            { id => $each->{id}, timestamp => $each->{created}, 'virtual-size' => $each->{bytes} };
+    }
+    return \%info;
+}
+
+# Proxmox asks this for all disks of a guest before it changes the first.
+sub volume_rollback_is_possible ($class, $scfg, $storeid, $volname, $snapname, @) {
+    my ($catalog, undef, $name) = $class->_open($storeid, $scfg, $volname);
+    $catalog->snapshot($catalog->disk($name), $snapname);
+    return 1;
+}
+
+sub volume_snapshot_rollback ($class, $scfg, $storeid, $volname, $snapname, @) {
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->disk($name);
+    my $snapshot = $catalog->snapshot($disk, $snapname);
+    return $activation->while_detached($disk, sub { $catalog->roll_back($snapshot) });
+}
+
+sub rename_snapshot ($class, $scfg, $storeid, $volname, $snapname, $new_name, @) {
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->disk($name);
+    my $snapshot = $catalog->snapshot($disk, $snapname);
+    $catalog->require_free_snapshot($disk, _snapname($new_name));
+    $activation->deactivate(_snapname($snapname));
+    return $catalog->set_name($snapshot, $new_name);
+}
+
+# Moves between clusters
+
+sub volume_import_formats ($class, $scfg, $storeid, $volname, $snapname, $since, $with_snapshots, @) {
+    return defined $since || $with_snapshots ? () : $FORMAT;
+}
+
+sub volume_export_formats ($class, @arguments) {
+    return $class->volume_import_formats(@arguments);
+}
+
+sub volume_export ($class, $scfg, $storeid, $stream, $volname, $format, $snapname, $since, $with_snapshots, @)
+{
+    _require_plain_stream($format, $since, $with_snapshots);
+    my ($catalog, $activation, $name) = $class->_open($storeid, $scfg, $volname);
+    my $disk = $catalog->disk($name);
+    $snapname = _snapname($snapname);
+    my $bytes = ($snapname ? $catalog->snapshot($disk, $snapname) : $disk)->{bytes};
+    my $was_active = $activation->is_active($snapname);
+    my $path = $class->map_volume($storeid, $scfg, $volname, $snapname);
+    my $is_sent = eval { PVE::Storage::Custom::Sandrift::Stream::send_disk($path, $bytes, $stream); 1 };
+    chomp(my $error = $@);
+    eval { $activation->deactivate($snapname) if !$was_active; 1 } or warn "while cleaning up: $@\n";
+    die "$error\n" if !$is_sent;
+    return;
+}
+
+sub volume_import ($class, $scfg, $storeid, $stream, $volname, $format, $snapname, $since, $with_snapshots,
+    $may_rename, @)
+{
+    _require_plain_stream($format, $since, $with_snapshots);
+    my (undef, $wanted, $vmid, undef, undef, $is_base) = $class->parse_volname($volname);
+    my $bytes = PVE::Storage::Custom::Sandrift::Stream::read_size($stream);
+    my $catalog = $class->_catalog($storeid, $scfg);
+    my $allocate = sub {
+        $catalog->require_free($wanted) if !$may_rename;
+        my $name = $catalog->find($wanted) ? undef : $wanted =~ s/\Abase-/vm-/xr;
+        return $class->alloc_image($storeid, $scfg, $vmid, 'raw', $name, $bytes / 1024);
+    };
+    my $name = $class->cluster_lock_storage($storeid, 1, undef, $allocate);
+    my $is_received = eval {
+        my $path = $class->map_volume($storeid, $scfg, $name);
+        PVE::Storage::Custom::Sandrift::Stream::receive_disk($path, $bytes, $stream);
+        $class->deactivate_volume($storeid, $scfg, $name);
+        $name = $class->create_base($storeid, $scfg, $name) if $is_base;
+        1;
+    };
+    return "$storeid:$name" if $is_received;
+    chomp(my $error = $@);
+    eval { $class->free_image($storeid, $scfg, $name); 1 } or warn "while cleaning up: $@\n";
+    die "$error\n";
+}
+
+# The parts
+
+sub host ($class) {
+    return PVE::Storage::Custom::Sandrift::Host->new;
+}
+
+sub _api ($class, $storeid, $scfg, $token = undef) {
+    $token //= $class->host->text(_token_file($storeid));
+    $token =~ /\A[[:graph:]]+\z/xa
+        or die "storage '$storeid' has no usable token; set it with 'pvesm set $storeid --$TOKEN'\n";
+    return PVE::Storage::Custom::Sandrift::Api->new(
+        token => $token,
+        map { $_ => $scfg->{"sandrift-$_"} } qw(addresses ca cluster),
+    );
+}
+
+sub _catalog ($class, $storeid, $scfg, $api = $class->_api($storeid, $scfg)) {
+    return PVE::Storage::Custom::Sandrift::Catalog->new($api, $class->host, _storeid($storeid));
+}
+
+# Returns the catalog, the disk's activation, and the disk's name without its template's.
+sub _open ($class, $storeid, $scfg, $volname) {
+    my $name = ($class->parse_volname($volname))[1];
+    my $api = $class->_api($storeid, $scfg);
+    my $catalog = $class->_catalog($storeid, $scfg, $api);
+    my $activation = PVE::Storage::Custom::Sandrift::Activation->new(
+        api => $api,
+        catalog => $catalog,
+        host => $class->host,
+        storeid => _storeid($storeid),
+        name => $name,
+    );
+    return ($catalog, $activation, $name);
+}
+
+# Returns the cluster's id, if the settings and the token work.
+sub _check ($class, $storeid, $scfg, $token) {
+    my $quota = $class->_api($storeid, $scfg, $token)->quota;
+    die "the token isn't bound to a prefix; make one with"
+        . " 'sandrift user create pve --role admin --prefix pve-'\n"
+        if !$quota->{prefix};
+    return PVE::Storage::Custom::Sandrift::Api::checked('cluster id', $quota->{clusterId}, qr/[\w-]+/x);
+}
+
+sub _new_name ($class, $name, $vmid = undef) {
+    my $owner = $vmid // 'ID';
+    my (undef, $clean, $named_vmid) = $class->parse_volname($name);
+    die "a new disk's name must begin with vm-$owner-, and '$name' doesn't\n"
+        if $name !~ /\Avm-/x || $named_vmid != ($vmid // $named_vmid);
+    return $clean;
+}
+
+sub _require_plain_stream ($format, $since, $with_snapshots) {
+    die "Sandrift moves whole disks as $FORMAT, without their snapshots\n"
+        if $format ne $FORMAT || defined $since || $with_snapshots;
+    return;
+}
+
+sub _volname ($base, $name) {
+    return $base ? "$base/$name" : $name;
+}
+
+sub _token_file ($storeid) {
+    return '/etc/pve/priv/storage/' . _storeid($storeid) . ".$TOKEN";
+}
+
+sub _storeid ($storeid) {
+    return PVE::Storage::Custom::Sandrift::Api::checked('storage id', $storeid, qr/\w[\w.-]*/xa);
+}
+
+sub _snapname ($name) {
+    return
+        length $name
+        ? PVE::Storage::Custom::Sandrift::Api::checked('snapshot name', $name, qr/\w[\w.-]*/xa)
+        : undef;
+}
+
+1;

@@ -1,0 +1,7 @@
+package PVE::Cluster;
+
+# An empty stand-in: TestNode knows its own name and quorum.
+
+use v5.36;
+
+1;

@@ -1,0 +1,161 @@
+#!/usr/bin/perl -T
+use v5.36;
+
+use Cwd qw(abs_path);
+use Test::More;
+
+use TestPlugin qw(attached_to await_silence config node on refused tainted);
+
+my $scfg = config();
+my $MIB = 1 << 20;
+local $SIG{__WARN__} = sub ($text) { note $text };
+
+sub allocate ($vmid, %settings) {
+    return on('a')->alloc_image('san', { %$scfg, %settings }, $vmid, 'raw', undef, 1024);
+}
+
+sub activate ($node, $disk, @snapname) {
+    on($node)->activate_volume(tainted('san'), $scfg, tainted($disk), @snapname);
+    return (node($node)->logins)[-1];
+}
+
+sub deactivate ($node, $disk) {
+    return on($node)->deactivate_volume('san', $scfg, $disk);
+}
+
+sub path_of ($node, $disk) {
+    return scalar on($node)->path($scfg, $disk, 'san');
+}
+
+# The disk stays open for as long as the result is kept.
+sub opened ($node, $disk) {
+    open my $handle, '<', path_of($node, $disk) or die "$!\n";
+    return $handle;
+}
+
+sub give_guest ($node, $text, $file = 'qemu-server/200.conf') {
+    node($_)->remove("/etc/pve/nodes/$_/$file") for qw(a b);
+    return node($node)->save("/etc/pve/nodes/$node/$file", $text);
+}
+
+subtest 'an active disk is kept while it is open, and grows' => sub {
+    my $disk = allocate(210);
+    my $login = activate('a', $disk);
+    is activate('a', $disk), $login, 'a repeat keeps the session';
+    is $login->{settings}{'node.startup'}, 'manual', 'nothing logs in at boot';
+    ok !node('a')->can_write({ %$login, password => 'x' x 16 }), 'the target wants the secret';
+    is_deeply on('a')->qemu_blockdev_options($scfg, 'san', $disk),
+        { driver => 'host_device', filename => node('a')->path("/dev/sandrift/san/$disk") },
+        'QEMU gets the link';
+    like readlink path_of('a', $disk), qr{/by-id/}x, 'the link names no sdX';
+    is on('a')->volume_resize($scfg, 'san', $disk, 2 * $MIB + 1, 1), 3 * $MIB, 'the size is rounded up';
+    is -s path_of('a', $disk), 3 * $MIB, 'the device has it at once';
+    refused sub { on('a')->volume_resize($scfg, 'san', $disk, $MIB) }, qr/Sandrift:/x, 'it never shrinks';
+    on('a')->volume_snapshot($scfg, 'san', $disk, 'one');
+    my $guest = opened('a', $disk);
+    my $session = node('a')->keep_session($login);
+    refused sub { deactivate('a', $disk) }, qr/is\ open/x, "it isn't deactivated";
+    refused sub { on($_)->free_image('san', $scfg, $disk) }, qr/is\ open|active\ on\ node\ 'a'/x,
+        "$_ can't free it"
+        for qw(a b);
+    refused sub { on('b')->volume_snapshot_rollback($scfg, 'san', $disk, 'one') }, qr/active\ on/x,
+        "it isn't rolled back";
+    close $session;
+    activate('a', $disk, 'one');
+    on('a')->deactivate_volume('san', $scfg, $disk, 'one');
+    ok node('a')->can_write($login), "the end of a snapshot's use leaves the disk attached";
+    activate('a', $disk, 'one');
+    undef $guest;
+    deactivate('a', $disk) for 1, 2;
+    is attached_to($disk), q{}, 'once closed, it is detached with its idle snapshots';
+};
+
+subtest 'a migration fences nobody, and a recovery does' => sub {
+    my $disk = allocate(200);
+    my $line = "scsi0: san:$disk,size=1M";
+    give_guest('a', $line);
+    my $old = activate('a', $disk);
+    my %harmless = (
+        'a migrating guest' => "lock: migrate\n$line",
+        'a shared disk' => "$line,shared=1",
+        'an unused disk' => "unused0: san:$disk",
+        'a disk with a longer name' => "scsi0: san:${disk}1",
+    );
+    for my $case (sort keys %harmless) {
+        give_guest('b', $harmless{$case});
+        activate('b', $disk);
+        is attached_to($disk), 'a b', "$case stays attached to both nodes";
+    }
+    give_guest('b', $line);
+    {
+        local $ENV{PVE_MIGRATED_FROM} = 'a';
+        activate('b', $disk);
+        ok node('a')->can_write($old), 'the source of a migration still writes';
+    }
+    {
+        local node('b')->{quorum} = 0;
+        refused sub { activate('b', $disk) }, qr/no\ quorum/x, 'a node without quorum fences nobody';
+    }
+    my $guest = opened('a', $disk);
+    my $new = activate('b', $disk);
+    is_deeply [node('a')->can_write($old), node('b')->can_write($new)], [!1, 1],
+        'after a recovery only the new node writes';
+
+    give_guest('a', $line);
+    refused sub { activate('a', $disk) }, qr/shut\ out/x, 'the former node must first stop its old guest';
+    is attached_to($disk), 'b', 'until then it fences nobody';
+    undef $guest;
+    isnt activate('a', $disk)->{initiator}, $old->{initiator}, 'then it gets a new name';
+    ok !node('a')->can_write($old), 'its old name stays out';
+    deactivate($_, $disk) for qw(a b);
+};
+
+subtest "a container's new node fences too" => sub {
+    my $disk = allocate(220);
+    activate('a', $disk);
+    give_guest('b', "rootfs: san:$disk,size=1M", 'lxc/220.conf');
+    activate('b', $disk);
+    is attached_to($disk), 'b', 'the former node is out';
+    deactivate($_, $disk) for qw(a b);
+};
+
+subtest "a dead node doesn't keep a disk" => sub {
+    my $disk = allocate(225);
+    activate('b', $disk);
+    await_silence($disk);
+    on('a')->free_image('san', $scfg, $disk);
+    is_deeply on('a')->list_images('san', $scfg, 225), [], 'the disk is freed';
+    deactivate('b', $disk);
+};
+
+subtest 'all nodes read a template, and none writes it' => sub {
+    my $base = on('a')->create_base('san', $scfg, allocate(230));
+    give_guest('b', "scsi0: san:$base");
+    my $login = activate('a', $base);
+    activate('b', $base);
+    is attached_to($base), 'a b', 'its owner fences nobody';
+    ok !node('a')->can_write($login), 'the target refuses writes';
+    deactivate($_, $base) for qw(a b);
+};
+
+subtest 'a failed activation leaves nothing' => sub {
+    my $disk = allocate(240);
+    local node('a')->{wrong_wwid} = 'naa.1234';
+    refused sub { activate('a', $disk) }, qr/naa[.]1234/x, 'another disk is refused';
+    is attached_to($disk), q{}, 'the attachment is gone';
+};
+
+subtest 'a multipath disk is used through its map' => sub {
+    my $disk = allocate(250, 'sandrift-multipath' => 1);
+    refused sub { activate('a', $disk) }, qr/multipath-tools/x, 'it needs multipathd';
+    local node('a')->{multipathd} = 1;
+    activate('a', $disk);
+    like abs_path(path_of('a', $disk)), qr{/dm-\d+\z}x, 'the link leads to the map';
+    on('a')->volume_resize($scfg, 'san', $disk, 2 * $MIB);
+    is -s path_of('a', $disk), 2 * $MIB, 'the map grows';
+    deactivate('a', $disk);
+};
+
+is_deeply node($_)->leftovers, [], "nothing is left on node $_" for qw(a b);
+
+done_testing;

@@ -1,0 +1,70 @@
+package io.sandrift.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sandrift.load.json.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the checks of the Proxmox VE plugin, which is written in Perl. */
+@Tag("long")
+class ProxmoxPluginIT {
+
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  @TempDir Path directory;
+
+  @Test
+  void thePluginPassesItsTestsAgainstARealServer() throws Exception {
+    Tool.require("prove", "perl");
+    Tool.require("lwp-request", "libwww-perl libjson-perl");
+    Tool.require("qemu-img", "qemu-utils qemu-block-extra");
+    Tool.require("iscsi-inq", "libiscsi-bin");
+    try (RunningCluster cluster = RunningCluster.start(1, directory)) {
+      String user =
+          cluster.sandrift(
+              "user create pve --role admin --prefix pve- --quota 1GiB -o json".split(" "));
+      Tool.run(
+              LIMIT,
+              "env",
+              "SANDRIFT_ADMIN=http://" + cluster.server(1).admin(),
+              "SANDRIFT_TOKEN=" + Json.MAPPER.readTree(user).path("token").asText(),
+              "prove",
+              "-j3",
+              "-Iproxmox",
+              "-Iproxmox/t/lib",
+              "proxmox/t")
+          .expectSuccess();
+    }
+  }
+
+  @Test
+  void perlcriticFindsNothing() throws Exception {
+    Tool.require("perlcritic", "libperl-critic-perl");
+    Tool.run(LIMIT, "perlcritic", "--profile", "proxmox/.perlcriticrc", "proxmox").expectSuccess();
+  }
+
+  @Test
+  void thePackageHoldsEveryModuleAndNeedsNoJava() throws Exception {
+    Tool.require("dpkg-deb", "dpkg");
+    Tool.run(LIMIT, "proxmox/build-package", directory.toString()).expectSuccess();
+    Path sources = Path.of("proxmox");
+    try (Stream<Path> built = Files.list(directory);
+        Stream<Path> files = Files.walk(sources.resolve("PVE"))) {
+      String deb = built.findAny().orElseThrow().toString();
+      List<String> modules =
+          files.map(file -> "./usr/share/perl5/" + sources.relativize(file)).toList();
+
+      assertThat(Tool.run(LIMIT, "dpkg-deb", "--contents", deb).output()).contains(modules);
+      assertThat(Tool.run(LIMIT, "dpkg-deb", "--field", deb, "Depends").output())
+          .contains("libpve-storage-perl")
+          .doesNotContain("java");
+    }
+  }
+}
