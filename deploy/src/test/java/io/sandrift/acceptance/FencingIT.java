@@ -217,6 +217,7 @@ class FencingIT {
   @Tag("long")
   void detachingFencesASessionAtAHungServer() throws Exception {
     create("moved", 2, true);
+    cluster.sandrift("access", "close", "moved");
     Server hung = cluster.server(2);
     RawLogin former = login(hung, "moved", attach("moved", "host1"));
     int block = blockAwayFrom(hung, "moved");
@@ -237,6 +238,7 @@ class FencingIT {
   @Tag("long")
   void anUnconfirmedFenceKeepsOtherHostsOut() throws Exception {
     create("stuck", 1, true);
+    cluster.sandrift("access", "close", "stuck");
     Server hung =
         cluster.servers().stream()
             .skip(1)

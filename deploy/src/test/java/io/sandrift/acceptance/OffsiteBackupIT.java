@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sandrift.client.BlockDevice;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -106,6 +107,10 @@ class OffsiteBackupIT {
   @Test
   @Tag("long")
   void damageIsNamedSkippedOnRequestAndMendedByTheNextBackup() throws Exception {
+    // With half of the third piece zeroed, the second is the largest object.
+    try (var disk = site.mount("db")) {
+      disk.write(2 * MIB, ByteBuffer.allocate(MIB / 2));
+    }
     String id = backUp("db");
     byte[] whole = site.content("db");
     Path largest =
