@@ -34,7 +34,7 @@ public final class ServerSettings {
           "data-dir",
           SettingType.text("path", "a directory that exists or can be made", Pattern.compile(".+")),
           "sandrift-data",
-          "Directory of everything that this server stores; one server at a time.");
+          "Directory with this server's identity, catalog and first disk; one server at a time.");
 
   public static final Setting<List<HostPort>> PORTALS =
       declare(
@@ -251,7 +251,7 @@ public final class ServerSettings {
               Pattern.compile(
                   "([\\w.\\[\\]:-]+:\\d{1,5}(,[\\w.\\[\\]:-]+:\\d{1,5})*(/[\\w./-]+)?)?")),
           "",
-          "ZooKeeper ensemble of the cluster; without one, the server runs its own, for itself.");
+          "ZooKeeper ensemble of the cluster; set by 'cluster init' and 'join'. Without one, the server runs its own.");
 
   public static final Setting<String> ZOOKEEPER_USER =
       declare(
@@ -339,7 +339,7 @@ public final class ServerSettings {
           "store.reserve",
           SettingType.size(0, 1L << 44),
           256L << 20,
-          "Space that stays free in the file system, so that the store's index never runs out of it.");
+          "Space that stays free on each disk, so that the store's index never runs out of it.");
 
   public static final Setting<Duration> STORE_FLUSH_TARGET =
       declare(
@@ -361,7 +361,7 @@ public final class ServerSettings {
           "store.io-threads",
           SettingType.count("threads", 1, 256),
           8,
-          "Threads that wait for the disk when it is slow.");
+          "Threads that wait for each disk when it is slow.");
 
   public static final Setting<Duration> STORE_SCRUB_INTERVAL =
       declare(
@@ -375,7 +375,7 @@ public final class ServerSettings {
           "store.scrub-rate",
           SettingType.rate(1L << 20, 1L << 40),
           32L << 20,
-          "Maximum rate at which a scrub reads.");
+          "Maximum rate at which a scrub reads each disk.");
 
   public static final Setting<String> VOLUME_REPLICAS =
       declare(

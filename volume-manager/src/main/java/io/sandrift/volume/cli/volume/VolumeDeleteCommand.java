@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     name = "delete",
     aliases = "rm",
     description = {
-      "Delete a volume and all its data. Asks first, unless --yes is given.",
+      "Delete a volume. It stays in the trash for a while. Asks first, unless --yes is given.",
       "",
       "Its name is free at once. It waits in the trash for the time of the setting volume.trash, unless its space is needed; 'sandrift volume restore' brings it back."
     },
